@@ -26,8 +26,8 @@ public record ApiProcess(
         return new MetadataAdministration(reader, Clock.systemUTC());
     }
 
-    public SpaceReport space() {
-        return new SpaceReport(reader, nodes);
+    public SpaceAdministration space() {
+        return new SpaceAdministration(reader, nodes);
     }
 
     public OpenUploads uploads() {

@@ -47,7 +47,7 @@ public final class ClusterNodes {
 
     private record Recorded(List<Query.NodeUsage> nodes, int wantedCopies) {}
 
-    private CompletableFuture<Recorded> recorded() {
+    private CompletableFuture<Recorded> readRecords() {
         return reader.read(new Query.ListNodes())
                 .thenCombine(
                         reader.read(new Query.GetCluster()),
@@ -58,10 +58,10 @@ public final class ClusterNodes {
     }
 
     CompletableFuture<List<NodeStatus>> list() {
-        return recorded().thenApply(recorded -> {
-            Map<NodeId, NodeHealth> probed = probed();
+        return readRecords().thenApply(recorded -> {
+            Map<NodeId, NodeHealth> probed = healthByNode();
             return recorded.nodes().stream()
-                    .map(usage -> status(usage, probed.get(usage.node().id()), stuck(usage, recorded)))
+                    .map(usage -> status(usage, probed.get(usage.node().id()), drainBlocker(usage, recorded)))
                     .toList();
         });
     }
@@ -79,13 +79,13 @@ public final class ClusterNodes {
      * copies or stop writes.
      */
     public CompletionStage<NodeStatus> setState(NodeId node, NodeState state, boolean forced) {
-        Command<Command.Done> order = state == NodeState.LOST && !forced
+        Command<Command.Done> command = state == NodeState.LOST && !forced
                 ? new Command.MarkLost(node, OptionalLong.empty())
                 : new Command.SetNodeState(node, state);
-        CompletionStage<?> judged = forced
+        CompletionStage<?> checked = forced
                 ? CompletableFuture.completedStage(node)
-                : recorded().thenAccept(recorded -> refuseMistake(recorded, node, state));
-        return judged.thenCompose(allowed -> CommitLimit.submitAdmin(metadata, order))
+                : readRecords().thenAccept(recorded -> rejectLikelyMistake(recorded, node, state));
+        return checked.thenCompose(allowed -> CommitLimit.submitAdmin(metadata, command))
                 .thenCompose(done -> find(node));
     }
 
@@ -109,20 +109,20 @@ public final class ClusterNodes {
         return Optional.of("a write needs " + needed + " usable data nodes, but the cluster has " + usable + others);
     }
 
-    private void refuseMistake(Recorded recorded, NodeId id, NodeState state) {
+    private void rejectLikelyMistake(Recorded recorded, NodeId id, NodeState state) {
         for (Query.NodeUsage usage : recorded.nodes()) {
             if (usage.node().id().equals(id) && state == NodeState.LOST) {
-                refuseIfReadable(usage);
+                rejectIfReadable(usage);
             } else if (usage.node().id().equals(id) && state == NodeState.DRAINING) {
-                refuseIfMissed(usage.node(), recorded.wantedCopies());
+                rejectIfNeededForWrites(usage.node(), recorded.wantedCopies());
             } else if (usage.node().id().equals(id) && state == NodeState.REMOVED) {
-                refuseIfRepairStops(recorded.nodes(), usage.node());
+                rejectIfRepairWouldStop(recorded.nodes(), usage.node());
             }
         }
     }
 
     /** Repair stops if more than a third of the nodes are lost, and removing a node raises that fraction. */
-    private static void refuseIfRepairStops(List<Query.NodeUsage> nodes, NodeInfo leaving) {
+    private static void rejectIfRepairWouldStop(List<Query.NodeUsage> nodes, NodeInfo leaving) {
         long lost = nodes.stream()
                 .filter(usage -> usage.node().state() == NodeState.LOST && usage.copies() > 0)
                 .filter(usage -> !usage.node().id().equals(leaving.id()))
@@ -142,9 +142,9 @@ public final class ClusterNodes {
     }
 
     /** Guards against a mistyped node id, because the node may hold the last copies of some chunks. */
-    private void refuseIfReadable(Query.NodeUsage usage) {
+    private void rejectIfReadable(Query.NodeUsage usage) {
         NodeInfo node = usage.node();
-        NodeHealth found = probed().get(node.id());
+        NodeHealth found = healthByNode().get(node.id());
         if (node.state() != NodeState.LOST && usage.copies() > 0 && found != null && found.readable()) {
             throw new FlareException(
                     Fault.CONFLICT,
@@ -155,7 +155,7 @@ public final class ClusterNodes {
     }
 
     /** Allows draining a node that is already unusable, for example after a disk failure. */
-    private void refuseIfMissed(NodeInfo node, int wantedCopies) {
+    private void rejectIfNeededForWrites(NodeInfo node, int wantedCopies) {
         int needed = Quorum.of(wantedCopies, writeQuorum);
         Set<NodeId> usable = health.get().stream()
                 .filter(NodeHealth::usable)
@@ -170,7 +170,7 @@ public final class ClusterNodes {
         }
     }
 
-    private static @Nullable String stuck(Query.NodeUsage usage, Recorded recorded) {
+    private static @Nullable String drainBlocker(Query.NodeUsage usage, Recorded recorded) {
         long active = recorded.nodes().stream()
                 .filter(other -> other.node().state() == NodeState.ACTIVE)
                 .count();
@@ -180,7 +180,7 @@ public final class ClusterNodes {
                 : null;
     }
 
-    private Map<NodeId, NodeHealth> probed() {
+    private Map<NodeId, NodeHealth> healthByNode() {
         return health.get().stream().collect(Collectors.toMap(NodeHealth::node, node -> node));
     }
 

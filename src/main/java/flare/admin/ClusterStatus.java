@@ -50,8 +50,8 @@ public final class ClusterStatus implements ProcessStatus {
     @Override
     public CompletionStage<List<String>> notReadyReasons() {
         return reader.read(new Query.GetCluster())
-                .handle((cluster, failure) ->
-                        notReadyReasons(failure == null ? clusterProblem(cluster) : Optional.of(unreadable(failure))));
+                .handle((cluster, failure) -> notReadyReasons(
+                        failure == null ? clusterProblem(cluster) : Optional.of(describeReadFailure(failure))));
     }
 
     /** @param first a problem with the metadata or the data nodes, which is listed first */
@@ -81,7 +81,7 @@ public final class ClusterStatus implements ProcessStatus {
         return CompletableFuture.allOf(cluster, nodes, sessions, counts, space)
                 .handle((done, failure) -> failure == null
                         ? status(cluster.join(), nodes.join(), sessions.join(), counts.join(), space.join())
-                        : withoutMetadata(unreadable(failure)));
+                        : withoutMetadata(describeReadFailure(failure)));
     }
 
     private Status status(
@@ -171,7 +171,7 @@ public final class ClusterStatus implements ProcessStatus {
                 sessions.live().isEmpty() ? null : sessions.lowestReadMark());
     }
 
-    private static String unreadable(Throwable failure) {
+    private static String describeReadFailure(Throwable failure) {
         Throwable cause = FlareException.unwrap(failure);
         return "cannot read the metadata: "
                 + (cause instanceof FlareException ? String.valueOf(cause.getMessage()) : cause.toString());

@@ -33,14 +33,14 @@ public final class DiskCheckLines implements Iterator<DiskComparison> {
         }
         try {
             ended = !check.step();
-            return ended ? finished(check.report()) : soFar(check.report());
+            return ended ? finished(check.report()) : progress(check.report());
         } catch (FlareException e) {
             ended = true;
             return failed(check.report(), String.valueOf(e.getMessage()));
         }
     }
 
-    public static DiskComparison soFar(DiskReport report) {
+    public static DiskComparison progress(DiskReport report) {
         return of(report, false, null, List.of(), List.of(), List.of());
     }
 

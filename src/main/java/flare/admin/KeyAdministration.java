@@ -2,8 +2,8 @@ package flare.admin;
 
 import flare.admin.doctor.EncryptionKeyCheck;
 import flare.admin.json.AdminJson;
+import flare.admin.json.EncryptedKey;
 import flare.admin.json.EncryptionStatus;
-import flare.admin.json.SealedKey;
 import flare.http.token.ClusterSecret;
 import flare.metadata.Command.OpenSession;
 import flare.metadata.Metadata;
@@ -33,7 +33,7 @@ public final class KeyAdministration {
     public static final String FILE_KEY = STATUS + "/file-key";
     public static final String RESTORE = STATUS + "/restore";
 
-    private static final Duration LIMIT = Duration.ofSeconds(3);
+    private static final Duration PEER_TIMEOUT = Duration.ofSeconds(3);
 
     private final EncryptionKeys keys;
     private final ClusterSecret secret;
@@ -44,7 +44,7 @@ public final class KeyAdministration {
     }
 
     public CompletionStage<EncryptionStatus> status() {
-        return keys.state().thenApply(KeyAdministration::told);
+        return keys.state().thenApply(KeyAdministration::toJson);
     }
 
     /** Returns the risks in the last known state, each with its remedy. */
@@ -56,14 +56,14 @@ public final class KeyAdministration {
     }
 
     public CompletionStage<EncryptionStatus> rotate(boolean newFileKey) {
-        return keys.rotate(newFileKey).thenApply(KeyAdministration::told);
+        return keys.rotate(newFileKey).thenApply(KeyAdministration::toJson);
     }
 
     public EncryptionStatus restore() {
-        return told(keys.restoreFile());
+        return toJson(keys.restoreFile());
     }
 
-    private static EncryptionStatus told(EncryptionKeys.State state) {
+    private static EncryptionStatus toJson(EncryptionKeys.State state) {
         return new EncryptionStatus(
                 state.keys().stream()
                         .map(key -> new EncryptionStatus.Key(
@@ -75,10 +75,10 @@ public final class KeyAdministration {
     }
 
     /** Throws NO_SUCH_CONFIGURATION if this process does not have the key. */
-    public SealedKey fileKey(Optional<String> fingerprint) {
+    public EncryptedKey fileKey(Optional<String> fingerprint) {
         return fingerprint
                 .flatMap(keys::fileKey)
-                .map(key -> new SealedKey(HexFormat.of().formatHex(secret.wrap(key))))
+                .map(key -> new EncryptedKey(HexFormat.of().formatHex(secret.wrap(key))))
                 .orElseThrow(() -> new FlareException(
                         Fault.NO_SUCH_CONFIGURATION, "This process has no encryption key with that fingerprint"));
     }
@@ -89,7 +89,7 @@ public final class KeyAdministration {
             @Override
             public CompletionStage<Optional<byte[]>> ask(String fingerprint) {
                 String path = FILE_KEY + "?fingerprint=" + URLEncoder.encode(fingerprint, StandardCharsets.UTF_8);
-                return live(metadata).thenCompose(sessions -> ask(sessions, path));
+                return otherSessions(metadata).thenCompose(sessions -> ask(sessions, path));
             }
 
             private CompletionStage<Optional<byte[]>> ask(List<Query.SessionInfo> sessions, String path) {
@@ -97,7 +97,7 @@ public final class KeyAdministration {
                     return CompletableFuture.completedStage(Optional.empty());
                 }
                 return call(calls, sessions.get(0), path)
-                        .thenApply(answer -> opened(secret, answer))
+                        .thenApply(response -> decrypt(secret, response))
                         .exceptionally(unanswered -> Optional.empty())
                         .thenCompose(found -> found.isPresent()
                                 ? CompletableFuture.completedStage(found)
@@ -106,17 +106,17 @@ public final class KeyAdministration {
 
             @Override
             public CompletionStage<Void> tell() {
-                return live(metadata)
+                return otherSessions(metadata)
                         .thenCompose(sessions -> CompletableFuture.allOf(sessions.stream()
                                 .map(session -> call(calls, session, STATUS)
-                                        .handle((answer, failure) -> null)
+                                        .handle((response, failure) -> null)
                                         .toCompletableFuture())
                                 .toArray(CompletableFuture<?>[]::new)));
             }
         };
     }
 
-    private static CompletionStage<List<Query.SessionInfo>> live(Metadata metadata) {
+    private static CompletionStage<List<Query.SessionInfo>> otherSessions(Metadata metadata) {
         String self = OpenSession.processOf(metadata.status().peer()).toString();
         return metadata.read(new Query.ListSessions())
                 .thenApply(sessions -> sessions.live().stream()
@@ -126,13 +126,13 @@ public final class KeyAdministration {
     }
 
     private static CompletionStage<byte[]> call(PeerCalls calls, Query.SessionInfo session, String path) {
-        return calls.ask(session.url().orElseThrow(), UUID.fromString(session.process()), "GET", path, LIMIT);
+        return calls.call(session.url().orElseThrow(), UUID.fromString(session.process()), "GET", path, PEER_TIMEOUT);
     }
 
-    private static Optional<byte[]> opened(ClusterSecret secret, byte[] answer) {
+    private static Optional<byte[]> decrypt(ClusterSecret secret, byte[] response) {
         try {
             return secret.unwrap(HexFormat.of()
-                    .parseHex(AdminJson.read(answer, SealedKey.class).key()));
+                    .parseHex(AdminJson.read(response, EncryptedKey.class).key()));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

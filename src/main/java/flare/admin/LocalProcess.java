@@ -30,7 +30,7 @@ public final class LocalProcess implements ProcessStatus {
     }
 
     /** @param notReadyReasons the reasons why the data nodes of this process cannot serve requests */
-    public static LocalProcess ofChunks(Supplier<CompletionStage<List<String>>> notReadyReasons) {
+    public static LocalProcess dataOnly(Supplier<CompletionStage<List<String>>> notReadyReasons) {
         return new LocalProcess(
                 notReadyReasons,
                 () -> new FlareException(
@@ -40,10 +40,10 @@ public final class LocalProcess implements ProcessStatus {
 
     /** @param step the current step of the startup, which completes "this process is starting: it …" */
     public static LocalProcess starting(Supplier<String> step) {
-        Supplier<String> sentence = () -> "this process is starting: it " + step.get();
+        Supplier<String> message = () -> "this process is starting: it " + step.get();
         return new LocalProcess(
-                () -> CompletableFuture.completedStage(List.of(sentence.get())),
-                () -> new FlareException(Fault.UNAVAILABLE, sentence.get()),
+                () -> CompletableFuture.completedStage(List.of(message.get())),
+                () -> new FlareException(Fault.UNAVAILABLE, message.get()),
                 NO_PEER_YET);
     }
 

@@ -31,14 +31,14 @@ public final class Locations {
 
     /** Returns one page of an object's chunks, with the locations of their copies. */
     public CompletionStage<LocatedObject> locate(ObjectLocator.Question question) {
-        Map<NodeId, String> unread = health.get().stream()
+        Map<NodeId, String> unreadable = health.get().stream()
                 .filter(node -> !node.readable())
                 .collect(Collectors.toMap(NodeHealth::node, NodeHealth::reason));
-        return locator.apply(question).thenApply(page -> of(question.bucket(), page, unread));
+        return locator.apply(question).thenApply(page -> of(question.bucket(), page, unreadable));
     }
 
-    /** @param unread the reason for each unreadable node; omitted for a lost node, whose state is the reason */
-    public static LocatedObject of(BucketName bucket, ObjectLocator.Page page, Map<NodeId, String> unread) {
+    /** @param unreadable the reason for each unreadable node; omitted for a lost node, whose state is the reason */
+    public static LocatedObject of(BucketName bucket, ObjectLocator.Page page, Map<NodeId, String> unreadable) {
         return new LocatedObject(
                 bucket.value(),
                 page.info().key().text(),
@@ -47,11 +47,11 @@ public final class Locations {
                 page.info().etag(),
                 page.info().size(),
                 page.info().lastModified().toString(),
-                page.pieces().stream().map(piece -> piece(piece, unread)).toList(),
+                page.pieces().stream().map(piece -> piece(piece, unreadable)).toList(),
                 page.next().isPresent() ? page.next().getAsLong() : null);
     }
 
-    private static LocatedObject.Piece piece(ObjectLocator.Piece piece, Map<NodeId, String> unread) {
+    private static LocatedObject.Piece piece(ObjectLocator.Piece piece, Map<NodeId, String> unreadable) {
         ChunkRecord chunk = piece.chunk().orElse(null);
         return new LocatedObject.Piece(
                 piece.offset(),
@@ -59,15 +59,15 @@ public final class Locations {
                 chunk == null ? null : chunk.id().toString(),
                 chunk == null ? null : chunk.length(),
                 chunk == null ? null : String.format("%08x", chunk.crc32c()),
-                piece.copies().stream().map(copy -> copy(copy, unread)).toList());
+                piece.copies().stream().map(copy -> copy(copy, unreadable)).toList());
     }
 
-    private static LocatedObject.Copy copy(ObjectLocator.Copy copy, Map<NodeId, String> unread) {
+    private static LocatedObject.Copy copy(ObjectLocator.Copy copy, Map<NodeId, String> unreadable) {
         Check check = copy.check().orElse(null);
-        boolean told = copy.node().state() == NodeState.LOST;
+        boolean isLost = copy.node().state() == NodeState.LOST;
         String note = check != null
                 ? check.note()
-                : told ? "" : unread.getOrDefault(copy.node().id(), "");
+                : isLost ? "" : unreadable.getOrDefault(copy.node().id(), "");
         return new LocatedObject.Copy(
                 copy.node().id().value(),
                 copy.node().url().toString(),

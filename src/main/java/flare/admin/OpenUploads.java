@@ -28,7 +28,7 @@ import java.util.concurrent.CompletionStage;
 public final class OpenUploads {
 
     /** The number of rows per query. */
-    private static final int PAGE = 1_000;
+    private static final int PAGE_SIZE = 1_000;
 
     private static final byte[] NONE = {};
 
@@ -49,10 +49,10 @@ public final class OpenUploads {
     /** The matches so far. The search collects one more than the limit to detect a truncated result. */
     private record Search(UploadFilter filter, Optional<Instant> createdBefore, List<Found> found) {
 
-        void look(BucketInfo bucket, UploadInfo upload) {
+        void addIfMatching(BucketInfo bucket, UploadInfo upload) {
             boolean old = createdBefore.isEmpty() || upload.created().isBefore(createdBefore.get());
-            boolean meant = filter.id().isEmpty() || filter.id().get().equals(upload.id());
-            if (old && meant && !isDone()) {
+            boolean matchesId = filter.id().isEmpty() || filter.id().get().equals(upload.id());
+            if (old && matchesId && !isDone()) {
                 found.add(new Found(bucket, upload));
             }
         }
@@ -61,7 +61,7 @@ public final class OpenUploads {
             return found.size() > filter.limit();
         }
 
-        List<Found> wanted() {
+        List<Found> results() {
             return found.subList(0, Math.min(found.size(), filter.limit()));
         }
     }
@@ -69,7 +69,7 @@ public final class OpenUploads {
     public CompletionStage<UploadList> list(UploadFilter filter) {
         return search(filter).thenCompose(search -> {
             CompletionStage<List<UploadStatus>> statuses = CompletableFuture.completedStage(new ArrayList<>());
-            for (Found found : search.wanted()) {
+            for (Found found : search.results()) {
                 statuses = statuses.thenCompose(list -> status(found, 0, 0, 0).thenApply(status -> {
                     status.ifPresent(list::add);
                     return list;
@@ -88,7 +88,7 @@ public final class OpenUploads {
         }
         return search(filter).thenCompose(search -> {
             CompletionStage<Integer> aborted = CompletableFuture.completedStage(0);
-            for (Found found : search.wanted()) {
+            for (Found found : search.results()) {
                 aborted = aborted.thenCompose(count -> abort(found).thenApply(done -> count + (done ? 1 : 0)));
             }
             return aborted.thenApply(count -> new AbortedUploads(count, search.isDone()));
@@ -98,15 +98,15 @@ public final class OpenUploads {
     private CompletionStage<Boolean> abort(Found found) {
         return CommitLimit.submitAdmin(metadata, new Command.AbortUpload(found.ref()))
                 .thenApply(done -> true)
-                .exceptionally(failure -> unlessGone(failure, false));
+                .exceptionally(failure -> ignoreIfGone(failure, false));
     }
 
     private CompletionStage<Search> search(UploadFilter filter) {
         Search search = new Search(filter, filter.olderThan().map(clock.instant()::minus), new ArrayList<>());
         CompletionStage<Search> searched = filter.bucket().isEmpty()
-                ? everyBucket(search, "")
+                ? searchAllBuckets(search, "")
                 : metadata.read(new Query.GetBucket(filter.bucket().get()))
-                        .thenCompose(bucket -> inBucket(
+                        .thenCompose(bucket -> searchBucket(
                                 search,
                                 bucket.orElseThrow(() -> new FlareException(
                                         Fault.NO_SUCH_BUCKET,
@@ -122,34 +122,36 @@ public final class OpenUploads {
         });
     }
 
-    private CompletionStage<Search> everyBucket(Search search, String after) {
-        return metadata.read(new Query.ListBuckets(Set.of(), "", after, PAGE)).thenCompose(page -> {
-            CompletionStage<Search> searched = CompletableFuture.completedStage(search);
-            for (BucketInfo bucket : page.buckets()) {
-                searched = searched.thenCompose(so -> inBucket(so, bucket, Query.UploadsMarker.START));
-            }
-            return searched.thenCompose(so -> page.next().isEmpty() || so.isDone()
-                    ? CompletableFuture.completedStage(so)
-                    : everyBucket(so, page.next().get()));
-        });
+    private CompletionStage<Search> searchAllBuckets(Search search, String after) {
+        return metadata.read(new Query.ListBuckets(Set.of(), "", after, PAGE_SIZE))
+                .thenCompose(page -> {
+                    CompletionStage<Search> searched = CompletableFuture.completedStage(search);
+                    for (BucketInfo bucket : page.buckets()) {
+                        searched = searched.thenCompose(
+                                current -> searchBucket(current, bucket, Query.UploadsMarker.START));
+                    }
+                    return searched.thenCompose(current -> page.next().isEmpty() || current.isDone()
+                            ? CompletableFuture.completedStage(current)
+                            : searchAllBuckets(current, page.next().get()));
+                });
     }
 
-    private CompletionStage<Search> inBucket(Search search, BucketInfo bucket, Query.UploadsMarker after) {
+    private CompletionStage<Search> searchBucket(Search search, BucketInfo bucket, Query.UploadsMarker after) {
         if (search.isDone()) {
             return CompletableFuture.completedStage(search);
         }
-        return metadata.read(new Query.ListUploads(bucket.id(), NONE, NONE, after, PAGE))
+        return metadata.read(new Query.ListUploads(bucket.id(), NONE, NONE, after, PAGE_SIZE))
                 .thenCompose(page -> {
-                    page.uploads().forEach(upload -> search.look(bucket, upload));
+                    page.uploads().forEach(upload -> search.addIfMatching(bucket, upload));
                     return page.next().isEmpty()
                             ? CompletableFuture.completedStage(search)
-                            : inBucket(search, bucket, page.next().get());
+                            : searchBucket(search, bucket, page.next().get());
                 });
     }
 
     /** Returns empty if the upload has been completed or aborted in the meantime. */
     private CompletionStage<Optional<UploadStatus>> status(Found found, int after, int parts, long bytes) {
-        return metadata.read(new Query.ListParts(found.ref(), after, PAGE))
+        return metadata.read(new Query.ListParts(found.ref(), after, PAGE_SIZE))
                 .thenCompose(page -> {
                     int allParts = parts + page.parts().size();
                     long allBytes = bytes
@@ -162,7 +164,7 @@ public final class OpenUploads {
                                     allBytes)
                             : CompletableFuture.completedStage(Optional.of(status(found, allParts, allBytes)));
                 })
-                .exceptionally(failure -> unlessGone(failure, Optional.empty()));
+                .exceptionally(failure -> ignoreIfGone(failure, Optional.empty()));
     }
 
     private static UploadStatus status(Found found, int parts, long bytes) {
@@ -175,7 +177,7 @@ public final class OpenUploads {
                 bytes);
     }
 
-    private static <T> T unlessGone(Throwable failure, T gone) {
+    private static <T> T ignoreIfGone(Throwable failure, T gone) {
         Throwable cause = FlareException.unwrap(failure);
         if (cause instanceof FlareException known
                 && (known.fault() == Fault.NO_SUCH_UPLOAD || known.fault() == Fault.NO_SUCH_BUCKET)) {

@@ -1,7 +1,7 @@
 package flare.admin;
 
 import flare.admin.json.AdminJson;
-import flare.admin.json.Refusal;
+import flare.admin.json.ErrorBody;
 import flare.http.GuardHeaders;
 import flare.http.token.ClusterSecret;
 import flare.http.token.NodeToken;
@@ -43,16 +43,16 @@ public final class PeerCalls {
             "GET " + KeyAdministration.FILE_KEY,
             "POST /admin/reclaim");
 
-    private static final String CLOCK = "flare-clock";
-    private static final Duration TOKEN_LIFE = Duration.ofSeconds(30);
-    private static final Duration CONNECT_LIMIT = Duration.ofSeconds(2);
+    private static final String CLOCK_HEADER = "flare-clock";
+    private static final Duration TOKEN_TTL = Duration.ofSeconds(30);
+    private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(2);
 
     private final ClusterSecret secret;
     private final Supplier<UUID> cluster;
     private final String self;
     private final Clock clock;
     private final HttpClient client =
-            HttpClient.newBuilder().connectTimeout(CONNECT_LIMIT).build();
+            HttpClient.newBuilder().connectTimeout(CONNECT_TIMEOUT).build();
 
     /** @param self this process's Raft peer id */
     public PeerCalls(ClusterSecret secret, Supplier<UUID> cluster, String self) {
@@ -67,39 +67,39 @@ public final class PeerCalls {
     }
 
     /** Returns true if the request carries a node token, valid or not. */
-    public static boolean isOne(HttpRequest request) {
+    public static boolean isPeerCall(HttpRequest request) {
         return request.getHeader(NodeToken.HEADER).isPresent();
     }
 
     /** Returns a 401 with this process's clock, against which tokens expire, or empty if the call is authorized. */
-    public Optional<HttpResponse> refusal(HttpRequest request) {
+    public Optional<HttpResponse> authorize(HttpRequest request) {
         String method = request.method().value();
         String target = request.getHeader(GuardHeaders.RAW_TARGET)
                 .map(header -> header.value())
                 .orElse("");
         if (!ALLOWED.contains(method + " " + target.replaceFirst("\\?.*", ""))) {
-            return Optional.of(refused("A node token does not authorize " + method + " " + target));
+            return Optional.of(unauthorized("A node token does not authorize " + method + " " + target));
         }
         try {
-            UUID of = NodeToken.check(
+            UUID tokenCluster = NodeToken.check(
                     secret,
                     request.getHeader(NodeToken.HEADER).orElseThrow().value(),
                     new NodeToken.Call(method, target, OpenSession.processOf(self)),
                     clock.millis(),
-                    TOKEN_LIFE.multipliedBy(2));
-            return of.equals(cluster.get())
+                    TOKEN_TTL.multipliedBy(2));
+            return tokenCluster.equals(cluster.get())
                     ? Optional.empty()
-                    : Optional.of(refused("The node token belongs to another cluster, " + of));
+                    : Optional.of(unauthorized("The node token belongs to another cluster, " + tokenCluster));
         } catch (NodeTokenException e) {
-            return Optional.of(refused(String.valueOf(e.getMessage())));
+            return Optional.of(unauthorized(String.valueOf(e.getMessage())));
         }
     }
 
-    private HttpResponse refused(String sentence) {
+    private HttpResponse unauthorized(String message) {
         return HttpResponse.create()
                 .withStatus(401)
-                .withEntity(HttpEntities.create(ContentTypes.APPLICATION_JSON, AdminJson.bytes(new Refusal(sentence))))
-                .addHeader(RawHeader.create(CLOCK, Long.toString(clock.millis())));
+                .withEntity(HttpEntities.create(ContentTypes.APPLICATION_JSON, AdminJson.bytes(new ErrorBody(message))))
+                .addHeader(RawHeader.create(CLOCK_HEADER, Long.toString(clock.millis())));
     }
 
     /**
@@ -108,35 +108,35 @@ public final class PeerCalls {
      *
      * @param process the id in the other process's session
      */
-    public CompletionStage<byte[]> ask(URI admin, UUID process, String method, String path, Duration limit) {
-        return send(admin, process, method, path, limit, 0)
-                .thenCompose(answer -> {
+    public CompletionStage<byte[]> call(URI admin, UUID process, String method, String path, Duration timeout) {
+        return send(admin, process, method, path, timeout, 0)
+                .thenCompose(response -> {
                     // The clocks may differ, so retry with a token based on the other process's clock.
-                    Optional<Long> shown = answer.statusCode() == 401
-                            ? answer.headers().firstValue(CLOCK).map(Long::valueOf)
+                    Optional<Long> remoteMillis = response.statusCode() == 401
+                            ? response.headers().firstValue(CLOCK_HEADER).map(Long::valueOf)
                             : Optional.empty();
-                    return shown.isEmpty()
-                            ? CompletableFuture.completedStage(answer)
-                            : send(admin, process, method, path, limit, shown.get() - clock.millis());
+                    return remoteMillis.isEmpty()
+                            ? CompletableFuture.completedStage(response)
+                            : send(admin, process, method, path, timeout, remoteMillis.get() - clock.millis());
                 })
-                .thenCompose(answer -> answer.statusCode() == 200
-                        ? CompletableFuture.completedStage(answer.body())
+                .thenCompose(response -> response.statusCode() == 200
+                        ? CompletableFuture.completedStage(response.body())
                         : CompletableFuture.failedStage(
-                                new IOException(admin + path + " returned status " + answer.statusCode())));
+                                new IOException(admin + path + " returned status " + response.statusCode())));
     }
 
     private CompletionStage<java.net.http.HttpResponse<byte[]>> send(
-            URI admin, UUID process, String method, String path, Duration limit, long offsetMillis) {
+            URI admin, UUID process, String method, String path, Duration timeout, long offsetMillis) {
         String token = NodeToken.issue(
                 secret,
                 cluster.get(),
                 new NodeToken.Call(method, path, process),
-                clock.millis() + offsetMillis + TOKEN_LIFE.toMillis());
+                clock.millis() + offsetMillis + TOKEN_TTL.toMillis());
         return client.sendAsync(
                 java.net.http.HttpRequest.newBuilder(admin.resolve(path))
                         .method(method, BodyPublishers.noBody())
                         .header(NodeToken.HEADER, token)
-                        .timeout(limit)
+                        .timeout(timeout)
                         .build(),
                 BodyHandlers.ofByteArray());
     }

@@ -14,7 +14,7 @@ final class SpaceSums {
         List<NodeStatus> present = nodes.stream()
                 .filter(node -> node.state().equals("active") || node.state().equals("draining"))
                 .toList();
-        Volumes heard = Volumes.of(present);
+        Volumes all = Volumes.of(present);
         Volumes active = Volumes.of(
                 present.stream().filter(node -> node.state().equals("active")).toList());
         Volumes usable = Volumes.of(present.stream().filter(NodeStatus::usable).toList());
@@ -28,9 +28,9 @@ final class SpaceSums {
                         space.deadBytes(),
                         space.heldBytes()),
                 new SpaceTotals.Raw(
-                        heard.sum(Volumes.Volume::totalBytes),
-                        heard.sum(Volumes.Volume::freeBytes),
-                        heard.sum(Volumes.Volume::reserveBytes),
+                        all.sum(Volumes.Volume::totalBytes),
+                        all.sum(Volumes.Volume::freeBytes),
+                        all.sum(Volumes.Volume::reserveBytes),
                         present.stream().mapToLong(NodeStatus::bytes).sum(),
                         space.freed().stream()
                                 .mapToLong(Query.FreedSpace::copies)
@@ -44,9 +44,9 @@ final class SpaceSums {
                         (int) present.stream()
                                 .filter(node -> node.totalBytes() < 0)
                                 .count()),
-                new SpaceTotals.Room(
+                new SpaceTotals.Capacity(
                         copies,
-                        active.fits(copies, volume -> volume.totalBytes() - volume.reserveBytes()),
-                        usable.fits(copies, volume -> Math.max(0, volume.freeBytes() - volume.reserveBytes()))));
+                        active.usableBytes(copies, volume -> volume.totalBytes() - volume.reserveBytes()),
+                        usable.usableBytes(copies, volume -> Math.max(0, volume.freeBytes() - volume.reserveBytes()))));
     }
 }

@@ -27,9 +27,8 @@ final class UserPolicies {
         byte[] document = json.length > 0 ? json : builtin(name).getBytes(StandardCharsets.UTF_8);
         try {
             return new Checked(document, Policy.ofNewUserPolicy(document).warnings());
-        } catch (FlareException refusal) {
-            throw new FlareException(
-                    refusal.fault(), "Invalid policy '" + name + "': " + refusal.getMessage(), refusal);
+        } catch (FlareException error) {
+            throw new FlareException(error.fault(), "Invalid policy '" + name + "': " + error.getMessage(), error);
         }
     }
 

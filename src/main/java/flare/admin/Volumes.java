@@ -13,7 +13,7 @@ final class Volumes {
     /** @param nodes the number of data nodes on this disk */
     record Volume(long totalBytes, long freeBytes, long reserveBytes, int nodes) {
 
-        private Volume and(Volume other) {
+        private Volume merge(Volume other) {
             return new Volume(
                     Math.max(totalBytes, other.totalBytes),
                     Math.min(freeBytes, other.freeBytes),
@@ -32,29 +32,29 @@ final class Volumes {
         Map<String, Volume> volumes = new LinkedHashMap<>();
         for (NodeStatus node : nodes) {
             if (node.totalBytes() >= 0) {
-                String told = node.volume();
-                String name = told == null || told.isEmpty() ? "node " + node.id() : told;
+                String volumeId = node.volume();
+                String name = volumeId == null || volumeId.isEmpty() ? "node " + node.id() : volumeId;
                 Volume volume = new Volume(node.totalBytes(), node.freeBytes(), Math.max(0, node.reserveBytes()), 1);
-                volumes.merge(name, volume, Volume::and);
+                volumes.merge(name, volume, Volume::merge);
             }
         }
         return new Volumes(volumes.values());
     }
 
-    long sum(ToLongFunction<Volume> figure) {
-        return all.stream().mapToLong(figure).sum();
+    long sum(ToLongFunction<Volume> value) {
+        return all.stream().mapToLong(value).sum();
     }
 
     /**
      * Returns the largest number of bytes that fits if each byte has {@code copies} copies on different nodes. A disk
      * therefore holds at most one copy of a byte for each of its nodes.
      */
-    long fits(int copies, ToLongFunction<Volume> room) {
+    long usableBytes(int copies, ToLongFunction<Volume> capacity) {
         long fits = 0;
-        long tooMany = sum(room) / copies + 1;
+        long tooMany = sum(capacity) / copies + 1;
         while (tooMany - fits > 1) {
             long middle = fits + (tooMany - fits) / 2;
-            if (takes(middle, copies, room)) {
+            if (canStore(middle, copies, capacity)) {
                 fits = middle;
             } else {
                 tooMany = middle;
@@ -63,10 +63,10 @@ final class Volumes {
         return fits;
     }
 
-    private boolean takes(long bytes, int copies, ToLongFunction<Volume> room) {
+    private boolean canStore(long bytes, int copies, ToLongFunction<Volume> capacity) {
         long taken = 0;
         for (Volume volume : all) {
-            long free = room.applyAsLong(volume);
+            long free = capacity.applyAsLong(volume);
             taken += bytes > free / volume.nodes() ? free : bytes * volume.nodes();
         }
         return taken >= bytes * copies;

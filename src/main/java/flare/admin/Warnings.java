@@ -1,6 +1,6 @@
 package flare.admin;
 
-import flare.admin.doctor.LoneVoter;
+import flare.admin.doctor.SingleVoterRisk;
 import flare.admin.json.NodeStatus;
 import flare.admin.json.Status;
 import flare.metadata.ClusterState;
@@ -23,12 +23,13 @@ final class Warnings {
                 .map(node -> URI.create(node.url()))
                 .toList();
         int copies = cluster.map(state -> state.settings().wantedCopies()).orElse(1);
-        Optional<String> lone = LoneVoter.risk(metadata.status().voters().size(), copies, urls)
-                .map(risk -> risk + ". " + LoneVoter.WAY_OUT);
+        Optional<String> singleVoter = SingleVoterRisk.risk(
+                        metadata.status().voters().size(), copies, urls)
+                .map(risk -> risk + ". " + SingleVoterRisk.REMEDY);
         Optional<String> shortage = metadata.shortage()
-                .map(why -> "this process rejects new data, but still serves reads and deletes: " + why);
+                .map(reason -> "this process rejects new data, but still serves reads and deletes: " + reason);
         Optional<String> diskLoss = DiskLossRisk.warning(copies, nodes);
-        return Stream.of(lone.stream(), shortage.stream(), keys.warnings().stream(), diskLoss.stream())
+        return Stream.of(singleVoter.stream(), shortage.stream(), keys.warnings().stream(), diskLoss.stream())
                 .flatMap(Function.identity())
                 .toList();
     }

@@ -1,7 +1,7 @@
 package flare.cli;
 
 import flare.admin.json.AdminJson;
-import flare.admin.json.Refusal;
+import flare.admin.json.ErrorBody;
 import flare.admin.json.Status;
 import flare.io.SecretFile;
 import java.io.IOException;
@@ -152,7 +152,7 @@ final class AdminConnection {
     /** Like {@link #post}, for slow operations. They send status 200 early, so the body may still be an error. */
     <T> T postAndWait(String path, Class<T> type, Printer<T> printer) {
         byte[] answer = post(path);
-        String error = read(answer, Refusal.class).error();
+        String error = read(answer, ErrorBody.class).error();
         if (error != null) {
             throw new CommandFailedException(ExitCode.FAILURE, error);
         }
@@ -347,7 +347,7 @@ final class AdminConnection {
 
     private String errorMessage(int status, byte[] body) {
         try {
-            return AdminJson.read(body, Refusal.class).error();
+            return AdminJson.read(body, ErrorBody.class).error();
         } catch (IOException e) {
             return admin + " is not a Flare admin API (HTTP status " + status + ").";
         }

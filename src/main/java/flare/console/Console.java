@@ -1,7 +1,7 @@
 package flare.console;
 
-import flare.admin.http.ClusterAnswers;
-import flare.admin.json.Refusal;
+import flare.admin.http.LeaderProxy;
+import flare.admin.json.ErrorBody;
 import flare.config.Settings;
 import flare.http.ClientAddressResolver;
 import flare.http.GuardHeaders;
@@ -72,7 +72,7 @@ public final class Console {
      * @param boundPort the port of the S3 endpoint
      */
     public record Server(
-            S3Endpoint objects, ClusterAnswers admin, Optional<Logins> logins, Supplier<UUID> cluster, int boundPort) {}
+            S3Endpoint objects, LeaderProxy admin, Optional<Logins> logins, Supplier<UUID> cluster, int boundPort) {}
 
     private final ActorSystem<?> system;
     private final Settings settings;
@@ -306,6 +306,6 @@ public final class Console {
             }
             message += " (request " + id + ")";
         }
-        return ConsoleResponses.withSecurityHeaders(ConsoleResponses.error(Refusal.statusOf(known.fault()), message));
+        return ConsoleResponses.withSecurityHeaders(ConsoleResponses.error(ErrorBody.statusOf(known.fault()), message));
     }
 }

@@ -68,7 +68,7 @@ record ConsoleRequest(HttpRequest http, Headers headers, RawTarget target, Strin
         if (method().equals("OPTIONS")) {
             throw new ConsoleException(405, "The console does not support cross-origin requests");
         }
-        boolean local = AdminAccess.isAskedAsHere(http);
+        boolean local = AdminAccess.isAddressedToLoopback(http);
         if (open && !local) {
             throw new ConsoleException(
                     403,

@@ -1,7 +1,7 @@
 package flare.console;
 
 import flare.admin.json.AdminJson;
-import flare.admin.json.Refusal;
+import flare.admin.json.ErrorBody;
 import flare.model.FlareException;
 import flare.model.PercentCode;
 import java.util.List;
@@ -59,7 +59,7 @@ final class ConsoleResponses {
     }
 
     static HttpResponse error(int status, String message) {
-        return json(status, new Refusal(message));
+        return json(status, new ErrorBody(message));
     }
 
     /** Adds the security headers. This is the last step for every response except static files. */

@@ -7,8 +7,8 @@ import flare.admin.doctor.Doctor;
 import flare.admin.http.AdminAccess;
 import flare.admin.http.AdminBody;
 import flare.admin.http.AdminPort;
-import flare.admin.http.ClusterAnswers;
-import flare.admin.http.Scrape;
+import flare.admin.http.LeaderProxy;
+import flare.admin.http.MetricsExporter;
 import flare.config.Settings;
 import flare.console.Console;
 import flare.console.UnreadableRequests;
@@ -44,9 +44,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class AdminServer {
 
-    private static final Duration BIND_LIMIT = Duration.ofSeconds(20);
+    private static final Duration BIND_TIMEOUT = Duration.ofSeconds(20);
     /** Generous, because proxies and monitors hold connections open and a health check must always get one. */
-    private static final int CONNECTIONS = 2048;
+    private static final int MAX_CONNECTIONS = 2048;
 
     private static final Duration SILENCE = Duration.ofSeconds(10);
     /** Slow responses send keep-alive bytes, so they do not reach this timeout. */
@@ -58,9 +58,9 @@ final class AdminServer {
     private final AtomicReference<@Nullable AdminPort> port = new AtomicReference<>();
     private Optional<HttpServer> server = Optional.empty();
     private Cancellable history = Cancellable.alreadyCancelled();
-    private volatile @Nullable Scrape scrape;
+    private volatile @Nullable MetricsExporter scrape;
     private volatile @Nullable Console console;
-    private volatile @Nullable PeerCalls others;
+    private volatile @Nullable PeerCalls peerCalls;
 
     AdminServer(ActorSystem<?> system, Settings settings, Metrics metrics) {
         this.system = system;
@@ -71,7 +71,7 @@ final class AdminServer {
     /** @param certificate if present, the port also accepts HTTPS */
     URI open(LocalProcess process, Doctor doctor, LocalDisks disks, Optional<ServedCertificate> certificate) {
         // Created only once, because a gauge stays bound to the instance that registered it first.
-        scrape = new Scrape(metrics, settings.admin().bucketMetrics(), disks::status);
+        scrape = new MetricsExporter(metrics, settings.admin().bucketMetrics(), disks::status);
         port.set(new AdminPort(system, access(), process, doctor, scrape));
         String bind = settings.node().bind();
         HttpServer bound = ListenPort.ADMIN.bound(
@@ -80,12 +80,12 @@ final class AdminServer {
                         system,
                         new HttpServer.Listening(
                                 new InetSocketAddress(bind, settings.admin().port()),
-                                new HttpServer.Limits(CONNECTIONS, IDLE_TIMEOUT, SILENCE),
+                                new HttpServer.Limits(MAX_CONNECTIONS, IDLE_TIMEOUT, SILENCE),
                                 S3EndpointSettings.asSent(ServerSettings.create(system.classicSystem()))
                                         .withParsingErrorHandler(UnreadableRequests.class.getName()),
                                 certificate.map(OptionalTls::new)),
-                        this::answer),
-                BIND_LIMIT);
+                        this::handle),
+                BIND_TIMEOUT);
         server = Optional.of(bound);
         history = system.scheduler()
                 .scheduleWithFixedDelay(
@@ -109,32 +109,32 @@ final class AdminServer {
     /** Starts to serve calls from other API processes and, if it is enabled, the console. */
     void serveConsole(ApiRole.Started api, Supplier<UUID> cluster, ClusterSecret secret, ShutdownStack closing) {
         PeerCalls peers = new PeerCalls(secret, cluster, api.peer());
-        others = peers;
+        peerCalls = peers;
         if (settings.console().enabled()) {
-            Console made = new Console(
+            Console created = new Console(
                     system,
                     settings,
                     new Console.Server(
                             api.objects(),
-                            new ClusterAnswers(system, routes(), peers),
+                            new LeaderProxy(system, routes(), peers),
                             api.logins(),
                             cluster,
                             api.objectPort()));
             Duration limit = settings.node().shutdownLimit();
-            closing.add("console", () -> Await.stopped(made.stop(limit), limit.plus(limit)));
-            console = made;
+            closing.add("console", () -> Await.stopped(created.stop(limit), limit.plus(limit)));
+            console = created;
         }
     }
 
-    private CompletionStage<HttpResponse> answer(HttpRequest request) {
-        PeerCalls peers = others;
-        if (peers != null && PeerCalls.isOne(request)) {
-            Optional<HttpResponse> refusal = peers.refusal(request);
-            if (refusal.isEmpty()) {
+    private CompletionStage<HttpResponse> handle(HttpRequest request) {
+        PeerCalls peers = peerCalls;
+        if (peers != null && PeerCalls.isPeerCall(request)) {
+            Optional<HttpResponse> rejection = peers.authorize(request);
+            if (rejection.isEmpty()) {
                 return routes().handleAuthorized(request);
             }
             AdminBody.discard(request, system);
-            return CompletableFuture.completedStage(refusal.get());
+            return CompletableFuture.completedStage(rejection.get());
         }
         Console open = console;
         if (open == null && settings.console().enabled() && settings.node().isApi() && Console.handles(request)) {

@@ -41,7 +41,7 @@ import org.apache.pekko.actor.typed.DispatcherSelector;
 /** Assembles the doctor's checks for the role of this process. */
 final class DoctorFactory {
 
-    private static final Duration CHECK_LIMIT = Duration.ofSeconds(20);
+    private static final Duration CHECK_TIMEOUT = Duration.ofSeconds(20);
     private static final Path SELF = Path.of("/proc/self");
 
     /** An allowance for libraries, logs, metadata tables and chunk files that are open for reading. */
@@ -60,7 +60,7 @@ final class DoctorFactory {
             NodesTls tls,
             DataRole data,
             ProcessStatus process) {
-        return new Doctor(machine(system, settings, secret, tls, data.places(), process), CHECK_LIMIT);
+        return new Doctor(localChecks(system, settings, secret, tls, data.places(), process), CHECK_TIMEOUT);
     }
 
     static Doctor ofCluster(
@@ -70,53 +70,53 @@ final class DoctorFactory {
             NodesTls tls,
             DataRole data,
             ProcessStatus process,
-            Reach reach) {
-        List<CheckedDirectory> places = new ArrayList<>();
-        places.add(new CheckedDirectory(
+            Reach services) {
+        List<CheckedDirectory> directories = new ArrayList<>();
+        directories.add(new CheckedDirectory(
                 "metadata",
                 settings.node().dataDir().resolve("meta"),
                 "flare.raft.reserve",
                 settings.raft().reserve()));
-        places.addAll(data.places());
-        List<Check> checks = machine(system, settings, secret, tls, places, process);
+        directories.addAll(data.places());
+        List<Check> checks = localChecks(system, settings, secret, tls, directories, process);
         checks.add(new RaftCheck(
-                reach.metadata(), reach.renamesDurable(), settings.raft().foundsAlone()));
+                services.metadata(), services.renamesDurable(), settings.raft().foundsAlone()));
         checks.add(new NodesCheck(
-                reach.metadata(),
-                () -> reach.nodeMap().nodes().stream()
-                        .map(view -> node(view, reach.dataNodes()))
+                services.metadata(),
+                () -> services.nodeMap().nodes().stream()
+                        .map(view -> node(view, services.dataNodes()))
                         .toList(),
                 settings.object().writeQuorum(),
                 Clock.systemUTC()));
-        checks.add(new EncryptionKeyCheck(reach.keys()));
-        checks.add(new ApiClocksCheck(reach.metadata(), Clock.systemUTC()));
+        checks.add(new EncryptionKeyCheck(services.keys()));
+        checks.add(new ApiClocksCheck(services.metadata(), Clock.systemUTC()));
         checks.add(new WeightsCheck(
-                () -> reach.metadata()
+                () -> services.metadata()
                         .read(new Query.GetCluster())
                         .thenApply(
                                 cluster -> cluster.map(state -> state.settings().wantedCopies())
                                         .orElse(1)),
-                reach.nodeMap()::nodes));
-        return new Doctor(checks, CHECK_LIMIT);
+                services.nodeMap()::nodes));
+        return new Doctor(checks, CHECK_TIMEOUT);
     }
 
-    private static List<Check> machine(
+    private static List<Check> localChecks(
             ActorSystem<?> system,
             Settings settings,
             Secrets.Loaded secret,
             NodesTls tls,
-            List<CheckedDirectory> places,
+            List<CheckedDirectory> directories,
             ProcessStatus process) {
         List<Check> checks = new ArrayList<>();
         checks.add(new ReadyCheck(process::notReadyReasons));
-        checks.add(new DiskCheck(places, system.dispatchers().lookup(DispatcherSelector.blocking())));
-        checks.add(new OpenFilesCheck(SELF, files(settings)));
+        checks.add(new DiskCheck(directories, system.dispatchers().lookup(DispatcherSelector.blocking())));
+        checks.add(new OpenFilesCheck(SELF, neededFiles(settings)));
         checks.add(new SecretCheck(secret.secret(), secret.file()));
         tls.certificate().ifPresent(used -> checks.add(new NodeCertificateCheck(used::state, Clock.systemUTC())));
         return checks;
     }
 
-    private static long files(Settings settings) {
+    private static long neededFiles(Settings settings) {
         long clients = settings.node().isApi() ? settings.http().maxConnections() : 0;
         int dirs = settings.data().dirs().size();
         long nodes = settings.node().isData() ? (dirs == 0 ? settings.data().nodes() : dirs) : 0;
@@ -130,27 +130,27 @@ final class DoctorFactory {
         return new NodeAnswer.Node(
                 view.node(),
                 unusable,
-                () -> ask(view, dataNodes),
+                () -> queryHealth(view, dataNodes),
                 dataNodes.isLocal(view.node().id())
                         ? Optional.empty()
-                        : Optional.of(() -> found(view, dataNodes).measureSyncs()));
+                        : Optional.of(() -> find(view, dataNodes).measureSyncs()));
     }
 
-    private static CompletionStage<NodeAnswer> ask(NodeView view, DataNodes dataNodes) {
-        return found(view, dataNodes)
+    private static CompletionStage<NodeAnswer> queryHealth(NodeView view, DataNodes dataNodes) {
+        return find(view, dataNodes)
                 .health()
                 .thenApply(health -> new NodeAnswer(
                         health.clockMillis(),
                         disk(health, dataNodes.isLocal(view.node().id())),
                         health.setAside()))
-                .exceptionallyCompose(failure -> CompletableFuture.failedStage(told(failure)));
+                .exceptionallyCompose(failure -> CompletableFuture.failedStage(translate(failure)));
     }
 
     /** Translates a data node's rejection, because the doctor package does not depend on {@link DataNodeException}. */
-    private static Throwable told(Throwable failure) {
+    private static Throwable translate(Throwable failure) {
         Throwable cause = FlareException.unwrap(failure);
-        return cause instanceof DataNodeException refusal && refusal.kind() == DataNodeException.Kind.REFUSED
-                ? new FlareException(Fault.ACCESS_DENIED, String.valueOf(refusal.getMessage()), refusal)
+        return cause instanceof DataNodeException error && error.kind() == DataNodeException.Kind.REFUSED
+                ? new FlareException(Fault.ACCESS_DENIED, String.valueOf(error.getMessage()), error)
                 : cause;
     }
 
@@ -164,7 +164,7 @@ final class DoctorFactory {
         return isFilling ? NodeAnswer.FILLING : health.disk().name().toLowerCase(Locale.ROOT);
     }
 
-    private static DataNode found(NodeView view, DataNodes dataNodes) {
+    private static DataNode find(NodeView view, DataNodes dataNodes) {
         return dataNodes
                 .find(view.node().id())
                 .orElseThrow(

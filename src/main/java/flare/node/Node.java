@@ -101,7 +101,7 @@ public final class Node implements AutoCloseable {
         RequiredFilesCheck files = RequiredFiles.start(system, metrics, closing);
         RequiredFiles.add(files, settings, secret, data);
         if (!settings.node().isApi()) {
-            LocalProcess process = LocalProcess.ofChunks(data.disks()::notReadyReasons);
+            LocalProcess process = LocalProcess.dataOnly(data.disks()::notReadyReasons);
             Doctor doctor = DoctorFactory.ofProcess(system, settings, secret, tls, data, process)
                     .with(files);
             URI adminPort = admin.open(process, doctor, data.disks(), Optional.empty());

@@ -2,7 +2,7 @@ package flare.node;
 
 import flare.admin.BackgroundWork;
 import flare.admin.DiskCheckLines;
-import flare.admin.ScrubAnswer;
+import flare.admin.ScrubStatuses;
 import flare.admin.json.DiskComparison;
 import flare.admin.json.LifecycleStatus;
 import flare.admin.json.RebalanceStatus;
@@ -29,28 +29,29 @@ import org.apache.pekko.actor.typed.ActorSystem;
 /** Adapts {@link Repair} to the admin API. */
 record RepairAdmin(Repair repair, ActorSystem<?> system) implements BackgroundWork {
 
-    private static final Set<String> REPAIRING = Set.of("heal", "node-watch", "orphan-sweep", "rebalance", "reclaim");
+    private static final Set<String> REPAIR_WORKERS =
+            Set.of("heal", "node-watch", "orphan-sweep", "rebalance", "reclaim");
 
-    private static final Duration RECLAIM_LIMIT = Duration.ofMinutes(5);
+    private static final Duration RECLAIM_TIMEOUT = Duration.ofMinutes(5);
 
     @Override
     public List<Pausable> pausable() {
         return List.of(
                 new Pausable(
                         "repair",
-                        () -> repair.control().report().thenApply(this::shown),
-                        () -> repair.control().pause().thenApply(this::shown),
-                        () -> repair.control().resume(false).thenApply(this::shown)),
+                        () -> repair.control().report().thenApply(this::toJson),
+                        () -> repair.control().pause().thenApply(this::toJson),
+                        () -> repair.control().resume(false).thenApply(this::toJson)),
                 new Pausable(
                         "scrub",
-                        () -> repair.scrub().report().thenApply(ScrubAnswer::of),
+                        () -> repair.scrub().report().thenApply(ScrubStatuses::of),
                         () -> controlScrub(WorkerAction.PAUSE),
                         () -> controlScrub(WorkerAction.RESUME)),
                 new Pausable(
                         "lifecycle",
-                        () -> repair.lifecycle().report().thenApply(RepairAdmin::shown),
-                        () -> repair.lifecycle().pause(true).thenApply(RepairAdmin::shown),
-                        () -> repair.lifecycle().pause(false).thenApply(RepairAdmin::shown)));
+                        () -> repair.lifecycle().report().thenApply(RepairAdmin::toJson),
+                        () -> repair.lifecycle().pause(true).thenApply(RepairAdmin::toJson),
+                        () -> repair.lifecycle().pause(false).thenApply(RepairAdmin::toJson)));
     }
 
     @Override
@@ -72,7 +73,7 @@ record RepairAdmin(Repair repair, ActorSystem<?> system) implements BackgroundWo
 
     @Override
     public CompletionStage<ReclaimResult> reclaimNow() {
-        return repair.reclaimNowAndWait(RECLAIM_LIMIT, system)
+        return repair.reclaimNowAndWait(RECLAIM_TIMEOUT, system)
                 .thenApply(report ->
                         new ReclaimResult(report.complete(), report.freedCopies(), report.orphans(), report.remains()));
     }
@@ -89,27 +90,27 @@ record RepairAdmin(Repair repair, ActorSystem<?> system) implements BackgroundWo
 
     @Override
     public CompletionStage<RebalanceStatus> rebalance() {
-        return repair.rebalance().report().thenApply(RepairAdmin::shown);
+        return repair.rebalance().report().thenApply(RepairAdmin::toJson);
     }
 
     @Override
-    public CompletionStage<RebalanceStatus> setRebalance(boolean wanted) {
-        return (wanted ? repair.rebalance().start() : repair.rebalance().cancel()).thenApply(RepairAdmin::shown);
+    public CompletionStage<RebalanceStatus> setRebalance(boolean enabled) {
+        return (enabled ? repair.rebalance().start() : repair.rebalance().cancel()).thenApply(RepairAdmin::toJson);
     }
 
     @Override
     public CompletionStage<RepairStatus> resumeWithOrphanSweep() {
-        return repair.control().resume(true).thenApply(this::shown);
+        return repair.control().resume(true).thenApply(this::toJson);
     }
 
-    private RepairStatus shown(RepairControl.Report report) {
+    private RepairStatus toJson(RepairControl.Report report) {
         return new RepairStatus(
                 report.paused() ? "paused" : "running",
                 report.lacking(),
                 report.pulling(),
                 report.freed(),
                 workers().stream()
-                        .filter(worker -> REPAIRING.contains(worker.name()))
+                        .filter(worker -> REPAIR_WORKERS.contains(worker.name()))
                         .toList());
     }
 
@@ -119,10 +120,10 @@ record RepairAdmin(Repair repair, ActorSystem<?> system) implements BackgroundWo
     }
 
     private CompletionStage<ScrubStatus> controlScrub(WorkerAction action) {
-        return repair.scrub().control(action).thenApply(ScrubAnswer::of);
+        return repair.scrub().control(action).thenApply(ScrubStatuses::of);
     }
 
-    private static LifecycleStatus shown(LifecycleReport report) {
+    private static LifecycleStatus toJson(LifecycleReport report) {
         return new LifecycleStatus(
                 report.state().name().toLowerCase(Locale.ROOT),
                 report.buckets(),
@@ -138,7 +139,7 @@ record RepairAdmin(Repair repair, ActorSystem<?> system) implements BackgroundWo
                         .orElse(null));
     }
 
-    private static RebalanceStatus shown(RebalanceReport report) {
+    private static RebalanceStatus toJson(RebalanceReport report) {
         return new RebalanceStatus(
                 report.state().name().toLowerCase(Locale.ROOT),
                 report.nodes().stream()

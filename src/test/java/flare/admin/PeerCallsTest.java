@@ -26,7 +26,7 @@ class PeerCallsTest {
     private final PeerCalls calls = new PeerCalls(SECRET, () -> CLUSTER, "a", clock);
 
     private Optional<HttpResponse> refusal(String method, String target, String token) {
-        return calls.refusal(HttpRequest.create(target)
+        return calls.authorize(HttpRequest.create(target)
                 .withMethod(HttpMethods.lookup(method).orElseThrow())
                 .addHeader(RawHeader.create(GuardHeaders.RAW_TARGET, target))
                 .addHeader(RawHeader.create(NodeToken.HEADER, token)));

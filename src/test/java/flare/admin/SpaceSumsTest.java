@@ -85,9 +85,9 @@ class SpaceSumsTest {
         assertThat(shared.raw().totalBytes()).isEqualTo(100);
         assertThat(shared.raw().freeBytes()).isEqualTo(45);
         assertThat(shared.raw().trashBytes()).isEqualTo(4);
-        assertThat(shared.room()).isEqualTo(new SpaceTotals.Room(2, 47, 20));
+        assertThat(shared.room()).isEqualTo(new SpaceTotals.Capacity(2, 47, 20));
         SpaceTotals unknown = of(2, node(1, "active", true, 45, 100, ""), node(2, "active", true, 45, 100, ""));
-        assertThat(unknown.room()).isEqualTo(new SpaceTotals.Room(2, 95, 40));
+        assertThat(unknown.room()).isEqualTo(new SpaceTotals.Capacity(2, 95, 40));
     }
 
     @Test
@@ -100,7 +100,7 @@ class SpaceSumsTest {
                 node(4, "lost", false, 45, 45, "v4"),
                 node(5, "active", false, -1, -1, ""));
         assertThat(totals.raw()).isEqualTo(new SpaceTotals.Raw(135, 135, 15, 40, 0, 0, 8, 1));
-        assertThat(totals.room()).isEqualTo(new SpaceTotals.Room(1, 80, 40));
+        assertThat(totals.room()).isEqualTo(new SpaceTotals.Capacity(1, 80, 40));
         assertThat(totals.stored().bytes()).isEqualTo(6);
     }
 }

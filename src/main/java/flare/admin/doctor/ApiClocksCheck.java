@@ -25,7 +25,7 @@ import java.util.concurrent.CompletionStage;
  */
 public final class ApiClocksCheck implements Check {
 
-    private static final Duration ANSWER_LIMIT = Duration.ofSeconds(3);
+    private static final Duration TIMEOUT = Duration.ofSeconds(3);
     private static final long HALF_A_SECOND_MILLIS = 500;
 
     private final Metadata metadata;
@@ -42,8 +42,8 @@ public final class ApiClocksCheck implements Check {
     }
 
     @Override
-    public CompletionStage<List<Finding>> look() {
-        HttpClient client = HttpClient.newBuilder().connectTimeout(ANSWER_LIMIT).build();
+    public CompletionStage<List<Finding>> run() {
+        HttpClient client = HttpClient.newBuilder().connectTimeout(TIMEOUT).build();
         return metadata.read(new Query.ListSessions())
                 .thenCompose(sessions -> offsets(client, sessions.live()))
                 .thenCombine(metadata.read(new Query.GetTime()), this::findings);
@@ -75,20 +75,21 @@ public final class ApiClocksCheck implements Check {
     }
 
     private CompletionStage<Optional<Offset>> offset(HttpClient client, URI admin) {
-        HttpRequest question = HttpRequest.newBuilder(admin.resolve("/health/live"))
-                .timeout(ANSWER_LIMIT)
+        HttpRequest request = HttpRequest.newBuilder(admin.resolve("/health/live"))
+                .timeout(TIMEOUT)
                 .build();
-        long asked = clock.millis();
-        return client.sendAsync(question, BodyHandlers.discarding())
-                .handle((answer, failure) -> Optional.ofNullable(answer)
+        long sentMillis = clock.millis();
+        return client.sendAsync(request, BodyHandlers.discarding())
+                .handle((response, failure) -> Optional.ofNullable(response)
                         .flatMap(ApiClocksCheck::date)
                         .map(date -> new Offset(
-                                admin, date.toEpochMilli() + HALF_A_SECOND_MILLIS - (asked + clock.millis()) / 2)));
+                                admin,
+                                date.toEpochMilli() + HALF_A_SECOND_MILLIS - (sentMillis + clock.millis()) / 2)));
     }
 
-    private static Optional<Instant> date(HttpResponse<?> answer) {
+    private static Optional<Instant> date(HttpResponse<?> response) {
         try {
-            return answer.headers()
+            return response.headers()
                     .firstValue("Date")
                     .map(text -> Instant.from(DateTimeFormatter.RFC_1123_DATE_TIME.parse(text)));
         } catch (DateTimeException e) {

@@ -9,5 +9,5 @@ public interface Check {
     /** Returns the name under which findings are reported. */
     String name();
 
-    CompletionStage<List<Finding>> look();
+    CompletionStage<List<Finding>> run();
 }

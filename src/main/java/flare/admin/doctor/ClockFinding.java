@@ -12,10 +12,10 @@ final class ClockFinding {
 
     static final String NAME = "clock";
 
-    private static final Duration OFF = Duration.ofSeconds(5);
+    private static final Duration WARN_SKEW = Duration.ofSeconds(5);
 
     /** Beyond this skew, a request signed with one clock is rejected by a process with the other. */
-    private static final Duration FAR_OFF = Duration.ofMinutes(15);
+    private static final Duration FAIL_SKEW = Duration.ofMinutes(15);
 
     private ClockFinding() {}
 
@@ -23,12 +23,12 @@ final class ClockFinding {
     static Finding of(String subject, long offsetMillis) {
         String value = "clock is " + Math.abs(offsetMillis) + " ms " + (offsetMillis < 0 ? "behind" : "ahead of")
                 + " this process's clock";
-        String wayOut = "Synchronize the clocks of both machines, for example with chrony or systemd-timesyncd";
-        if (Math.abs(offsetMillis) > FAR_OFF.toMillis()) {
-            return Finding.fail(NAME, subject, value, wayOut);
+        String remedy = "Synchronize the clocks of both machines, for example with chrony or systemd-timesyncd";
+        if (Math.abs(offsetMillis) > FAIL_SKEW.toMillis()) {
+            return Finding.fail(NAME, subject, value, remedy);
         }
-        return Math.abs(offsetMillis) > OFF.toMillis()
-                ? Finding.warn(NAME, subject, value, wayOut)
+        return Math.abs(offsetMillis) > WARN_SKEW.toMillis()
+                ? Finding.warn(NAME, subject, value, remedy)
                 : Finding.ok(NAME, subject, value);
     }
 
@@ -41,7 +41,7 @@ final class ClockFinding {
         return Optional.of(new Finding(
                 NAME,
                 "metadata time",
-                ahead.compareTo(FAR_OFF) > 0 ? Severity.FAIL : Severity.WARN,
+                ahead.compareTo(FAIL_SKEW) > 0 ? Severity.FAIL : Severity.WARN,
                 metadataTime.truncatedTo(ChronoUnit.SECONDS) + " is " + Durations.format(ahead)
                         + " ahead of every clock: new objects get that date, and lifecycle rules are delayed until then",
                 "If the correct time is " + latestClock.truncatedTo(ChronoUnit.SECONDS)

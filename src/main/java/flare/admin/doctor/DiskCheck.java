@@ -32,13 +32,13 @@ public final class DiskCheck implements Check {
 
     private static final Set<String> IN_MEMORY = Set.of("tmpfs", "ramfs");
 
-    private final List<CheckedDirectory> places;
+    private final List<CheckedDirectory> directories;
     private final Executor executor;
     private final AtomicBoolean measuring = new AtomicBoolean();
 
     /** @param executor an executor whose threads may block */
-    public DiskCheck(List<CheckedDirectory> places, Executor executor) {
-        this.places = List.copyOf(places);
+    public DiskCheck(List<CheckedDirectory> directories, Executor executor) {
+        this.directories = List.copyOf(directories);
         this.executor = executor;
     }
 
@@ -48,26 +48,26 @@ public final class DiskCheck implements Check {
     }
 
     @Override
-    public CompletionStage<List<Finding>> look() {
+    public CompletionStage<List<Finding>> run() {
         if (!measuring.compareAndSet(false, true)) {
             throw new IllegalStateException("an earlier measurement is still running, so a disk is probably hung");
         }
-        return CompletableFuture.supplyAsync(this::measured, executor)
+        return CompletableFuture.supplyAsync(this::measure, executor)
                 .whenComplete((findings, failure) -> measuring.set(false));
     }
 
-    private List<Finding> measured() {
+    private List<Finding> measure() {
         List<Finding> findings = new ArrayList<>();
-        for (CheckedDirectory place : places) {
+        for (CheckedDirectory checked : directories) {
             try {
-                findings.add(syncs(place));
-                findings.add(space(place));
+                findings.add(syncs(checked));
+                findings.add(space(checked));
             } catch (IOException | UncheckedIOException e) {
                 findings.add(Finding.fail(
                         SYNC,
-                        subject(place),
+                        subject(checked),
                         "cannot write to the directory: " + e,
-                        Files.notExists(place.directory())
+                        Files.notExists(checked.directory())
                                 ? "The directory is missing. Mount its disk or move it back"
                                 : "Check the disk and the directory's permissions. If a data node's "
                                         + "disk has failed, run 'flare node lost' and replace the disk"));
@@ -76,8 +76,8 @@ public final class DiskCheck implements Check {
         return findings;
     }
 
-    private static Finding syncs(CheckedDirectory place) throws IOException {
-        return syncs(subject(place), SyncTimes.measure(place.directory()));
+    private static Finding syncs(CheckedDirectory checked) throws IOException {
+        return syncs(subject(checked), SyncTimes.measure(checked.directory()));
     }
 
     static Finding syncs(String subject, SyncTimes times) {
@@ -94,42 +94,42 @@ public final class DiskCheck implements Check {
         if (median.compareTo(SLOW) < 0) {
             return Finding.ok(SYNC, subject, value);
         }
-        String wayOut = "Every write waits for fsync. Use a dedicated disk with a write cache that survives power loss";
+        String remedy = "Every write waits for fsync. Use a dedicated disk with a write cache that survives power loss";
         return median.compareTo(TOO_SLOW) < 0
-                ? Finding.warn(SYNC, subject, value, wayOut)
-                : Finding.fail(SYNC, subject, value, wayOut);
+                ? Finding.warn(SYNC, subject, value, remedy)
+                : Finding.fail(SYNC, subject, value, remedy);
     }
 
-    private static Finding space(CheckedDirectory place) throws IOException {
-        FileStore store = Files.getFileStore(place.directory());
-        return space(place, store.getUsableSpace(), store.getTotalSpace());
+    private static Finding space(CheckedDirectory checked) throws IOException {
+        FileStore store = Files.getFileStore(checked.directory());
+        return space(checked, store.getUsableSpace(), store.getTotalSpace());
     }
 
-    static Finding space(CheckedDirectory place, long freeBytes, long totalBytes) {
+    static Finding space(CheckedDirectory checked, long freeBytes, long totalBytes) {
         double share = totalBytes == 0 ? 0 : (double) freeBytes / totalBytes;
         String value =
                 String.format(Locale.ROOT, "%.1f %% of %d GiB free", share * 100, Math.round(totalBytes / 0x1p30));
-        if (share >= 2 * place.reserve()) {
-            return Finding.ok(SPACE, subject(place), value);
+        if (share >= 2 * checked.reserve()) {
+            return Finding.ok(SPACE, subject(checked), value);
         }
-        return share >= place.reserve()
+        return share >= checked.reserve()
                 ? Finding.warn(
                         SPACE,
-                        subject(place),
+                        subject(checked),
                         value,
-                        "The disk stops accepting new data at " + place.reserve() * 100 + " % free (" + place.setting()
-                                + "). Add a disk or a node, or delete objects")
+                        "The disk stops accepting new data at " + checked.reserve() * 100 + " % free ("
+                                + checked.setting() + "). Add a disk or a node, or delete objects")
                 : Finding.fail(
                         SPACE,
-                        subject(place),
+                        subject(checked),
                         value,
-                        "The disk accepts no new data because less than " + place.reserve() * 100 + " % is free ("
-                                + place.setting()
+                        "The disk accepts no new data because less than " + checked.reserve() * 100 + " % is free ("
+                                + checked.setting()
                                 + "). Add a disk or a node, or delete objects and run 'flare reclaim'");
     }
 
-    private static String subject(CheckedDirectory place) {
-        return place.name() + " in " + place.directory();
+    private static String subject(CheckedDirectory checked) {
+        return checked.name() + " in " + checked.directory();
     }
 
     private static String millis(Duration duration) {

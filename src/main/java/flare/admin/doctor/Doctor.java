@@ -18,35 +18,35 @@ import org.jspecify.annotations.Nullable;
 public final class Doctor {
 
     private final List<Check> checks;
-    private final Duration limit;
-    private @Nullable CompletableFuture<DoctorReport> underWay;
+    private final Duration timeout;
+    private @Nullable CompletableFuture<DoctorReport> currentRun;
 
-    public Doctor(List<Check> checks, Duration limit) {
+    public Doctor(List<Check> checks, Duration timeout) {
         this.checks = List.copyOf(checks);
-        this.limit = limit;
+        this.timeout = timeout;
     }
 
     /** Returns a doctor that also runs this check. */
-    public Doctor with(Check another) {
+    public Doctor with(Check check) {
         List<Check> all = new ArrayList<>(checks);
-        all.add(another);
-        return new Doctor(all, limit);
+        all.add(check);
+        return new Doctor(all, timeout);
     }
 
     /** Never fails. */
-    public synchronized CompletionStage<DoctorReport> examine() {
-        CompletableFuture<DoctorReport> begun = underWay;
-        if (begun == null || begun.isDone()) {
-            begun = begin();
-            underWay = begun;
+    public synchronized CompletionStage<DoctorReport> run() {
+        CompletableFuture<DoctorReport> run = currentRun;
+        if (run == null || run.isDone()) {
+            run = runAll();
+            currentRun = run;
         }
-        return begun.copy();
+        return run.copy();
     }
 
-    private CompletableFuture<DoctorReport> begin() {
+    private CompletableFuture<DoctorReport> runAll() {
         CompletableFuture<List<Finding>> all = CompletableFuture.completedFuture(new ArrayList<>());
         for (Check check : checks) {
-            all = all.thenCombine(looked(check), (list, found) -> {
+            all = all.thenCombine(runWithTimeout(check), (list, found) -> {
                 list.addAll(found);
                 return list;
             });
@@ -54,11 +54,11 @@ public final class Doctor {
         return all.thenApply(DoctorReport::of);
     }
 
-    private CompletableFuture<List<Finding>> looked(Check check) {
-        return started(check)
+    private CompletableFuture<List<Finding>> runWithTimeout(Check check) {
+        return start(check)
                 .toCompletableFuture()
                 .copy()
-                .orTimeout(limit.toMillis(), TimeUnit.MILLISECONDS)
+                .orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS)
                 .exceptionally(failure -> List.of(Finding.fail(
                         check.name(),
                         "",
@@ -66,9 +66,9 @@ public final class Doctor {
                         "This check could not be completed. See the other findings or the log for the cause")));
     }
 
-    private static CompletionStage<List<Finding>> started(Check check) {
+    private static CompletionStage<List<Finding>> start(Check check) {
         try {
-            return check.look();
+            return check.run();
         } catch (RuntimeException e) {
             return CompletableFuture.failedFuture(e);
         }
@@ -77,7 +77,7 @@ public final class Doctor {
     private String reason(Throwable failure) {
         Throwable cause = FlareException.unwrap(failure);
         return cause instanceof TimeoutException
-                ? "timed out after " + Durations.format(limit)
+                ? "timed out after " + Durations.format(timeout)
                 : cause.getMessage() == null ? cause.toString() : cause.getMessage();
     }
 }

@@ -23,7 +23,7 @@ public final class EncryptionKeyCheck implements Check {
     }
 
     @Override
-    public CompletionStage<List<Finding>> look() {
+    public CompletionStage<List<Finding>> run() {
         return keys.state().thenApply(EncryptionKeyCheck::of);
     }
 

@@ -10,9 +10,9 @@ import java.util.function.Supplier;
  * A data node's response to the doctor's health request.
  *
  * @param disk ok, filling, full, failed, or {@link #PACKS_NOT_READY}
- * @param setAside the number of corrupt copies that the node has quarantined
+ * @param quarantined the number of corrupt copies that the node has quarantined
  */
-public record NodeAnswer(long clockMillis, String disk, long setAside) {
+public record NodeAnswer(long clockMillis, String disk, long quarantined) {
 
     /** The disk's free space is less than twice its reserve. */
     public static final String FILLING = "filling";
@@ -29,6 +29,6 @@ public record NodeAnswer(long clockMillis, String disk, long setAside) {
     public record Node(
             NodeInfo info,
             Optional<String> unusable,
-            Supplier<CompletionStage<NodeAnswer>> ask,
+            Supplier<CompletionStage<NodeAnswer>> health,
             Optional<Supplier<CompletionStage<SyncTimes>>> measure) {}
 }

@@ -15,7 +15,7 @@ public final class NodeCertificateCheck implements Check {
     private static final String NAME = "node certificate";
     private static final String RENEW =
             "Replace the files in flare.nodes-tls with a new certificate. No restart is needed";
-    private static final Duration SOON = Duration.ofDays(7);
+    private static final Duration WARN_BEFORE_EXPIRY = Duration.ofDays(7);
 
     private final Supplier<State> state;
     private final Clock clock;
@@ -31,33 +31,36 @@ public final class NodeCertificateCheck implements Check {
     }
 
     @Override
-    public CompletionStage<List<Finding>> look() {
-        return CompletableFuture.completedFuture(List.of(found(state.get())));
+    public CompletionStage<List<Finding>> run() {
+        return CompletableFuture.completedFuture(List.of(evaluate(state.get())));
     }
 
-    private Finding found(State used) {
+    private Finding evaluate(State certificate) {
         Instant now = clock.instant();
-        if (now.isAfter(used.notAfter())) {
+        if (now.isAfter(certificate.notAfter())) {
             return Finding.fail(
                     NAME,
-                    used.subject(),
-                    "expired on " + used.notAfter() + ", so other nodes reject it" + problem(used),
+                    certificate.subject(),
+                    "expired on " + certificate.notAfter() + ", so other nodes reject it" + problem(certificate),
                     RENEW);
         }
-        String until = "valid until " + used.notAfter();
-        if (used.problem().isPresent()) {
+        String until = "valid until " + certificate.notAfter();
+        if (certificate.problem().isPresent()) {
             return Finding.warn(
                     NAME,
-                    used.subject(),
-                    until + problem(used),
+                    certificate.subject(),
+                    until + problem(certificate),
                     "Fix the certificate and key files, or the next start of this process will fail");
         }
-        return now.isAfter(used.notAfter().minus(SOON))
-                ? Finding.warn(NAME, used.subject(), until, RENEW)
-                : Finding.ok(NAME, used.subject(), until);
+        return now.isAfter(certificate.notAfter().minus(WARN_BEFORE_EXPIRY))
+                ? Finding.warn(NAME, certificate.subject(), until, RENEW)
+                : Finding.ok(NAME, certificate.subject(), until);
     }
 
-    private static String problem(State used) {
-        return used.problem().map(why -> "; the files cannot be loaded: " + why).orElse("");
+    private static String problem(State certificate) {
+        return certificate
+                .problem()
+                .map(why -> "; the files cannot be loaded: " + why)
+                .orElse("");
     }
 }

@@ -29,8 +29,8 @@ public final class NodesCheck implements Check {
 
     private static final String NAME = "data node";
     private static final String COPIES = "copies";
-    private static final String UNANSWERED = "does not respond: ";
-    private static final Duration ANSWER_LIMIT = Duration.ofSeconds(5);
+    private static final String NO_RESPONSE = "does not respond: ";
+    private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
     private final Metadata metadata;
     private final Supplier<List<NodeAnswer.Node>> nodes;
@@ -51,7 +51,7 @@ public final class NodesCheck implements Check {
     }
 
     @Override
-    public CompletionStage<List<Finding>> look() {
+    public CompletionStage<List<Finding>> run() {
         List<NodeAnswer.Node> all = nodes.get().stream()
                 .filter(node -> node.info().state() != NodeState.REMOVED)
                 .toList();
@@ -62,8 +62,8 @@ public final class NodesCheck implements Check {
                     return found;
                 });
         for (NodeAnswer.Node node : all) {
-            findings = findings.thenCombine(asked(node), (before, more) -> {
-                before.addAll(more);
+            findings = findings.thenCombine(checkNode(node), (before, added) -> {
+                before.addAll(added);
                 return before;
             });
         }
@@ -121,7 +121,7 @@ public final class NodesCheck implements Check {
         return different > 1 && different < machines.size();
     }
 
-    private CompletionStage<List<Finding>> asked(NodeAnswer.Node node) {
+    private CompletionStage<List<Finding>> checkNode(NodeAnswer.Node node) {
         String subject = node.info().id() + " at " + node.info().url();
         if (node.info().state() == NodeState.LOST) {
             return CompletableFuture.completedFuture(List.of(Finding.warn(
@@ -131,14 +131,14 @@ public final class NodesCheck implements Check {
                     "Restart the node if possible. Otherwise, wait until repair has finished and run 'flare"
                             + " node remove " + node.info().id() + "'")));
         }
-        long asked = clock.millis();
-        CompletionStage<List<Finding>> findings = limited(node.ask()).handle((answer, failure) -> {
-            if (answer == null) {
+        long sentMillis = clock.millis();
+        CompletionStage<List<Finding>> findings = withTimeout(node.health()).handle((report, failure) -> {
+            if (report == null) {
                 return List.of(Finding.fail(
                         NAME,
                         subject,
-                        UNANSWERED + reason(failure),
-                        refuses(failure)
+                        NO_RESPONSE + reason(failure),
+                        isRejection(failure)
                                 ? "The node rejected the request. If its secret differs, give both "
                                         + "processes the same flare.cluster-secret. If another node is at "
                                         + "this address, check the address and the mount. If its disk is "
@@ -147,24 +147,24 @@ public final class NodesCheck implements Check {
                                 : "Start the node or check the network. If its disk is gone, run " + "'flare node lost "
                                         + node.info().id() + "'"));
             }
-            return findings(node, subject, answer, answer.clockMillis() - (asked + clock.millis()) / 2);
+            return findings(node, subject, report, report.clockMillis() - (sentMillis + clock.millis()) / 2);
         });
         return node.measure().isEmpty()
                 ? findings
                 : findings.thenCombine(
-                        measured(subject, node.measure().get()),
-                        (before, syncs) -> before.stream().anyMatch(NodesCheck::isUnanswered)
+                        measureFsync(subject, node.measure().get()),
+                        (before, syncs) -> before.stream().anyMatch(NodesCheck::isUnresponsive)
                                 ? before
                                 : Stream.concat(before.stream(), Stream.of(syncs))
                                         .toList());
     }
 
-    private static boolean isUnanswered(Finding finding) {
-        return finding.value().startsWith(UNANSWERED);
+    private static boolean isUnresponsive(Finding finding) {
+        return finding.value().startsWith(NO_RESPONSE);
     }
 
-    private static CompletionStage<Finding> measured(String subject, Supplier<CompletionStage<SyncTimes>> measure) {
-        return limited(measure)
+    private static CompletionStage<Finding> measureFsync(String subject, Supplier<CompletionStage<SyncTimes>> measure) {
+        return withTimeout(measure)
                 .handle((times, failure) -> times == null
                         ? Finding.warn(
                                 DiskCheck.SYNC,
@@ -174,35 +174,32 @@ public final class NodesCheck implements Check {
                         : DiskCheck.syncs("data node " + subject, times));
     }
 
-    private static <T> CompletionStage<T> limited(Supplier<CompletionStage<T>> question) {
+    private static <T> CompletionStage<T> withTimeout(Supplier<CompletionStage<T>> request) {
         try {
-            return question.get()
-                    .toCompletableFuture()
-                    .copy()
-                    .orTimeout(ANSWER_LIMIT.toMillis(), TimeUnit.MILLISECONDS);
+            return request.get().toCompletableFuture().copy().orTimeout(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
         } catch (RuntimeException e) {
             return CompletableFuture.failedFuture(e);
         }
     }
 
-    private static List<Finding> findings(NodeAnswer.Node node, String subject, NodeAnswer answer, long offsetMillis) {
+    private static List<Finding> findings(NodeAnswer.Node node, String subject, NodeAnswer report, long offsetMillis) {
         List<Finding> findings = new ArrayList<>();
-        findings.add(state(node, subject, answer));
+        findings.add(state(node, subject, report));
         findings.add(ClockFinding.of(subject, offsetMillis));
-        if (answer.setAside() > 0) {
+        if (report.quarantined() > 0) {
             findings.add(Finding.warn(
                     NAME,
                     subject,
-                    answer.setAside() + " corrupt copies are quarantined",
+                    report.quarantined() + " corrupt copies are quarantined",
                     "Check the disk (smartctl). Delete the node's .corrupt files after repair has finished"));
         }
         return findings;
     }
 
-    private static Finding state(NodeAnswer.Node node, String subject, NodeAnswer answer) {
-        String state = node.info().state().name().toLowerCase(Locale.ROOT) + ", disk " + answer.disk();
-        return switch (answer.disk()) {
-            case "failed" -> Finding.fail(NAME, subject, state, wayOutOfAFailedDisk(node.info()));
+    private static Finding state(NodeAnswer.Node node, String subject, NodeAnswer report) {
+        String state = node.info().state().name().toLowerCase(Locale.ROOT) + ", disk " + report.disk();
+        return switch (report.disk()) {
+            case "failed" -> Finding.fail(NAME, subject, state, failedDiskRemedy(node.info()));
             case "full" -> Finding.fail(NAME, subject, state, "Add a node, or delete objects and run 'flare reclaim'");
             case NodeAnswer.PACKS_NOT_READY ->
                 Finding.fail(
@@ -210,11 +207,11 @@ public final class NodesCheck implements Check {
                         subject,
                         state,
                         "Wait until the node has loaded its pack index. If this persists, see the node's log");
-            default -> used(node, subject, state, answer.disk().equals(NodeAnswer.FILLING));
+            default -> usability(node, subject, state, report.disk().equals(NodeAnswer.FILLING));
         };
     }
 
-    private static Finding used(NodeAnswer.Node node, String subject, String state, boolean filling) {
+    private static Finding usability(NodeAnswer.Node node, String subject, String state, boolean filling) {
         if (node.info().state() != NodeState.ACTIVE) {
             return Finding.ok(NAME, subject, state);
         }
@@ -235,7 +232,7 @@ public final class NodesCheck implements Check {
                 : Finding.ok(NAME, subject, state);
     }
 
-    private static String wayOutOfAFailedDisk(NodeInfo node) {
+    private static String failedDiskRemedy(NodeInfo node) {
         String copies = node.state() == NodeState.DRAINING
                 ? "Its copies are being recreated on other nodes"
                 : "Its copies will be recreated on other nodes after flare.repair.drain-after, or "
@@ -243,10 +240,10 @@ public final class NodesCheck implements Check {
         return copies + "; " + NodeView.failedDiskInstructions(node.id()) + ". A replacement disk joins as a new node";
     }
 
-    private static boolean refuses(@Nullable Throwable failure) {
+    private static boolean isRejection(@Nullable Throwable failure) {
         return failure != null
-                && FlareException.unwrap(failure) instanceof FlareException refused
-                && refused.fault() == Fault.ACCESS_DENIED;
+                && FlareException.unwrap(failure) instanceof FlareException error
+                && error.fault() == Fault.ACCESS_DENIED;
     }
 
     private static String reason(@Nullable Throwable failure) {

@@ -18,7 +18,7 @@ public final class OpenFilesCheck implements Check {
     private static final Pattern LIMIT = Pattern.compile("^Max open files +(\\d+|unlimited) ", Pattern.MULTILINE);
 
     /** Above this fraction of the limit, the next burst of connections may fail. */
-    private static final double NEARLY_ALL = 0.8;
+    private static final double FAIL_FRACTION = 0.8;
 
     private final Path self;
     private final long needed;
@@ -38,11 +38,11 @@ public final class OpenFilesCheck implements Check {
     }
 
     @Override
-    public CompletionStage<List<Finding>> look() {
-        return CompletableFuture.completedFuture(List.of(found()));
+    public CompletionStage<List<Finding>> run() {
+        return CompletableFuture.completedFuture(List.of(evaluate()));
     }
 
-    private Finding found() {
+    private Finding evaluate() {
         if (!Files.exists(self.resolve("limits"))) {
             return Finding.ok(NAME, "this process", "not reported by this operating system");
         }
@@ -52,30 +52,30 @@ public final class OpenFilesCheck implements Check {
                 return Finding.ok(NAME, "this process", "not reported by this operating system");
             }
             long limit = limits.group(1).equals("unlimited") ? Long.MAX_VALUE : Long.parseLong(limits.group(1));
-            return found(limit, open());
+            return evaluate(limit, countOpen());
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
     }
 
-    private long open() throws IOException {
+    private long countOpen() throws IOException {
         try (Stream<Path> files = Files.list(self.resolve("fd"))) {
             return files.count();
         }
     }
 
-    private Finding found(long limit, long open) {
+    private Finding evaluate(long limit, long open) {
         String value = open + " of " + (limit == Long.MAX_VALUE ? "unlimited" : limit);
-        String wayOut = "Raise the limit to at least " + needed + " (LimitNOFILE in the systemd unit, or ulimit -n)";
-        if (open > limit * NEARLY_ALL) {
-            return Finding.fail(NAME, "this process", value, wayOut);
+        String remedy = "Raise the limit to at least " + needed + " (LimitNOFILE in the systemd unit, or ulimit -n)";
+        if (open > limit * FAIL_FRACTION) {
+            return Finding.fail(NAME, "this process", value, remedy);
         }
         return limit < needed
                 ? Finding.warn(
                         NAME,
                         "this process",
                         value + "; the settings may need up to " + needed,
-                        wayOut + ", or lower flare.http.max-connections and flare.data.max-connections")
+                        remedy + ", or lower flare.http.max-connections and flare.data.max-connections")
                 : Finding.ok(NAME, "this process", value);
     }
 }

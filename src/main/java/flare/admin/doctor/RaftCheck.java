@@ -19,7 +19,7 @@ public final class RaftCheck implements Check {
     private static final String NAME = "metadata";
 
     /** A lag in log entries that equals one or two seconds in a busy cluster. */
-    private static final long FAR_BEHIND = 50_000;
+    private static final long MAX_LAG = 50_000;
 
     private final Metadata metadata;
     private final boolean renamesDurable;
@@ -41,14 +41,14 @@ public final class RaftCheck implements Check {
     }
 
     @Override
-    public CompletionStage<List<Finding>> look() {
+    public CompletionStage<List<Finding>> run() {
         return metadata.peers().list().thenCompose(peers -> {
             List<Finding> findings = new ArrayList<>();
             findings.add(leader(metadata.status()));
             peers.forEach(peer -> findings.add(peer(peer, metadata.status().peer())));
             findings.add(votes(metadata.status(), peers));
             if (foundsAlone && peers.stream().filter(RaftPeerView::voter).count() > 1) {
-                findings.add(namedAlone(metadata.status()));
+                findings.add(noOtherPeerConfigured(metadata.status()));
             }
             return metadata.read(new Query.GetCluster())
                     .thenCombine(metadata.read(new Query.ListNodes()), (cluster, nodes) -> {
@@ -91,7 +91,7 @@ public final class RaftCheck implements Check {
                     : Finding.warn(NAME, subject, "does not respond (not a voter)", restart);
         }
         String value = peer.role() + (peer.lag() < 0 ? "" : ", " + peer.lag() + " entries behind");
-        return peer.lag() > FAR_BEHIND
+        return peer.lag() > MAX_LAG
                 ? Finding.warn(
                         NAME,
                         subject,
@@ -109,9 +109,9 @@ public final class RaftCheck implements Check {
                 .filter(node -> node.state() != NodeState.REMOVED)
                 .map(NodeInfo::url)
                 .toList();
-        Optional<String> risk = LoneVoter.risk(voters, copies, urls);
+        Optional<String> risk = SingleVoterRisk.risk(voters, copies, urls);
         if (risk.isPresent()) {
-            return Finding.warn(NAME, "voters", risk.get(), LoneVoter.WAY_OUT);
+            return Finding.warn(NAME, "voters", risk.get(), SingleVoterRisk.REMEDY);
         }
         return voters > 0 && voters % 2 == 0
                 ? Finding.warn(
@@ -122,7 +122,7 @@ public final class RaftCheck implements Check {
                 : Finding.ok(NAME, "voters", Integer.toString(voters));
     }
 
-    private static Finding namedAlone(RaftStatus status) {
+    private static Finding noOtherPeerConfigured(RaftStatus status) {
         return Finding.warn(
                 NAME,
                 "settings of " + status.peer(),

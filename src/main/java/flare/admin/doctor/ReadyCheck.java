@@ -9,10 +9,10 @@ public final class ReadyCheck implements Check {
 
     private static final String NAME = "ready";
 
-    private final Supplier<CompletionStage<List<String>>> obstacles;
+    private final Supplier<CompletionStage<List<String>>> notReadyReasons;
 
-    public ReadyCheck(Supplier<CompletionStage<List<String>>> obstacles) {
-        this.obstacles = obstacles;
+    public ReadyCheck(Supplier<CompletionStage<List<String>>> notReadyReasons) {
+        this.notReadyReasons = notReadyReasons;
     }
 
     @Override
@@ -21,14 +21,14 @@ public final class ReadyCheck implements Check {
     }
 
     @Override
-    public CompletionStage<List<Finding>> look() {
-        return obstacles
+    public CompletionStage<List<Finding>> run() {
+        return notReadyReasons
                 .get()
-                .thenApply(sentences -> sentences.isEmpty()
+                .thenApply(reasons -> reasons.isEmpty()
                         ? List.of(Finding.ok(NAME, "this process", "yes"))
-                        : sentences.stream()
-                                .map(sentence -> Finding.fail(
-                                        NAME, "this process", sentence, "See the other findings for what to fix first"))
+                        : reasons.stream()
+                                .map(reason -> Finding.fail(
+                                        NAME, "this process", reason, "See the other findings for what to fix first"))
                                 .toList());
     }
 }

@@ -55,7 +55,7 @@ public final class RequiredFilesCheck implements Check {
     }
 
     @Override
-    public CompletionStage<List<Finding>> look() {
+    public CompletionStage<List<Finding>> run() {
         return CompletableFuture.supplyAsync(this::check, blocking);
     }
 

@@ -41,16 +41,16 @@ public final class SecretCheck implements Check {
     }
 
     @Override
-    public CompletionStage<List<Finding>> look() {
-        return CompletableFuture.completedFuture(List.of(file.map(this::found)
+    public CompletionStage<List<Finding>> run() {
+        return CompletableFuture.completedFuture(List.of(file.map(this::evaluate)
                 .orElseGet(() -> Finding.ok(
                         NAME,
                         "flare.cluster-secret",
-                        used() + "; set in the settings, so changing it requires a restart"))));
+                        describeSecrets() + "; set in the settings, so changing it requires a restart"))));
     }
 
     /** Describes the secrets by fingerprint, which lets operators compare processes without revealing a secret. */
-    private String used() {
+    private String describeSecrets() {
         List<String> fingerprints = secret.fingerprints();
         return "signing with " + fingerprints.get(0)
                 + (fingerprints.size() == 1
@@ -58,23 +58,24 @@ public final class SecretCheck implements Check {
                         : ", also accepted: " + String.join(", ", fingerprints.subList(1, fingerprints.size())));
     }
 
-    private Finding found(ClusterSecretFile watched) {
+    private Finding evaluate(ClusterSecretFile watched) {
         Path path = watched.file();
         if (watched.problem().isPresent()) {
             return Finding.warn(
                     NAME,
                     path.toString(),
-                    used() + "; the file cannot be loaded: " + watched.problem().get(),
+                    describeSecrets() + "; the file cannot be loaded: "
+                            + watched.problem().get(),
                     "Fix the file, or the next start of this process will fail");
         }
         try {
             Set<PosixFilePermission> permissions = EnumSet.noneOf(PosixFilePermission.class);
             permissions.addAll(Files.getPosixFilePermissions(path));
-            boolean byGroup = isReadByGroup(path);
+            boolean byGroup = needsGroupAccess(path);
             Set<PosixFilePermission> others =
                     EnumSet.copyOf(PosixFilePermissions.fromString(byGroup ? "----wxrwx" : "---rwxrwx"));
             others.retainAll(permissions);
-            String text = used() + "; " + PosixFilePermissions.toString(permissions);
+            String text = describeSecrets() + "; " + PosixFilePermissions.toString(permissions);
             return others.isEmpty()
                     ? Finding.ok(NAME, path.toString(), text)
                     : Finding.warn(
@@ -86,14 +87,14 @@ public final class SecretCheck implements Check {
                                     + "'. If others may have read the secret, change it (docs/security.md, Change the"
                                     + " cluster secret)");
         } catch (UnsupportedOperationException e) {
-            return Finding.ok(NAME, path.toString(), used() + "; the file system has no POSIX permissions");
+            return Finding.ok(NAME, path.toString(), describeSecrets() + "; the file system has no POSIX permissions");
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
     }
 
     /** Returns true if another user, such as root, owns the file, so that this process needs group access to it. */
-    private boolean isReadByGroup(Path path) throws IOException {
+    private boolean needsGroupAccess(Path path) throws IOException {
         boolean unknown = user.equals("?");
         return !unknown
                 && !user.equals("root")

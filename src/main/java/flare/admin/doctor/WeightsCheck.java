@@ -21,7 +21,7 @@ public final class WeightsCheck implements Check {
     private static final String NAME = "weight";
 
     /** A node is reported if its capacity per unit of weight is below this fraction of the cluster's average. */
-    private static final double MUCH_LESS = 0.5;
+    private static final double MIN_CAPACITY_FRACTION = 0.5;
 
     private final Supplier<CompletionStage<Integer>> copies;
     private final Supplier<List<NodeView>> nodes;
@@ -33,7 +33,7 @@ public final class WeightsCheck implements Check {
     }
 
     /** A node's part of its disk in bytes, and its share of the data in an arbitrary unit. */
-    private record Load(NodeView node, double room, double share) {}
+    private record Load(NodeView node, double capacity, double share) {}
 
     @Override
     public String name() {
@@ -41,7 +41,7 @@ public final class WeightsCheck implements Check {
     }
 
     @Override
-    public CompletionStage<List<Finding>> look() {
+    public CompletionStage<List<Finding>> run() {
         return copies.get().thenApply(this::findings);
     }
 
@@ -62,11 +62,11 @@ public final class WeightsCheck implements Check {
                         (double) view.space().totalBytes() / onVolume.getOrDefault(volume(view), 1L),
                         holdAll ? 1 : view.node().weight()))
                 .toList();
-        double average = roomForAShare(loads);
+        double average = capacityPerShare(loads);
         List<Load> small = loads.stream()
-                .filter(load -> load.room < MUCH_LESS * average * load.share)
+                .filter(load -> load.capacity < MIN_CAPACITY_FRACTION * average * load.share)
                 .toList();
-        double fair = roomForAShare(
+        double fair = capacityPerShare(
                 loads.stream().filter(load -> !small.contains(load)).toList());
         List<Finding> findings = new ArrayList<>();
         small.forEach(load -> findings.add(tooSmall(load, fair, holdAll)));
@@ -76,8 +76,8 @@ public final class WeightsCheck implements Check {
         return findings;
     }
 
-    private static double roomForAShare(List<Load> loads) {
-        return loads.stream().mapToDouble(Load::room).sum()
+    private static double capacityPerShare(List<Load> loads) {
+        return loads.stream().mapToDouble(Load::capacity).sum()
                 / loads.stream().mapToDouble(Load::share).sum();
     }
 
@@ -89,8 +89,8 @@ public final class WeightsCheck implements Check {
 
     private static Finding tooSmall(Load load, double fair, boolean holdsAll) {
         String id = load.node.node().id().toString();
-        long percent = Math.round(100 * load.room / (fair * load.share));
-        BigDecimal weight = new BigDecimal(load.room / fair).round(new MathContext(2));
+        long percent = Math.round(100 * load.capacity / (fair * load.share));
+        BigDecimal weight = new BigDecimal(load.capacity / fair).round(new MathContext(2));
         return Finding.warn(
                 NAME,
                 id + " at " + load.node.node().url(),

@@ -23,7 +23,7 @@ public final class AdminAccess {
         WEB_PAGE
     }
 
-    private static final Set<String> OF_NO_OTHER_PAGE = Set.of("none", "same-origin");
+    private static final Set<String> NOT_CROSS_SITE = Set.of("none", "same-origin");
 
     private final Optional<byte[]> token;
     private final boolean loopback;
@@ -38,30 +38,30 @@ public final class AdminAccess {
         if (token.isEmpty()) {
             return !loopback ? Verdict.CLOSED : isFromWebPage(request) ? Verdict.WEB_PAGE : Verdict.GRANTED;
         }
-        boolean shown = request.getHeader("authorization")
+        boolean valid = request.getHeader("authorization")
                 .map(header -> header.value())
                 .filter(value -> value.regionMatches(true, 0, "Bearer ", 0, "Bearer ".length()))
                 .map(value ->
                         SecretFile.clean(value.substring("Bearer ".length())).getBytes(StandardCharsets.UTF_8))
                 .filter(candidate -> MessageDigest.isEqual(candidate, token.get()))
                 .isPresent();
-        return shown ? Verdict.GRANTED : Verdict.TOKEN_REQUIRED;
+        return valid ? Verdict.GRANTED : Verdict.TOKEN_REQUIRED;
     }
 
     /** Treats any page as foreign, because the admin API has none. A URL typed into the browser is allowed. */
     private static boolean isFromWebPage(HttpRequest request) {
         return request.getHeader("origin").isPresent()
                 || request.getHeader("sec-fetch-site")
-                        .filter(site -> !OF_NO_OTHER_PAGE.contains(site.value()))
+                        .filter(site -> !NOT_CROSS_SITE.contains(site.value()))
                         .isPresent()
-                || !isAskedAsHere(request);
+                || !isAddressedToLoopback(request);
     }
 
     /**
      * Returns true if the request's host is {@code localhost} or a loopback address. Any other name may belong to a web
      * page whose owner made it resolve to this machine (DNS rebinding), which would pass the same-origin check.
      */
-    public static boolean isAskedAsHere(HttpRequest request) {
+    public static boolean isAddressedToLoopback(HttpRequest request) {
         Host host = request.getUri().host();
         if (host.isNamedHost()) {
             return host.address().equalsIgnoreCase("localhost");

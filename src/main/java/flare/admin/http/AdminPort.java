@@ -35,12 +35,13 @@ public final class AdminPort extends AllDirectives {
     private final org.apache.pekko.japi.function.Function<HttpRequest, CompletionStage<HttpResponse>> handler;
 
     /** Creates the admin API of a running API process. */
-    public AdminPort(ActorSystem<?> system, AdminAccess access, ApiProcess api, Doctor doctor, Scrape scrape) {
+    public AdminPort(ActorSystem<?> system, AdminAccess access, ApiProcess api, Doctor doctor, MetricsExporter scrape) {
         this(system, access, new ProcessRoutes(api.status(), doctor, scrape), clusterRoutes(api, system));
     }
 
     /** Creates the admin API of a process without metadata, which rejects every request about the cluster. */
-    public AdminPort(ActorSystem<?> system, AdminAccess access, LocalProcess local, Doctor doctor, Scrape scrape) {
+    public AdminPort(
+            ActorSystem<?> system, AdminAccess access, LocalProcess local, Doctor doctor, MetricsExporter scrape) {
         this(system, access, new ProcessRoutes(local, doctor, scrape), List.of(new NoMetadataRoute(local)));
     }
 

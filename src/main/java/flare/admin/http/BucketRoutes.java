@@ -1,7 +1,7 @@
 package flare.admin.http;
 
 import flare.admin.BucketDocuments;
-import flare.admin.SpaceReport;
+import flare.admin.SpaceAdministration;
 import flare.admin.json.BucketQuota;
 import flare.admin.json.SpaceStatus;
 import flare.metadata.Query;
@@ -16,9 +16,9 @@ final class BucketRoutes extends AdminRoutes {
     private static final long MAX_PAGE_SIZE = 10_000;
 
     private final BucketDocuments documents;
-    private final SpaceReport space;
+    private final SpaceAdministration space;
 
-    BucketRoutes(BucketDocuments documents, SpaceReport space) {
+    BucketRoutes(BucketDocuments documents, SpaceAdministration space) {
         this.documents = documents;
         this.space = space;
     }

@@ -60,12 +60,12 @@ final class ClusterMetrics {
         space();
         bucketBytes = rows("flare.bucket.bytes", "Bytes in the bucket, including noncurrent versions and open uploads");
         bucketObjects = rows("flare.bucket.objects", "Objects in the bucket");
-        figure(
+        gauge(
                 "flare.sessions",
                 "Live sessions of API processes",
                 Status::sessions,
                 sessions -> sessions.live().size());
-        figure(
+        gauge(
                 "flare.reclaim.read.mark",
                 "Lowest log index that a read may depend on; copies freed later are kept",
                 Status::sessions,
@@ -87,40 +87,40 @@ final class ClusterMetrics {
         raw("flare.space.trash.bytes", "Bytes of deleted copies in the trash", SpaceTotals.Raw::trashBytes);
         raw("flare.space.raw.total.bytes", "Total size of the data nodes' disks", SpaceTotals.Raw::totalBytes);
         raw("flare.space.raw.free.bytes", "Free bytes of the data nodes' disks", SpaceTotals.Raw::freeBytes);
-        figure(
+        gauge(
                 "flare.space.usable.free.bytes",
                 "Bytes that users can still store, allowing for copies",
                 Status::space,
                 space -> space.room().freeBytes());
-        figure(
+        gauge(
                 "flare.space.usable.total.bytes",
                 "Bytes that users could store on empty disks, allowing for copies",
                 Status::space,
                 space -> space.room().totalBytes());
     }
 
-    private void stored(String kind, ToDoubleFunction<SpaceTotals.Stored> figure) {
-        counted("flare.space.stored." + kind + ".bytes", "Bytes that users stored", figure);
+    private void stored(String kind, ToDoubleFunction<SpaceTotals.Stored> value) {
+        counted("flare.space.stored." + kind + ".bytes", "Bytes that users stored", value);
     }
 
-    private void counted(String name, String description, ToDoubleFunction<SpaceTotals.Stored> figure) {
-        figure(
+    private void counted(String name, String description, ToDoubleFunction<SpaceTotals.Stored> value) {
+        gauge(
                 name,
                 description,
                 Status::space,
-                space -> space.counted() ? figure.applyAsDouble(space.stored()) : Double.NaN);
+                space -> space.counted() ? value.applyAsDouble(space.stored()) : Double.NaN);
     }
 
-    private void raw(String name, String description, ToDoubleFunction<SpaceTotals.Raw> figure) {
-        figure(name, description, Status::space, space -> figure.applyAsDouble(space.raw()));
+    private void raw(String name, String description, ToDoubleFunction<SpaceTotals.Raw> value) {
+        gauge(name, description, Status::space, space -> value.applyAsDouble(space.raw()));
     }
 
-    /** @param told the usage of the first buckets; empty if bucket metrics are disabled or unavailable */
-    void update(Status status, Optional<Query.BucketSpacePage> told) {
+    /** @param page the usage of the first buckets; empty if bucket metrics are disabled or unavailable */
+    void update(Status status, Optional<Query.BucketSpacePage> page) {
         latest = status;
-        boolean counted = told.map(Query.BucketSpacePage::counted).orElse(false);
+        boolean counted = page.map(Query.BucketSpacePage::counted).orElse(false);
         List<Query.BucketSpace> buckets =
-                told.map(Query.BucketSpacePage::buckets).orElse(List.of());
+                page.map(Query.BucketSpacePage::buckets).orElse(List.of());
         bucketBytes.register(
                 bucketRows(
                         counted ? buckets : List.of(),
@@ -139,17 +139,17 @@ final class ClusterMetrics {
     }
 
     private static List<MultiGauge.Row<?>> bucketRows(
-            List<Query.BucketSpace> buckets, ToDoubleFunction<Query.BucketSpace> figure) {
+            List<Query.BucketSpace> buckets, ToDoubleFunction<Query.BucketSpace> value) {
         return buckets.stream()
                 .<MultiGauge.Row<?>>map(bucket ->
-                        MultiGauge.Row.of(Tags.of("bucket", bucket.name().value()), figure.applyAsDouble(bucket)))
+                        MultiGauge.Row.of(Tags.of("bucket", bucket.name().value()), value.applyAsDouble(bucket)))
                 .toList();
     }
 
-    private static List<MultiGauge.Row<?>> nodeRows(List<NodeStatus> nodes, ToDoubleFunction<NodeStatus> figure) {
+    private static List<MultiGauge.Row<?>> nodeRows(List<NodeStatus> nodes, ToDoubleFunction<NodeStatus> value) {
         return nodes.stream()
                 .<MultiGauge.Row<?>>map(node ->
-                        MultiGauge.Row.of(Tags.of("node", Integer.toString(node.id())), figure.applyAsDouble(node)))
+                        MultiGauge.Row.of(Tags.of("node", Integer.toString(node.id())), value.applyAsDouble(node)))
                 .toList();
     }
 
@@ -157,20 +157,20 @@ final class ClusterMetrics {
         return MultiGauge.builder(name).description(description).register(metrics.registry());
     }
 
-    private void raft(String name, String description, ToDoubleFunction<Status.Raft> figure) {
-        figure(name, description, Status::raft, figure);
+    private void raft(String name, String description, ToDoubleFunction<Status.Raft> value) {
+        gauge(name, description, Status::raft, value);
     }
 
-    private void counts(String name, String description, ToDoubleFunction<Status.Counts> figure) {
-        figure(name, description, Status::counts, figure);
+    private void counts(String name, String description, ToDoubleFunction<Status.Counts> value) {
+        gauge(name, description, Status::counts, value);
     }
 
-    private <T> void figure(
-            String name, String description, Function<Status, @Nullable T> part, ToDoubleFunction<T> figure) {
+    private <T> void gauge(
+            String name, String description, Function<Status, @Nullable T> part, ToDoubleFunction<T> value) {
         metrics.gauge(name, description, () -> {
             Status status = latest;
             T read = status == null ? null : part.apply(status);
-            return read == null ? Double.NaN : figure.applyAsDouble(read);
+            return read == null ? Double.NaN : value.applyAsDouble(read);
         });
     }
 }

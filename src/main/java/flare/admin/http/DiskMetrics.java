@@ -38,11 +38,11 @@ final class DiskMetrics {
                 true);
     }
 
-    private static List<MultiGauge.Row<?>> known(List<DiskStatus> disks, ToLongFunction<DiskStatus> figure) {
+    private static List<MultiGauge.Row<?>> known(List<DiskStatus> disks, ToLongFunction<DiskStatus> value) {
         return disks.stream()
-                .filter(disk -> figure.applyAsLong(disk) >= 0)
+                .filter(disk -> value.applyAsLong(disk) >= 0)
                 .<MultiGauge.Row<?>>map(
-                        disk -> MultiGauge.Row.of(Tags.of("uuid", disk.uuid()), figure.applyAsLong(disk)))
+                        disk -> MultiGauge.Row.of(Tags.of("uuid", disk.uuid()), value.applyAsLong(disk)))
                 .toList();
     }
 }

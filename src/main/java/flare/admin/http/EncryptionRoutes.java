@@ -1,7 +1,7 @@
 package flare.admin.http;
 
 import flare.admin.KeyAdministration;
-import flare.admin.json.SealedKey;
+import flare.admin.json.EncryptedKey;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
@@ -26,7 +26,7 @@ final class EncryptionRoutes extends AdminRoutes {
                 getJson(KeyAdministration.FILE_KEY, this::fileKey));
     }
 
-    private CompletionStage<SealedKey> fileKey(QueryParameters query) {
+    private CompletionStage<EncryptedKey> fileKey(QueryParameters query) {
         return CompletableFuture.supplyAsync(() -> keys.fileKey(query.get("fingerprint")), blocking);
     }
 }

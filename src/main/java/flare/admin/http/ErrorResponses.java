@@ -1,7 +1,7 @@
 package flare.admin.http;
 
 import flare.admin.json.AdminJson;
-import flare.admin.json.Refusal;
+import flare.admin.json.ErrorBody;
 import flare.model.FlareException;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -17,7 +17,7 @@ import org.apache.pekko.http.javadsl.server.RejectionHandler;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The admin API's exception handler and rejection handler. Every error is a {@link Refusal} in JSON. */
+/** The admin API's exception handler and rejection handler. Every error is a {@link ErrorBody} in JSON. */
 final class ErrorResponses {
     private static final Logger LOG = LoggerFactory.getLogger(ErrorResponses.class);
 
@@ -38,7 +38,7 @@ final class ErrorResponses {
     static HttpResponse of(String path, Throwable failure) {
         Throwable cause = FlareException.unwrap(failure);
         if (cause instanceof FlareException known) {
-            return of(StatusCodes.get(Refusal.statusOf(known.fault())), String.valueOf(known.getMessage()));
+            return of(StatusCodes.get(ErrorBody.statusOf(known.fault())), String.valueOf(known.getMessage()));
         }
         LOG.error("The admin request for {} failed", path, cause);
         return of(StatusCodes.INTERNAL_SERVER_ERROR, "Internal error. See the server's log for details");
@@ -47,7 +47,7 @@ final class ErrorResponses {
     static HttpResponse of(StatusCode status, String message) {
         return HttpResponse.create()
                 .withStatus(status)
-                .withEntity(ContentTypes.APPLICATION_JSON, AdminJson.bytes(new Refusal(message)));
+                .withEntity(ContentTypes.APPLICATION_JSON, AdminJson.bytes(new ErrorBody(message)));
     }
 
     static HttpResponse notFound() {

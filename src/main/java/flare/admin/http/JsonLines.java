@@ -26,11 +26,11 @@ final class JsonLines {
     private JsonLines() {}
 
     /** @param values an iterator that may block */
-    static HttpResponse of(Iterator<?> values, Duration patience) {
+    static HttpResponse of(Iterator<?> values, Duration keepAliveInterval) {
         Source<ByteString, NotUsed> lines = Source.fromIterator(() -> values)
                 .map(value -> ByteString.fromArrayUnsafe(AdminJson.bytes(value)).concat(END))
                 .withAttributes(ActorAttributes.dispatcher(Dispatchers.DefaultBlockingDispatcherId()));
         return HttpResponse.create()
-                .withEntity(HttpEntities.createChunked(TYPE, lines.keepAlive(patience, () -> BLANK)));
+                .withEntity(HttpEntities.createChunked(TYPE, lines.keepAlive(keepAliveInterval, () -> BLANK)));
     }
 }

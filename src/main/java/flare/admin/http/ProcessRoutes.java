@@ -17,9 +17,9 @@ import org.apache.pekko.http.javadsl.server.Route;
 final class ProcessRoutes extends AdminRoutes {
     private final ProcessStatus process;
     private final Doctor doctor;
-    private final Scrape scrape;
+    private final MetricsExporter scrape;
 
-    ProcessRoutes(ProcessStatus process, Doctor doctor, Scrape scrape) {
+    ProcessRoutes(ProcessStatus process, Doctor doctor, MetricsExporter scrape) {
         this.process = process;
         this.doctor = doctor;
         this.scrape = scrape;
@@ -34,7 +34,7 @@ final class ProcessRoutes extends AdminRoutes {
         return concat(
                 at("/metrics", () -> getOrHead(this::metrics)),
                 getJson("/admin/status", process::status),
-                getJson("/admin/doctor", doctor::examine),
+                getJson("/admin/doctor", doctor::run),
                 getJson("/admin/figures", this::history));
     }
 

@@ -1,7 +1,7 @@
 package flare.admin.http;
 
 import flare.admin.json.AdminJson;
-import flare.admin.json.Refusal;
+import flare.admin.json.ErrorBody;
 import flare.http.Timeouts;
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;
@@ -17,17 +17,17 @@ import org.apache.pekko.util.ByteString;
 
 /**
  * Keeps the connection alive during a call that may exceed the idle timeout. After one interval it sends status 200,
- * then an empty line per interval, and finally the JSON, which is a {@link Refusal} if the call failed.
+ * then an empty line per interval, and finally the JSON, which is a {@link ErrorBody} if the call failed.
  */
 final class SlowResponses {
 
     private static final ByteString LINE = ByteString.fromString("\n");
 
-    private final Duration patience;
+    private final Duration interval;
     private final ActorSystem system;
 
-    SlowResponses(Duration patience, ActorSystem system) {
-        this.patience = patience;
+    SlowResponses(Duration interval, ActorSystem system) {
+        this.interval = interval;
         this.system = system;
     }
 
@@ -36,19 +36,19 @@ final class SlowResponses {
         CompletionStage<HttpResponse> ok = result.thenApply(
                 value -> HttpResponse.create().withEntity(ContentTypes.APPLICATION_JSON, AdminJson.bytes(value)));
         return Directives.extractUri(uri -> Directives.completeWithFuture(
-                answer(ok.exceptionally(failure -> ErrorResponses.of(uri.path(), failure)))));
+                respond(ok.exceptionally(failure -> ErrorResponses.of(uri.path(), failure)))));
     }
 
     /** @param work a response with a strict entity; must not fail */
-    CompletionStage<HttpResponse> answer(CompletionStage<HttpResponse> work) {
-        return Timeouts.within(patience, work, () -> begun(work), system);
+    CompletionStage<HttpResponse> respond(CompletionStage<HttpResponse> work) {
+        return Timeouts.within(interval, work, () -> startStreaming(work), system);
     }
 
-    private HttpResponse begun(CompletionStage<HttpResponse> work) {
+    private HttpResponse startStreaming(CompletionStage<HttpResponse> work) {
         CompletionStage<ByteString> json =
                 work.thenApply(response -> ((HttpEntity.Strict) response.entity()).getData());
         Source<ByteString, ?> bytes =
-                Source.single(LINE).concat(Source.completionStage(json).keepAlive(patience, () -> LINE));
+                Source.single(LINE).concat(Source.completionStage(json).keepAlive(interval, () -> LINE));
         return HttpResponse.create().withEntity(HttpEntities.createChunked(ContentTypes.APPLICATION_JSON, bytes));
     }
 }

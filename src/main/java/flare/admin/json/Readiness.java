@@ -9,8 +9,8 @@ public record Readiness(boolean ready, List<String> reasons) {
         reasons = List.copyOf(reasons);
     }
 
-    public static Readiness of(List<String> obstacles) {
-        return new Readiness(obstacles.isEmpty(), obstacles);
+    public static Readiness of(List<String> reasons) {
+        return new Readiness(reasons.isEmpty(), reasons);
     }
 
     /** Returns the form for callers who are not administrators: the details of a reason may quote paths and addresses. */

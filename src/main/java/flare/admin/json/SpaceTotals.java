@@ -8,7 +8,7 @@ package flare.admin.json;
  * @param raw the usage of the data nodes' disks
  * @param room the usable capacity, after accounting for copies
  */
-public record SpaceTotals(boolean counted, Stored stored, Raw raw, Room room) {
+public record SpaceTotals(boolean counted, Stored stored, Raw raw, Capacity room) {
 
     /**
      * Logical sizes, which count a byte once for each time that users stored it.
@@ -54,5 +54,5 @@ public record SpaceTotals(boolean counted, Stored stored, Raw raw, Room room) {
      * @param totalBytes the capacity if the disks were empty
      * @param freeBytes the remaining capacity
      */
-    public record Room(int copies, long totalBytes, long freeBytes) {}
+    public record Capacity(int copies, long totalBytes, long freeBytes) {}
 }

@@ -56,7 +56,7 @@ class ApiClocksCheckTest {
 
         Clock right = Clock.fixed(now.minus(Duration.ofDays(400)), ZoneOffset.UTC);
         assertThat(new ApiClocksCheck(metadata, right)
-                        .look()
+                        .run()
                         .toCompletableFuture()
                         .get(20, TimeUnit.SECONDS))
                 .singleElement()
@@ -75,7 +75,7 @@ class ApiClocksCheckTest {
 
     private static List<Severity> severities(InMemoryMetadata metadata, Clock clock) throws Exception {
         return new ApiClocksCheck(metadata, clock)
-                .look().toCompletableFuture().get(20, TimeUnit.SECONDS).stream()
+                .run().toCompletableFuture().get(20, TimeUnit.SECONDS).stream()
                         .map(Finding::severity)
                         .toList();
     }

@@ -122,7 +122,7 @@ class ClusterChecksTest {
     }
 
     private static List<Finding> look(Check check) throws Exception {
-        return check.look().toCompletableFuture().get(10, TimeUnit.SECONDS);
+        return check.run().toCompletableFuture().get(10, TimeUnit.SECONDS);
     }
 
     private List<Finding> raft() throws Exception {

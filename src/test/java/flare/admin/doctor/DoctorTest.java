@@ -22,7 +22,7 @@ class DoctorTest {
 
     private record Named(String name, Supplier<CompletionStage<List<Finding>>> answer) implements Check {
         @Override
-        public CompletionStage<List<Finding>> look() {
+        public CompletionStage<List<Finding>> run() {
             return answer.get();
         }
     }
@@ -51,7 +51,7 @@ class DoctorTest {
                         new Named("hangs", CompletableFuture::new)),
                 LIMIT);
 
-        DoctorReport report = get(doctor.examine());
+        DoctorReport report = get(doctor.run());
 
         assertThat(report.worst()).isEqualTo(Severity.FAIL);
         assertThat(report.findings())
@@ -69,14 +69,14 @@ class DoctorTest {
     @Test
     void sharesOneRunBetweenConcurrentCallers() throws Exception {
         Doctor doctor = new Doctor(List.of(new Named("slow", this::begun)), Duration.ofSeconds(10));
-        CompletionStage<DoctorReport> first = doctor.examine();
-        CompletionStage<DoctorReport> second = doctor.examine();
+        CompletionStage<DoctorReport> first = doctor.run();
+        CompletionStage<DoctorReport> second = doctor.run();
         looks.get(0).complete(List.of(Finding.warn("slow", "", "x", "y")));
 
         assertThat(get(first)).isEqualTo(get(second));
         assertThat(get(first).worst()).isEqualTo(Severity.WARN);
         assertThat(looks).hasSize(1);
-        CompletionStage<DoctorReport> third = doctor.examine();
+        CompletionStage<DoctorReport> third = doctor.run();
         assertThat(looks).hasSize(2);
         looks.get(1).complete(List.of());
         assertThat(get(third).worst()).isEqualTo(Severity.OK);
@@ -86,12 +86,12 @@ class DoctorTest {
     void singleVoterIsRiskOnlyIfChunksWouldSurviveItsDisk() {
         List<URI> here = List.of(URI.create("http://127.0.0.1:9000"));
         List<URI> apart = List.of(here.get(0), URI.create("http://10.0.0.7:9000"));
-        assertThat(LoneVoter.risk(1, 1, here)).isEmpty();
-        assertThat(LoneVoter.risk(3, 3, apart)).isEmpty();
-        assertThat(LoneVoter.risk(0, 3, apart)).as("not known").isEmpty();
-        assertThat(LoneVoter.risk(1, 3, here)).get().asString().contains("3 copies");
-        assertThat(LoneVoter.risk(1, 1, apart)).get().asString().contains("10.0.0.7");
-        assertThat(LoneVoter.risk(1, 1, List.of(URI.create("http://[::1]:9000"))))
+        assertThat(SingleVoterRisk.risk(1, 1, here)).isEmpty();
+        assertThat(SingleVoterRisk.risk(3, 3, apart)).isEmpty();
+        assertThat(SingleVoterRisk.risk(0, 3, apart)).as("not known").isEmpty();
+        assertThat(SingleVoterRisk.risk(1, 3, here)).get().asString().contains("3 copies");
+        assertThat(SingleVoterRisk.risk(1, 1, apart)).get().asString().contains("10.0.0.7");
+        assertThat(SingleVoterRisk.risk(1, 1, List.of(URI.create("http://[::1]:9000"))))
                 .isEqualTo(Optional.empty());
     }
 }

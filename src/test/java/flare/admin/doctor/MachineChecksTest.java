@@ -25,7 +25,7 @@ class MachineChecksTest {
     private Path directory;
 
     private static List<Finding> look(Check check) throws Exception {
-        return check.look().toCompletableFuture().get(10, TimeUnit.SECONDS);
+        return check.run().toCompletableFuture().get(10, TimeUnit.SECONDS);
     }
 
     @Test

@@ -16,7 +16,7 @@ class NodeCertificateCheckTest {
     private static Finding look(String now, Optional<String> problem) {
         Clock clock = Clock.fixed(Instant.parse(now), ZoneOffset.UTC);
         return new NodeCertificateCheck(() -> new State("CN=node-1", END, problem), clock)
-                .look()
+                .run()
                 .toCompletableFuture()
                 .join()
                 .get(0);

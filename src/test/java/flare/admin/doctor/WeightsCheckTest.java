@@ -38,7 +38,7 @@ class WeightsCheckTest {
 
     private List<Finding> look() {
         return new WeightsCheck(() -> CompletableFuture.completedFuture(copies), () -> nodes)
-                .look()
+                .run()
                 .toCompletableFuture()
                 .join();
     }

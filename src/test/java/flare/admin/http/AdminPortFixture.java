@@ -46,7 +46,7 @@ abstract class AdminPortFixture {
     final FixedBuckets buckets = new FixedBuckets();
     final List<NodeHealth> health = new ArrayList<>(
             List.of(healthy(1), slow(2), new NodeHealth(new NodeId(3), false, true, "full", "", 10, 100, 20, 7, "")));
-    final List<String> localObstacles = new ArrayList<>();
+    final List<String> localReasons = new ArrayList<>();
     final Doctor doctor = new Doctor(
             List.of(new ReadyCheck(() -> CompletableFuture.completedStage(List.of("data-1: its disk failed")))),
             Duration.ofSeconds(5));
@@ -82,7 +82,7 @@ abstract class AdminPortFixture {
         KeyAdministration keys = FixedKeys.administration();
         return new ApiProcess(
                 reader,
-                new ClusterStatus(reader, nodes, work, keys, Optional::empty, () -> localObstacles),
+                new ClusterStatus(reader, nodes, work, keys, Optional::empty, () -> localReasons),
                 nodes,
                 work,
                 new Locations(this::locate, () -> List.copyOf(health)),
@@ -96,8 +96,8 @@ abstract class AdminPortFixture {
         return CompletableFuture.failedStage(new UnsupportedOperationException("no object to locate: " + question));
     }
 
-    Scrape scrape() {
-        return new Scrape(
+    MetricsExporter scrape() {
+        return new MetricsExporter(
                 metrics(),
                 2,
                 () -> CompletableFuture.completedStage(

@@ -20,7 +20,7 @@ class ClusterNodesTest extends AdminPortFixture {
     void movesANodeToAnotherState() {
         health.set(2, healthy(3));
 
-        HttpResponse response = order("draining");
+        HttpResponse response = setState("draining");
 
         assertThat(response.status().intValue()).isEqualTo(200);
         assertThat(json(response).path("id").asInt()).isEqualTo(2);
@@ -29,31 +29,31 @@ class ClusterNodesTest extends AdminPortFixture {
 
     @Test
     void rejectsUnforcedDrainThatWouldStopWrites() {
-        HttpResponse refused = order("draining");
+        HttpResponse rejected = setState("draining");
 
-        assertThat(refused.status().intValue()).isEqualTo(409);
-        assertThat(json(refused).path("error").asText())
+        assertThat(rejected.status().intValue()).isEqualTo(409);
+        assertThat(json(rejected).path("error").asText())
                 .startsWith(
                         "Cannot drain node 2: a write needs 2 usable data nodes, and only 1 would remain. Add a node");
         assertThat(metadata.submitted).isEmpty();
-        assertThat(order("draining?force=true").status().intValue()).isEqualTo(200);
+        assertThat(setState("draining?force=true").status().intValue()).isEqualTo(200);
     }
 
     @Test
     void drainsUnusableNode() {
         health.set(1, new NodeHealth(NODE, false, true, "its disk failed", "", 50, 100, 20, 3, ""));
 
-        assertThat(order("draining").status().intValue()).isEqualTo(200);
+        assertThat(setState("draining").status().intValue()).isEqualTo(200);
     }
 
     @Test
     void reportsDrainThatNeedsAnotherNode() {
         health.set(2, healthy(3));
 
-        assertThat(json(order("draining")).path("stuck").asText())
+        assertThat(json(setState("draining")).path("stuck").asText())
                 .isEqualTo("the drain cannot finish: 3 copies per chunk need as many active nodes, but the"
                         + " cluster has 2. Add a node");
-        assertThat(json(order("active")).path("stuck").isNull()).isTrue();
+        assertThat(json(setState("active")).path("stuck").isNull()).isTrue();
     }
 
     @Test
@@ -61,14 +61,14 @@ class ClusterNodesTest extends AdminPortFixture {
         metadata.states.put(NODE, NodeState.DRAINING);
         health.set(1, new NodeHealth(NODE, false, true, "draining", "", 50, 100, 20, 3, ""));
 
-        HttpResponse refused = order("lost");
+        HttpResponse rejected = setState("lost");
 
-        assertThat(refused.status().intValue()).isEqualTo(409);
-        assertThat(json(refused).path("error").asText())
+        assertThat(rejected.status().intValue()).isEqualTo(409);
+        assertThat(json(rejected).path("error").asText())
                 .startsWith("Node 2 at http://127.0.0.1:9002 is responding, and its 200 copies are readable")
                 .contains("'flare node drain 2'", "--force");
         assertThat(metadata.submitted).isEmpty();
-        assertThat(order("lost?force=true").status().intValue()).isEqualTo(200);
+        assertThat(setState("lost?force=true").status().intValue()).isEqualTo(200);
         assertThat(metadata.submitted).containsExactly(new Command.SetNodeState(NODE, NodeState.LOST));
     }
 
@@ -76,7 +76,7 @@ class ClusterNodesTest extends AdminPortFixture {
     void marksUnresponsiveNodeLostWithoutForce() {
         health.set(1, new NodeHealth(NODE, false, false, "gave no answer", "", 50, 100, 20, 3, ""));
 
-        assertThat(order("lost").status().intValue()).isEqualTo(200);
+        assertThat(setState("lost").status().intValue()).isEqualTo(200);
         assertThat(metadata.submitted).containsExactly(new Command.MarkLost(NODE, OptionalLong.empty()));
     }
 
@@ -84,14 +84,14 @@ class ClusterNodesTest extends AdminPortFixture {
     void rejectsRemovalThatWouldStopRepair() {
         metadata.states.put(new NodeId(1), NodeState.LOST);
 
-        HttpResponse refused = order("removed");
+        HttpResponse rejected = setState("removed");
 
-        assertThat(refused.status().intValue()).isEqualTo(409);
-        assertThat(json(refused).path("error").asText())
+        assertThat(rejected.status().intValue()).isEqualTo(409);
+        assertThat(json(rejected).path("error").asText())
                 .startsWith("Cannot remove node 2: 1 of the remaining 2 nodes would be lost and still have copies");
     }
 
-    private HttpResponse order(String order) {
-        return send(LOOPBACK, HttpRequest.POST("/admin/nodes/" + NODE + "/" + order));
+    private HttpResponse setState(String state) {
+        return send(LOOPBACK, HttpRequest.POST("/admin/nodes/" + NODE + "/" + state));
     }
 }

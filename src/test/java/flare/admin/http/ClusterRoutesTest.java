@@ -119,10 +119,10 @@ class ClusterRoutesTest extends AdminPortFixture {
         "/admin/nodes/add?url=http://h:9003&weight=much, Invalid weight 'much'; expected a number greater than 0",
         "/admin/nodes/2/place, Nothing to change: specify a zone"
     })
-    void rejectsInvalidNodeParameters(String target, String why) {
-        HttpResponse refused = await(port(LOOPBACK).handle(HttpRequest.POST(target)));
-        assertThat(refused.status().intValue()).isEqualTo(400);
-        assertThat(json(refused).path("error").asText()).startsWith(why);
+    void rejectsInvalidNodeParameters(String target, String message) {
+        HttpResponse rejected = await(port(LOOPBACK).handle(HttpRequest.POST(target)));
+        assertThat(rejected.status().intValue()).isEqualTo(400);
+        assertThat(json(rejected).path("error").asText()).startsWith(message);
     }
 
     @Test
@@ -154,9 +154,9 @@ class ClusterRoutesTest extends AdminPortFixture {
 
     @Test
     void raisesFeatureLevelOnceAllVotersSupportIt() {
-        HttpResponse refused = send(LOOPBACK, HttpRequest.POST("/admin/settings?feature-level=2"));
-        assertThat(refused.status().intValue()).isEqualTo(409);
-        assertThat(json(refused).path("error").asText())
+        HttpResponse rejected = send(LOOPBACK, HttpRequest.POST("/admin/settings?feature-level=2"));
+        assertThat(rejected.status().intValue()).isEqualTo(409);
+        assertThat(json(rejected).path("error").asText())
                 .isEqualTo(
                         "Cannot raise the feature level to 2, because these voters are down or do not support it: api-2, api-3. Start them with a version that supports it, or remove them");
         assertThat(metadata.submitted).isEmpty();

@@ -100,7 +100,7 @@ class HealthRoutesTest extends AdminPortFixture {
 
     @Test
     void isNotReadyWhileLocalDataNodeCannotReadPacks() {
-        localObstacles.add("data node 1 cannot read small chunks");
+        localReasons.add("data node 1 cannot read small chunks");
 
         HttpResponse response = get(LOOPBACK, "/health/ready");
 

@@ -58,7 +58,11 @@ final class IdleWork implements BackgroundWork {
     @Override
     public List<Pausable> pausable() {
         return List.of(
-                new Pausable("repair", () -> told("running", 5), () -> told("paused", 5), () -> told("running", 0)),
+                new Pausable(
+                        "repair",
+                        () -> repairStatus("running", 5),
+                        () -> repairStatus("paused", 5),
+                        () -> repairStatus("running", 0)),
                 new Pausable("scrub", this::scrubbing, () -> scrub("pause"), () -> scrub("resume")),
                 new Pausable(
                         "lifecycle",
@@ -69,10 +73,10 @@ final class IdleWork implements BackgroundWork {
 
     @Override
     public CompletionStage<RepairStatus> resumeWithOrphanSweep() {
-        return told("running", 1);
+        return repairStatus("running", 1);
     }
 
-    private static CompletionStage<RepairStatus> told(String state, long lacking) {
+    private static CompletionStage<RepairStatus> repairStatus(String state, long lacking) {
         return CompletableFuture.completedStage(new RepairStatus(state, lacking, 0, 0, List.of()));
     }
 
@@ -94,7 +98,7 @@ final class IdleWork implements BackgroundWork {
                 List.of(),
                 List.of("chunk 1/0: node 2 lacks its copy"),
                 List.of(new Referent.Version(new BucketName("photos"), ObjectKey.of("cat"), VersionId.NULL, true)));
-        return List.of(DiskCheckLines.soFar(report), DiskCheckLines.finished(report))
+        return List.of(DiskCheckLines.progress(report), DiskCheckLines.finished(report))
                 .iterator();
     }
 

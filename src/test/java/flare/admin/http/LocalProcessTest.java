@@ -19,7 +19,7 @@ class LocalProcessTest extends AdminPortFixture {
         AdminPort port = new AdminPort(
                 kit.system(),
                 LOOPBACK,
-                LocalProcess.ofChunks(() -> CompletableFuture.completedStage(List.of("data-1: its disk failed"))),
+                LocalProcess.dataOnly(() -> CompletableFuture.completedStage(List.of("data-1: its disk failed"))),
                 doctor,
                 scrape());
 
@@ -45,29 +45,29 @@ class LocalProcessTest extends AdminPortFixture {
                 .isEqualTo("this process is starting: it waits for the other founders");
         assertThat(json(status).path("problem").asText()).contains("waits for the other founders");
         for (String path : List.of("/admin/nodes", "/admin/raft", "/admin/users")) {
-            HttpResponse answer = await(port.handle(HttpRequest.GET(path)));
-            assertThat(answer.status().intValue()).as(path).isEqualTo(503);
-            assertThat(json(answer).path("error").asText()).contains("waits for the other founders");
+            HttpResponse response = await(port.handle(HttpRequest.GET(path)));
+            assertThat(response.status().intValue()).as(path).isEqualTo(503);
+            assertThat(json(response).path("error").asText()).contains("waits for the other founders");
         }
         assertThat(reclaim.status().intValue()).isEqualTo(503);
     }
 
     @Test
     void dataOnlyProcessReportsProblemOnlyWhenNotReady() {
-        List<String> obstacles = new ArrayList<>();
+        List<String> reasons = new ArrayList<>();
         AdminPort port = new AdminPort(
                 kit.system(),
                 LOOPBACK,
-                LocalProcess.ofChunks(() -> CompletableFuture.completedStage(List.copyOf(obstacles))),
+                LocalProcess.dataOnly(() -> CompletableFuture.completedStage(List.copyOf(reasons))),
                 doctor,
                 scrape());
-        JsonNode well = json(await(port.handle(HttpRequest.GET("/admin/status"))));
-        obstacles.add("data-1: its disk failed");
-        JsonNode ill = json(await(port.handle(HttpRequest.GET("/admin/status"))));
+        JsonNode healthy = json(await(port.handle(HttpRequest.GET("/admin/status"))));
+        reasons.add("data-1: its disk failed");
+        JsonNode failing = json(await(port.handle(HttpRequest.GET("/admin/status"))));
 
-        assertThat(well.path("problem").isNull()).isTrue();
-        assertThat(well.path("raft").isNull()).isTrue();
-        assertThat(ill.path("problem").asText()).isEqualTo("data-1: its disk failed");
+        assertThat(healthy.path("problem").isNull()).isTrue();
+        assertThat(healthy.path("raft").isNull()).isTrue();
+        assertThat(failing.path("problem").asText()).isEqualTo("data-1: its disk failed");
         for (String path : List.of("/admin/nodes", "/admin/space")) {
             HttpResponse elsewhere = await(port.handle(HttpRequest.GET(path)));
             assertThat(elsewhere.status().intValue()).as(path).isEqualTo(400);

@@ -18,10 +18,10 @@ import org.junit.jupiter.api.Test;
 class SlowResponsesTest {
 
     private static final ActorSystem SYSTEM = ActorSystem.create("late-answers");
-    private static final Duration PATIENCE = Duration.ofMillis(30);
+    private static final Duration INTERVAL = Duration.ofMillis(30);
     private static final String JSON = "{\"error\":\"no\"}";
 
-    private final SlowResponses answers = new SlowResponses(PATIENCE, SYSTEM);
+    private final SlowResponses responses = new SlowResponses(INTERVAL, SYSTEM);
     private final CompletableFuture<HttpResponse> work = new CompletableFuture<>();
 
     @AfterAll
@@ -33,7 +33,7 @@ class SlowResponsesTest {
         return stage.toCompletableFuture().get(10, TimeUnit.SECONDS);
     }
 
-    private static HttpResponse refusal() {
+    private static HttpResponse conflict() {
         return HttpResponse.create()
                 .withStatus(StatusCodes.CONFLICT)
                 .withEntity(HttpEntities.create(ContentTypes.APPLICATION_JSON, JSON));
@@ -41,20 +41,20 @@ class SlowResponsesTest {
 
     @Test
     void returnsFastResponseUnchanged() throws Exception {
-        HttpResponse refusal = refusal();
-        work.complete(refusal);
-        assertThat(await(answers.answer(work))).isSameAs(refusal);
+        HttpResponse conflict = conflict();
+        work.complete(conflict);
+        assertThat(await(responses.respond(work))).isSameAs(conflict);
     }
 
     @Test
     void keepsSlowResponseAliveUntilItCompletes() throws Exception {
-        HttpResponse begun = await(answers.answer(work));
-        assertThat(begun.status().intValue()).isEqualTo(200);
-        CompletableFuture<String> body = begun.entity()
+        HttpResponse started = await(responses.respond(work));
+        assertThat(started.status().intValue()).isEqualTo(200);
+        CompletableFuture<String> body = started.entity()
                 .getDataBytes()
                 .runFold("", (text, bytes) -> text + bytes.utf8String(), SYSTEM)
                 .toCompletableFuture();
-        SYSTEM.scheduler().scheduleOnce(PATIENCE.multipliedBy(5), () -> work.complete(refusal()), SYSTEM.dispatcher());
+        SYSTEM.scheduler().scheduleOnce(INTERVAL.multipliedBy(5), () -> work.complete(conflict()), SYSTEM.dispatcher());
         assertThat(await(body)).startsWith("\n\n\n").endsWith(JSON).isEqualToIgnoringWhitespace(JSON);
     }
 
@@ -71,14 +71,14 @@ class SlowResponsesTest {
             @Override
             public Integer next() {
                 try {
-                    Thread.sleep(PATIENCE.toMillis() * 5);
+                    Thread.sleep(INTERVAL.toMillis() * 5);
                 } catch (InterruptedException e) {
                     throw new IllegalStateException(e);
                 }
                 return ++last;
             }
         };
-        CompletionStage<String> body = JsonLines.of(slow, PATIENCE)
+        CompletionStage<String> body = JsonLines.of(slow, INTERVAL)
                 .entity()
                 .getDataBytes()
                 .runFold("", (text, bytes) -> text + bytes.utf8String(), SYSTEM);

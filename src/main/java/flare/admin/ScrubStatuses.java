@@ -7,16 +7,16 @@ import java.time.Instant;
 import java.util.Locale;
 
 /** Converts the scrub's report to its JSON record. */
-public final class ScrubAnswer {
+public final class ScrubStatuses {
 
-    private ScrubAnswer() {}
+    private ScrubStatuses() {}
 
     public static ScrubStatus of(ScrubReport report) {
         return new ScrubStatus(
                 report.state().name().toLowerCase(Locale.ROOT),
                 report.byHand(),
-                report.pass().map(ScrubAnswer::pass).orElse(null),
-                report.last().map(ScrubAnswer::pass).orElse(null),
+                report.pass().map(ScrubStatuses::pass).orElse(null),
+                report.last().map(ScrubStatuses::pass).orElse(null),
                 report.heldCopies(),
                 report.heldBytes(),
                 report.bytesPerSecond(),

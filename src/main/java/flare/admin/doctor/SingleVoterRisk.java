@@ -9,13 +9,13 @@ import java.util.Optional;
  * Detects a cluster whose chunks survive the loss of a disk but whose metadata does not. Without the metadata, all
  * copies of the chunks are useless.
  */
-public final class LoneVoter {
+public final class SingleVoterRisk {
 
-    public static final String WAY_OUT =
+    public static final String REMEDY =
             "Start two more API processes with flare.raft.join = true, then run 'flare raft add NAME NAME' "
                     + "(docs/cluster.md, Metadata peers)";
 
-    private LoneVoter() {}
+    private SingleVoterRisk() {}
 
     /**
      * Describes the risk. Returns empty if there are several voters, or if the whole cluster is one machine that keeps
@@ -28,16 +28,16 @@ public final class LoneVoter {
         if (voters != 1) {
             return Optional.empty();
         }
-        List<URI> elsewhere =
+        List<URI> remote =
                 nodes.stream().filter(node -> !Machine.of(node).isLoopback()).toList();
-        String sentence = "the metadata has a single voter, although ";
+        String prefix = "the metadata has a single voter, although ";
         if (wantedCopies > 1) {
-            return Optional.of(sentence + wantedCopies
+            return Optional.of(prefix + wantedCopies
                     + " copies of each chunk are kept: if the voter's disk fails, all objects are lost");
         }
-        return elsewhere.isEmpty()
+        return remote.isEmpty()
                 ? Optional.empty()
-                : Optional.of(sentence + "data nodes are on other machines ("
-                        + elsewhere.get(0).getHost() + "): if the voter's disk fails, all objects are lost");
+                : Optional.of(prefix + "data nodes are on other machines ("
+                        + remote.get(0).getHost() + "): if the voter's disk fails, all objects are lost");
     }
 }

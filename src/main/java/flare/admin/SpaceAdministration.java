@@ -24,15 +24,15 @@ import java.util.concurrent.CompletionStage;
 import java.util.stream.Collectors;
 
 /** Sets bucket quotas, and reports space usage together with the reasons why space has not been reclaimed yet. */
-public final class SpaceReport {
+public final class SpaceAdministration {
 
     /** The number of freed copies sampled per node. The remaining copies wait for the same reason. */
-    private static final int FREED_LOOKED_AT = 1_000;
+    private static final int FREED_SAMPLE_SIZE = 1_000;
 
     private final MetadataReader metadata;
     private final ClusterNodes dataNodes;
 
-    SpaceReport(MetadataReader metadata, ClusterNodes dataNodes) {
+    SpaceAdministration(MetadataReader metadata, ClusterNodes dataNodes) {
         this.metadata = metadata;
         this.dataNodes = dataNodes;
     }
@@ -56,13 +56,13 @@ public final class SpaceReport {
         CompletableFuture<Boolean> restored =
                 metadata.read(new Query.GetWorker(WorkerCursor.RECLAIM)).thenApply(Query.WorkerState::paused);
         CompletableFuture<List<String>> waiting =
-                restored.thenCompose(kept -> space.thenCompose(all -> waiting(all, kept, nodes)));
+                restored.thenCompose(kept -> space.thenCompose(all -> pendingReasons(all, kept, nodes)));
         return CompletableFuture.allOf(buckets, copies, nodes, waiting)
                 .thenApply(done -> new SpaceStatus(
                         SpaceSums.of(space.join(), nodes.join(), copies.join()),
                         nodes(nodes.join(), space.join()),
                         buckets.join().buckets().stream()
-                                .map(SpaceReport::bucket)
+                                .map(SpaceAdministration::bucket)
                                 .toList(),
                         buckets.join().next().orElse(null),
                         waiting.join()));
@@ -89,83 +89,83 @@ public final class SpaceReport {
     }
 
     /** @param restored whether deletion is suspended after a restore until an operator resumes it */
-    private CompletableFuture<List<String>> waiting(
+    private CompletableFuture<List<String>> pendingReasons(
             Query.Space space, boolean restored, CompletableFuture<List<NodeStatus>> nodes) {
         CompletableFuture<Query.Sessions> sessions = metadata.read(new Query.ListSessions());
         List<CompletableFuture<String>> ofNodes = space.freed().stream()
-                .map(freed -> metadata.read(new Query.ListFreed(freed.node(), Optional.empty(), FREED_LOOKED_AT))
+                .map(freed -> metadata.read(new Query.ListFreed(freed.node(), Optional.empty(), FREED_SAMPLE_SIZE))
                         .thenCombine(sessions, (copies, live) -> new Freed(freed, copies, live))
-                        .thenCombine(nodes, (why, all) -> why(why, all, restored)))
+                        .thenCombine(nodes, (why, all) -> nodeReason(why, all, restored)))
                 .toList();
         return CompletableFuture.allOf(ofNodes.toArray(CompletableFuture[]::new))
                 .thenCombine(nodes, (done, all) -> {
-                    List<String> waiting = new ArrayList<>(others(space, restored));
+                    List<String> waiting = new ArrayList<>(clusterWideReasons(space, restored));
                     ofNodes.forEach(node -> waiting.add(node.join()));
                     all.stream()
                             .filter(node -> node.trashBytes() > 0)
-                            .forEach(node -> waiting.add(rounded(node.trashBytes()) + " are in the trash of node "
+                            .forEach(node -> waiting.add(format(node.trashBytes()) + " are in the trash of node "
                                     + node.id() + " until flare.data.trash-ttl expires or you run 'flare reclaim'"));
                     return waiting;
                 });
     }
 
-    private static String rounded(long bytes) {
+    private static String format(long bytes) {
         return new ByteSize(bytes).format();
     }
 
-    private static List<String> others(Query.Space space, boolean restored) {
+    private static List<String> clusterWideReasons(Query.Space space, boolean restored) {
         List<String> waiting = new ArrayList<>();
         if (!space.counted()) {
             waiting.add("data stored by an earlier version is still being counted: see 'space' in 'flare status'");
         }
         if (space.olderBytes() > 0) {
-            waiting.add(rounded(space.olderBytes())
+            waiting.add(format(space.olderBytes())
                     + " are in noncurrent object versions: delete them by version id to free the space");
         }
         if (space.heldBytes() > 0) {
-            waiting.add(rounded(space.heldBytes())
+            waiting.add(format(space.heldBytes())
                     + " or more belong to no object, but share blobs with ranges that were copied as parts: "
                     + "the space is freed when the last such copy is deleted");
         }
         if (space.uploadBytes() > 0) {
-            waiting.add(rounded(space.uploadBytes()) + " are in parts of open uploads: see 'flare uploads list'");
+            waiting.add(format(space.uploadBytes()) + " are in parts of open uploads: see 'flare uploads list'");
         }
         if (space.deadBytes() > 0) {
-            waiting.add(rounded(space.deadBytes()) + " (not counting copies) are in unreferenced blobs:"
+            waiting.add(format(space.deadBytes()) + " (not counting copies) are in unreferenced blobs:"
                     + (restored ? " " + WorkerCursor.RESTORED : " their copies are being freed and deleted"));
         }
         return waiting;
     }
 
-    private record Freed(Query.FreedSpace freed, List<FreedCopy> lookedAt, Query.Sessions sessions) {}
+    private record Freed(Query.FreedSpace freed, List<FreedCopy> sample, Query.Sessions sessions) {}
 
-    private static String why(Freed freed, List<NodeStatus> nodes, boolean restored) {
-        String what = freed.freed.copies() + " copies (" + rounded(freed.freed.bytes()) + ") await deletion on node "
+    private static String nodeReason(Freed freed, List<NodeStatus> nodes, boolean restored) {
+        String prefix = freed.freed.copies() + " copies (" + format(freed.freed.bytes()) + ") await deletion on node "
                 + freed.freed.node() + ": ";
         if (restored) {
-            return what + WorkerCursor.RESTORED;
+            return prefix + WorkerCursor.RESTORED;
         }
         Optional<NodeStatus> node = nodes.stream()
                 .filter(status -> status.id() == freed.freed.node().value())
                 .findFirst();
         Optional<Query.SessionInfo> oldest =
                 freed.sessions.live().stream().min(Comparator.comparingLong(Query.SessionInfo::readMark));
-        long held = freed.lookedAt.stream()
+        long held = freed.sample.stream()
                 .filter(copy -> copy.index() >= freed.sessions.lowestReadMark())
                 .count();
         if (held > 0 && oldest.isPresent()) {
-            return what + held + " of the first " + freed.lookedAt.size() + " may still be read by session "
+            return prefix + held + " of the first " + freed.sample.size() + " may still be read by session "
                     + oldest.get().id() + " (process " + oldest.get().process() + "), whose read mark is log entry "
                     + oldest.get().readMark();
         }
-        return what
-                + node.filter(SpaceReport::isAway)
+        return prefix
+                + node.filter(SpaceAdministration::isUnavailable)
                         .map(status -> "the node is unavailable: " + status.reason())
                         .orElse("they are being deleted now");
     }
 
     /** A full or draining node still deletes copies, so it does not count as unavailable. */
-    private static boolean isAway(NodeStatus node) {
+    private static boolean isUnavailable(NodeStatus node) {
         return !node.usable() && !"full".equals(node.reason()) && !"draining".equals(node.reason());
     }
 

@@ -3,7 +3,7 @@ package flare.admin.json;
 import flare.model.Fault;
 
 /** The JSON of every error response. */
-public record Refusal(String error) {
+public record ErrorBody(String error) {
 
     /** Returns the HTTP status code for a fault. */
     public static int statusOf(Fault fault) {

@@ -10,7 +10,7 @@ import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.junit.jupiter.api.Test;
 
 /** Tests the routes for background work and consistency checks. */
-class WorkRoutesTest extends AdminPortFixture {
+class WorkerRoutesTest extends AdminPortFixture {
 
     @Test
     void showsStartsAndCancelsRebalance() {
@@ -64,9 +64,9 @@ class WorkRoutesTest extends AdminPortFixture {
     void showsAndControlsScrub() {
         assertThat(json(get(LOOPBACK, "/admin/scrub")).path("heldCopies").asLong())
                 .isEqualTo(7);
-        for (String order : List.of("start", "pause", "resume")) {
-            JsonNode answer = json(send(LOOPBACK, HttpRequest.POST("/admin/scrub/" + order)));
-            assertThat(answer.path("state").asText()).isEqualToIgnoringCase(order);
+        for (String action : List.of("start", "pause", "resume")) {
+            JsonNode response = json(send(LOOPBACK, HttpRequest.POST("/admin/scrub/" + action)));
+            assertThat(response.path("state").asText()).isEqualToIgnoringCase(action);
         }
         assertThat(get(LOOPBACK, "/admin/scrub/start").status().intValue()).isEqualTo(405);
         assertThat(send(LOOPBACK, HttpRequest.POST("/admin/scrub/stop"))

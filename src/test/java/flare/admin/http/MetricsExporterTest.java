@@ -9,7 +9,7 @@ import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.junit.jupiter.api.Test;
 
 /** Tests the content of {@code /metrics}. */
-class ScrapeTest extends AdminPortFixture {
+class MetricsExporterTest extends AdminPortFixture {
 
     @Test
     void exportsClusterMetrics() {
@@ -55,7 +55,7 @@ class ScrapeTest extends AdminPortFixture {
         AdminPort port = new AdminPort(
                 kit.system(),
                 LOOPBACK,
-                LocalProcess.ofChunks(() -> CompletableFuture.completedStage(List.of())),
+                LocalProcess.dataOnly(() -> CompletableFuture.completedStage(List.of())),
                 doctor,
                 scrape());
 

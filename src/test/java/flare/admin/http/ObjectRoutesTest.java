@@ -36,7 +36,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests the routes that locate objects and list open uploads. */
-class LocateRouteTest extends AdminPortFixture {
+class ObjectRoutesTest extends AdminPortFixture {
 
     private final Located located = new Located();
 
@@ -133,11 +133,11 @@ class LocateRouteTest extends AdminPortFixture {
                 "bucket=photos&key=a&version=x | 400 | Invalid version id 'x'",
                 "bucket=photos&key=a&versoin=x | 400 | Unknown parameter 'versoin'; expected one of bucket, key, version, from, limit, verify",
             })
-    void rejectsInvalidLocateRequest(String query, int status, String sentence) {
+    void rejectsInvalidLocateRequest(String query, int status, String message) {
         HttpResponse response = get(LOOPBACK, "/admin/objects/locate?" + query);
 
         assertThat(response.status().intValue()).isEqualTo(status);
-        assertThat(json(response).path("error").asText()).isEqualTo(sentence);
+        assertThat(json(response).path("error").asText()).isEqualTo(message);
     }
 
     @ParameterizedTest

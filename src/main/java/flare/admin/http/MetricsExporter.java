@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * Collects the content of {@code /metrics}: this process's metrics, its disks and the cluster's gauges. A process that
  * is not a Raft peer omits the cluster's gauges instead of exporting them without values.
  */
-public final class Scrape {
+public final class MetricsExporter {
 
     private final Metrics metrics;
     private final int buckets;
@@ -29,7 +29,7 @@ public final class Scrape {
      * @param buckets the maximum number of buckets with their own metrics
      * @param disks supplies the current state of this process's disks; never fails
      */
-    public Scrape(Metrics metrics, int buckets, Supplier<CompletionStage<List<DiskStatus>>> disks) {
+    public MetricsExporter(Metrics metrics, int buckets, Supplier<CompletionStage<List<DiskStatus>>> disks) {
         this.metrics = metrics;
         this.buckets = buckets;
         this.disks = disks;
@@ -43,7 +43,7 @@ public final class Scrape {
     CompletionStage<String> collect(ProcessStatus process) {
         return process.status()
                 .thenCompose(status ->
-                        buckets(process, status).thenCombine(disks.get(), (told, own) -> scraped(status, told, own)));
+                        buckets(process, status).thenCombine(disks.get(), (page, own) -> render(status, page, own)));
     }
 
     /** Returns empty if bucket metrics are disabled or the metadata is unavailable. */
@@ -53,13 +53,13 @@ public final class Scrape {
                 : process.bucketSpace(buckets).handle((page, failure) -> Optional.ofNullable(page));
     }
 
-    private synchronized String scraped(Status status, Optional<Query.BucketSpacePage> told, List<DiskStatus> own) {
+    private synchronized String render(Status status, Optional<Query.BucketSpacePage> page, List<DiskStatus> own) {
         diskMetrics.update(own);
         if (status.raft() != null) {
             if (clusterMetrics == null) {
                 clusterMetrics = new ClusterMetrics(metrics);
             }
-            clusterMetrics.update(status, told);
+            clusterMetrics.update(status, page);
         }
         return metrics.scrape();
     }

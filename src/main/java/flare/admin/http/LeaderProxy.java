@@ -31,10 +31,10 @@ import org.apache.pekko.http.javadsl.model.HttpResponse;
  * console needs this because a browser, unlike the command line, cannot contact the leader itself. Callers must have
  * authorized the request.
  */
-public final class ClusterAnswers {
+public final class LeaderProxy {
 
-    private static final Duration ANSWER_LIMIT = Duration.ofSeconds(3);
-    private static final Duration WORK_LIMIT = Duration.ofMinutes(6);
+    private static final Duration READ_TIMEOUT = Duration.ofSeconds(3);
+    private static final Duration RECLAIM_TIMEOUT = Duration.ofMinutes(6);
     private static final long MAX_STATUS_BYTES = 64L << 20;
 
     private static final String STATUS = "/admin/status";
@@ -43,7 +43,7 @@ public final class ClusterAnswers {
     private final AdminPort port;
     private final PeerCalls peers;
 
-    public ClusterAnswers(ActorSystem<?> system, AdminPort port, PeerCalls peers) {
+    public LeaderProxy(ActorSystem<?> system, AdminPort port, PeerCalls peers) {
         this.system = system;
         this.port = port;
         this.peers = peers;
@@ -53,60 +53,65 @@ public final class ClusterAnswers {
     public CompletionStage<HttpResponse> handle(HttpRequest request) {
         return switch (request.method().value() + " " + request.getUri().path()) {
             case "GET " + STATUS -> status(request);
-            case "GET /admin/figures" -> figures(request);
-            case "GET /admin/repair" -> fromLeader(AdminBody.discard(request, system), ANSWER_LIMIT);
-            case "POST /admin/reclaim" -> fromLeader(AdminBody.discard(request, system), WORK_LIMIT);
+            case "GET /admin/figures" -> metricsHistory(request);
+            case "GET /admin/repair" -> forwardToLeader(AdminBody.discard(request, system), READ_TIMEOUT);
+            case "POST /admin/reclaim" -> forwardToLeader(AdminBody.discard(request, system), RECLAIM_TIMEOUT);
             default -> port.handleAuthorized(request);
         };
     }
 
     /** Returns the local status with the leader's workers, plus any local workers that have an alarm. */
     private CompletionStage<HttpResponse> status(HttpRequest request) {
-        return own(request).thenCompose(answer -> {
-            Status own = answer.status();
-            return ask(own, "GET", STATUS, ANSWER_LIMIT, leaders -> merged(answer.json(), own, leaders))
-                    .exceptionally(failure -> json(without(answer.json(), own)));
+        return localStatus(request).thenCompose(result -> {
+            Status own = result.status();
+            return callLeader(
+                            own,
+                            "GET",
+                            STATUS,
+                            READ_TIMEOUT,
+                            leaderJson -> withLeaderWorkers(result.json(), own, leaderJson))
+                    .exceptionally(failure -> json(withLeaderWarning(result.json(), own)));
         });
     }
 
     /** Forwards the request. Handles it locally if this process is the leader or the leader does not respond. */
-    private CompletionStage<HttpResponse> fromLeader(HttpRequest request, Duration limit) {
+    private CompletionStage<HttpResponse> forwardToLeader(HttpRequest request, Duration timeout) {
         String path = request.getUri().path();
-        return own(HttpRequest.GET(STATUS))
-                .thenCompose(
-                        answer -> ask(answer.status(), request.method().value(), path, limit, ClusterAnswers::json))
+        return localStatus(HttpRequest.GET(STATUS))
+                .thenCompose(result ->
+                        callLeader(result.status(), request.method().value(), path, timeout, LeaderProxy::json))
                 .exceptionallyCompose(failure -> port.handleAuthorized(request));
     }
 
     /** Merges the metrics history of all API processes that respond. */
-    private CompletionStage<HttpResponse> figures(HttpRequest request) {
+    private CompletionStage<HttpResponse> metricsHistory(HttpRequest request) {
         String path = request.getUri().path()
                 + request.getUri().rawQueryString().map(query -> "?" + query).orElse("");
         return port.handleAuthorized(request)
                 .thenCompose(response -> response.status().intValue() != 200
                         ? CompletableFuture.completedStage(response)
-                        : data(response)
-                                .thenCompose(own -> ofOthers(path)
-                                        .thenApply(others -> joined(own, others))
+                        : readBody(response)
+                                .thenCompose(own -> callOtherProcesses(path)
+                                        .thenApply(others -> mergeHistories(own, others))
                                         .exceptionally(failure -> json(own))));
     }
 
-    private CompletionStage<List<byte[]>> ofOthers(String path) {
-        return own(HttpRequest.GET(STATUS)).thenCompose(own -> {
-            List<CompletableFuture<Optional<byte[]>>> answers = new ArrayList<>();
+    private CompletionStage<List<byte[]>> callOtherProcesses(String path) {
+        return localStatus(HttpRequest.GET(STATUS)).thenCompose(own -> {
+            List<CompletableFuture<Optional<byte[]>>> responses = new ArrayList<>();
             for (Status.Session session : others(own.status())) {
-                answers.add(peers.ask(
+                responses.add(peers.call(
                                 URI.create(String.valueOf(session.url())),
                                 UUID.fromString(session.process()),
                                 "GET",
                                 path,
-                                ANSWER_LIMIT)
+                                READ_TIMEOUT)
                         .toCompletableFuture()
-                        .handle((answer, failure) -> Optional.ofNullable(answer)));
+                        .handle((result, failure) -> Optional.ofNullable(result)));
             }
-            return CompletableFuture.allOf(answers.toArray(CompletableFuture<?>[]::new))
-                    .thenApply(done -> answers.stream()
-                            .flatMap(answer -> answer.join().stream())
+            return CompletableFuture.allOf(responses.toArray(CompletableFuture<?>[]::new))
+                    .thenApply(done -> responses.stream()
+                            .flatMap(result -> result.join().stream())
                             .toList());
         });
     }
@@ -123,44 +128,45 @@ public final class ClusterAnswers {
                 .toList();
     }
 
-    private static HttpResponse joined(byte[] own, List<byte[]> others) {
+    private static HttpResponse mergeHistories(byte[] own, List<byte[]> others) {
         return json(AdminJson.bytes(MergedMetrics.of(Stream.concat(Stream.of(own), others.stream())
                 .map(json -> read(json, MetricsHistory.Told.class))
                 .toList())));
     }
 
-    private record Own(byte[] json, Status status) {}
+    private record LocalStatus(byte[] json, Status status) {}
 
-    private CompletionStage<Own> own(HttpRequest request) {
+    private CompletionStage<LocalStatus> localStatus(HttpRequest request) {
         return port.handleAuthorized(request)
-                .thenCompose(this::data)
-                .thenApply(json -> new Own(json, read(json, Status.class)));
+                .thenCompose(this::readBody)
+                .thenApply(json -> new LocalStatus(json, read(json, Status.class)));
     }
 
-    private CompletionStage<byte[]> data(HttpResponse response) {
+    private CompletionStage<byte[]> readBody(HttpResponse response) {
         return response.entity()
                 .withSizeLimit(MAX_STATUS_BYTES)
-                .toStrict(ANSWER_LIMIT.toMillis(), system)
+                .toStrict(READ_TIMEOUT.toMillis(), system)
                 .thenApply(entity -> entity.getData().toArray());
     }
 
-    private CompletionStage<HttpResponse> ask(
-            Status own, String method, String path, Duration limit, Function<byte[], HttpResponse> shown) {
+    private CompletionStage<HttpResponse> callLeader(
+            Status own, String method, String path, Duration timeout, Function<byte[], HttpResponse> toResponse) {
         Status.Raft raft = own.raft();
         if (raft == null || raft.leading() || raft.leaderUrl() == null || raft.leader() == null) {
             return CompletableFuture.failedStage(new IOException("No remote leader is known"));
         }
-        return peers.ask(URI.create(raft.leaderUrl()), OpenSession.processOf(raft.leader()), method, path, limit)
-                .thenApply(shown);
+        return peers.call(URI.create(raft.leaderUrl()), OpenSession.processOf(raft.leader()), method, path, timeout)
+                .thenApply(toResponse);
     }
 
-    private static HttpResponse merged(byte[] own, Status status, byte[] leaders) {
-        List<WorkerStatus> workers = new ArrayList<>(read(leaders, Status.class).workers());
+    private static HttpResponse withLeaderWorkers(byte[] own, Status status, byte[] leaderJson) {
+        List<WorkerStatus> workers =
+                new ArrayList<>(read(leaderJson, Status.class).workers());
         status.workers().stream().filter(worker -> worker.alarm() != null).forEach(workers::add);
         return json(with(own, Map.of("workers", workers)));
     }
 
-    private static byte[] without(byte[] own, Status status) {
+    private static byte[] withLeaderWarning(byte[] own, Status status) {
         Status.Raft raft = status.raft();
         if (raft == null || raft.leading()) {
             return own;

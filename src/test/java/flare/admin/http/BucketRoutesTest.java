@@ -9,7 +9,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the report of space usage and of space that has not been reclaimed yet. */
-class SpaceRouteTest extends AdminPortFixture {
+class BucketRoutesTest extends AdminPortFixture {
 
     @Test
     void reportsUsageAndUnreclaimedSpace() {
