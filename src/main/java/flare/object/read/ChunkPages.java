@@ -16,10 +16,10 @@ import java.util.concurrent.CompletionStage;
 import org.apache.pekko.japi.Pair;
 
 /**
- * Which bytes of which chunks make up a range of an object, a page at a time: a chunk list may be too long for memory.
+ * Maps slices of blobs to chunk ranges, one page at a time, because the full chunk list may not fit in memory.
  *
- * <p>All chunks of a blob but its last have the length of its first, so an offset leads to its chunk without the ones
- * before it.
+ * <p>All chunks of a blob except the last have the same length, so the chunk for an offset can be found without listing
+ * the preceding ones.
  */
 public final class ChunkPages {
 
@@ -29,19 +29,18 @@ public final class ChunkPages {
     private final List<Slice> slices;
     private final List<ChunkRecord> known;
 
-    /** @param known the leading chunks of the first slice's blob, as far as they came with the object's record */
     private ChunkPages(Metadata metadata, List<Slice> slices, List<ChunkRecord> known) {
         this.metadata = metadata;
         this.slices = slices;
         this.known = known;
     }
 
-    /** @param known the leading chunks of the first slice's blob, as far as they are known */
+    /** Creates the mapping. {@code known} holds the leading chunks of a blob, if they are already loaded. */
     public static ChunkPages of(Metadata metadata, List<Slice> slices, List<ChunkRecord> known) {
         return new ChunkPages(metadata, slices, known);
     }
 
-    /** @param doneBytes of the slice that earlier pages cover */
+    /** A position in the slices: the index of a slice, and how many of its bytes earlier pages cover. */
     public record Position(int slice, long doneBytes) {}
 
     public record Page(List<ChunkRange> parts, Position next) {}
@@ -54,7 +53,7 @@ public final class ChunkPages {
         return position.slice() == slices.size();
     }
 
-    /** At least one part, unless at the end. */
+    /** Returns the page at a position that is not the end. It has at least one range. */
     public CompletionStage<Page> page(Position at) {
         Slice slice = slices.get(at.slice());
         long offset = slice.offset() + at.doneBytes();
@@ -81,13 +80,13 @@ public final class ChunkPages {
         }
         return metadata.read(new Query.ListChunks(blob, 0, 1)).thenApply(first -> {
             if (first.isEmpty()) {
-                throw damaged("blob " + blob + " has no chunk 0");
+                throw damaged("Blob " + blob + " has no chunk 0");
             }
             return first.get(0).length();
         });
     }
 
-    /** What the chunks, each at its place of {@code chunkBytes} times its ordinal, give of the slice from a position on. */
+    /** Builds a page from chunk records. Each chunk starts at its ordinal times {@code chunkBytes}. */
     private Page page(Position at, List<ChunkRecord> chunks, long chunkBytes) {
         Slice slice = slices.get(at.slice());
         long end = slice.offset() + slice.length();
@@ -103,13 +102,14 @@ public final class ChunkPages {
             }
             long until = Math.min(end, start + chunk.length());
             if (start > offset || until <= offset) {
-                throw damaged("chunk " + chunk.id() + " of " + chunk.length() + " bytes does not hold byte " + offset);
+                throw damaged(
+                        "Chunk " + chunk.id() + " of " + chunk.length() + " bytes does not contain offset " + offset);
             }
             parts.add(new ChunkRange(chunk, new ByteRange(offset - start, until - offset)));
             offset = until;
         }
         if (parts.isEmpty()) {
-            throw damaged("blob " + slice.blob() + " has no chunk with byte " + offset);
+            throw damaged("Blob " + slice.blob() + " has no chunk at offset " + offset);
         }
         Position next =
                 offset == end ? new Position(at.slice() + 1, 0) : new Position(at.slice(), offset - slice.offset());
@@ -120,7 +120,7 @@ public final class ChunkPages {
         return new FlareException(Fault.INTERNAL, message);
     }
 
-    /** One page and where the next begins, as {@code Source.unfoldAsync} wants it; empty at the end. */
+    /** Returns the next position and the current page for {@code Source.unfoldAsync}, or empty at the end. */
     CompletionStage<Optional<Pair<Position, List<ChunkRange>>>> unfold(Position at) {
         if (isEnd(at)) {
             return CompletableFuture.completedFuture(Optional.empty());

@@ -27,8 +27,9 @@ import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 
 /**
- * Entry point for downloads. A read pins its data against reclaim ({@link ReadLease}), loads the object's metadata, splits the requested range into
- * {@link Segment}s, and opens and verifies the first chunk. Only then does the caller get the stream, so that existing damage causes a proper error response instead of a broken connection.
+ * Entry point for downloads. A read pins its data against reclaim ({@link ReadLease}), loads the object's metadata,
+ * splits the requested range into {@link Segment}s, and opens and verifies the first chunk. Only then does the caller
+ * get the stream, so that existing damage causes a proper error response instead of a broken connection.
  *
  * <pre>
  *  segments ──► SegmentReader, one segment at a time ──► ReadGuard ──► client
@@ -60,7 +61,7 @@ public final class ReadPath {
         this.reader = new CopyReader(environment, new Hedging(environment, metrics));
     }
 
-    /** @param part the number of that which is to be found with it */
+    /** Opens an object. If {@code part} is given, that part's position is looked up in the same query. */
     public CompletionStage<ObjectRead> get(
             VersionRef object, Optional<Integer> part, Function<OpenedObject, Optional<ByteRange>> range) {
         return leased(
@@ -120,7 +121,7 @@ public final class ReadPath {
                 metrics.downloaded(wanted.length());
                 return new ObjectRead(info, range, first.bytes(), first.buffered());
             }
-            // One after the other: an object may have tens of thousands.
+            // Open the segments one at a time, because an object may have tens of thousands.
             Source<ByteString, NotUsed> rest = Source.from(segments.subList(1, segments.size()))
                     .flatMapConcat(next -> Source.completionStage(segmentReader.open(next, List.of(), false))
                             .flatMapConcat(SegmentReader.Opened::bytes));

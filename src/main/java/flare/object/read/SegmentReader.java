@@ -29,7 +29,7 @@ import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 
 /**
- * Turns the {@link Segment}s of one download into plaintext bytes, in two steps: read the stored bytes, then decrypt them if they are encrypted.
+ * Reads the {@link Segment}s of one download in two steps: it fetches the stored bytes, and decrypts them if necessary.
  *
  * <pre>
  *  ChunkPages ──► ChunkRangeRead (opened ahead) ──► FailoverRead, chunk by chunk ──► decryption ──►

@@ -46,17 +46,17 @@ import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where an object's bytes are: each of its chunks with every copy that the metadata knows of, a page at a time, since the
- * chunk list of a long object does not fit into memory. Asks the nodes themselves only where that is wanted.
+ * Lists an object's chunks with every copy that the metadata knows. Results are paged, because the chunk list of a
+ * large object does not fit in memory. Data nodes are contacted only if verification is requested.
  */
 public final class ObjectLocator {
 
-    /** Chunks of a page. */
+    /** Maximum number of chunks per page. */
     public static final int MAX_PAGE = 256;
 
-    /** Copies that are verified at once are those of so many chunks: each is read whole on its node's disk. */
+    /** Number of chunks whose copies are verified concurrently. Each check reads a whole copy from disk. */
     private static final int VERIFIED_AT_ONCE = 8;
-    /** On one check. What is located is pinned meanwhile, and a pin that stays would hold up reclaim for all. */
+    /** Timeout for one check. The object is pinned meanwhile, and a long-lived pin blocks all reclaim. */
     static final Duration CHECK_LIMIT = Duration.ofMinutes(1);
 
     private final Metadata metadata;
@@ -74,10 +74,12 @@ public final class ObjectLocator {
     }
 
     /**
-     * @param version empty: the key's newest
-     * @param from the byte of the object that the page begins with
-     * @param limit pieces, 1 to {@link #MAX_PAGE}
-     * @param verify whether the nodes are to read and check their copies
+     * A request for one page.
+     *
+     * @param version the version id, or empty for the latest version
+     * @param from the object offset at which the page starts
+     * @param limit the number of pieces, from 1 to {@link #MAX_PAGE}
+     * @param verify true to have the data nodes read and verify their copies
      */
     public record Question(
             BucketName bucket, ObjectKey key, Optional<VersionId> version, long from, int limit, boolean verify) {
@@ -85,28 +87,23 @@ public final class ObjectLocator {
         public Question {
             if (from < 0) {
                 throw new FlareException(
-                        Fault.INVALID_ARGUMENT, "from = " + from + " is not allowed: the number of a byte is");
+                        Fault.INVALID_ARGUMENT, "Invalid from = " + from + ": expected a byte offset of 0 or more");
             }
             if (limit < 1 || limit > MAX_PAGE) {
                 throw new FlareException(
-                        Fault.INVALID_ARGUMENT, "limit = " + limit + " is not allowed: 1 to " + MAX_PAGE + " is");
+                        Fault.INVALID_ARGUMENT, "Invalid limit = " + limit + ": expected 1 to " + MAX_PAGE);
             }
         }
     }
 
-    /** @param next the byte that the next page begins with; empty on the last page */
+    /** One page of pieces. {@code next} is the offset of the next page, or empty on the last page. */
     public record Page(ObjectInfo info, List<Piece> pieces, OptionalLong next) {
         public Page {
             pieces = List.copyOf(pieces);
         }
     }
 
-    /**
-     * A run of the object's bytes.
-     *
-     * @param chunk that holds them; empty where the metadata itself does
-     * @param copies of the chunk
-     */
+    /** A range of the object, with the chunk that holds it and that chunk's copies. Inline data has no chunk. */
     public record Piece(long offset, long length, Optional<ChunkRecord> chunk, List<Copy> copies) {
         public Piece {
             copies = List.copyOf(copies);
@@ -117,26 +114,23 @@ public final class ObjectLocator {
         }
     }
 
-    /**
-     * @param standing LOCATED, PENDING or FREED
-     * @param check empty where the node was not asked
-     */
+    /** A copy that is LOCATED, PENDING or FREED. {@code check} is empty if the copy was not verified. */
     public record Copy(NodeInfo node, CopyStatus standing, Optional<Check> check) {}
 
-    /** @param note why, one sentence; empty where the copy is sound */
+    /** The result of verifying a copy. The note gives the reason, and is empty for a good copy. */
     public record Check(Verdict verdict, String note) {}
 
-    /** What a node says of its copy. */
+    /** The state of a copy according to its data node. */
     public enum Verdict {
-        /** Read whole, and length and checksum are those of the record. */
+        /** The whole copy was read, and its length and checksum match the record. */
         SOUND,
         CORRUPT,
         MISSING,
-        /** The node does not answer, or can't now: nothing is known of the copy. */
+        /** The node is unreachable or could not check the copy. */
         UNKNOWN
     }
 
-    /** Refuses as {@link Query.OpenObject}; INVALID_ARGUMENT for a byte behind the object's end. */
+    /** Returns one page. Fails like {@link Query.OpenObject}, or with INVALID_ARGUMENT for an offset past the end. */
     public CompletionStage<Page> page(Question question) {
         return CompletableFuture.completedFuture(question)
                 .thenCompose(asked -> {
@@ -161,8 +155,8 @@ public final class ObjectLocator {
         return failure.deleteMarker()
                 .map(marker -> FlareException.ofDeleteMarker(
                         failure.fault(),
-                        failure.getMessage() + ": what stands there is the delete marker " + marker
-                                + ", which has no bytes; an older version may be there under its id",
+                        failure.getMessage() + ": the version is the delete marker " + marker
+                                + ", which has no data. To locate an older version, specify its version id.",
                         marker))
                 .orElse(failure);
     }
@@ -171,8 +165,7 @@ public final class ObjectLocator {
         long size = object.info().size();
         if (asked.from() > 0 && asked.from() >= size) {
             throw new FlareException(
-                    Fault.INVALID_ARGUMENT,
-                    "from = " + asked.from() + " is not allowed: the object has " + size + " bytes");
+                    Fault.INVALID_ARGUMENT, "Invalid from = " + asked.from() + ": the object has " + size + " bytes");
         }
         if (object.content() instanceof StoredContent.Extents content && size > 0) {
             List<Segment> segments = Segment.of(content.extents(), new ByteRange(asked.from(), size - asked.from()));
@@ -215,7 +208,7 @@ public final class ObjectLocator {
         return chunks(cut, pages, ChunkPages.start(), found).thenCompose(all -> pieces(cut, rest, all));
     }
 
-    /** One after the other: only of each by itself is it known where its bytes end. */
+    /** Locates encrypted slices one at a time, because plaintext offsets must be computed separately for each. */
     private CompletionStage<List<Piece>> sealed(Cut cut, List<Extent.EncryptedSlice> runs, List<Piece> found) {
         if (runs.isEmpty() || found.size() >= cut.asked().limit()) {
             return done(found);
@@ -227,7 +220,7 @@ public final class ObjectLocator {
                 .thenCompose(all -> sealed(cut, runs.subList(1, runs.size()), all));
     }
 
-    /** A chunk begins and ends with whole pieces, so the plain bytes in it are a run, too. */
+    /** Locates one encrypted slice. Chunks consist of whole frames, so each maps to a contiguous plaintext range. */
     private CompletionStage<List<Piece>> sealed(
             Cut cut, Extent.EncryptedSlice run, ChunkPages pages, ChunkPages.Position at, List<Piece> found) {
         if (pages.isEnd(at) || found.size() >= cut.asked().limit()) {
@@ -265,7 +258,7 @@ public final class ObjectLocator {
         });
     }
 
-    /** Every node is asked of, not only those of the record: a copy on its way in or out is no location. */
+    /** Adds the copies. Queries all nodes, because pending and freed copies are not in the chunk's record. */
     private CompletionStage<Page> withCopies(Page page) {
         List<ChunkId> chunks = page.pieces().stream()
                 .flatMap(piece -> piece.chunk().stream())
@@ -350,7 +343,7 @@ public final class ObjectLocator {
         Optional<DataNode> node = dataNodes.find(id);
         CompletionStage<Check> check = node.isEmpty()
                 ? done(new Check(
-                        Verdict.UNKNOWN, "node " + id + " is " + copy.node().state() + " and is not called"))
+                        Verdict.UNKNOWN, "node " + id + " is " + copy.node().state() + " and was not contacted"))
                 : node.get()
                         .verify(chunk.id())
                         .toCompletableFuture()
@@ -360,7 +353,7 @@ public final class ObjectLocator {
         return check.thenApply(judged -> new Copy(copy.node(), copy.standing(), Optional.of(judged)));
     }
 
-    /** Where no copy is sound, what is left of the others is not to be given up. */
+    /** Reports bad copies only if a good one exists. Otherwise the damaged copies are all that is left of the data. */
     private void suspectBad(ChunkRecord chunk, List<Copy> copies) {
         if (copies.stream().anyMatch(copy -> isJudged(copy, Verdict.SOUND))) {
             copies.stream()
@@ -375,9 +368,10 @@ public final class ObjectLocator {
 
     private static Check judged(ChunkRecord chunk, @Nullable CopyReceipt receipt, @Nullable Throwable failure) {
         if (receipt == null) {
-            Throwable bare = FlareException.unwrap(failure == null ? new IllegalStateException("no answer") : failure);
+            Throwable bare =
+                    FlareException.unwrap(failure == null ? new IllegalStateException("no response") : failure);
             if (bare instanceof TimeoutException) {
-                return new Check(Verdict.UNKNOWN, "no answer in time");
+                return new Check(Verdict.UNKNOWN, "the check timed out");
             }
             Kind kind = bare instanceof DataNodeException named ? named.kind() : Kind.UNREACHABLE;
             Verdict verdict = switch (kind) {
@@ -392,7 +386,7 @@ public final class ObjectLocator {
                 : new Check(
                         Verdict.CORRUPT,
                         String.format(
-                                "recorded are %d bytes with CRC32C %08x, the node has %d with %08x",
+                                "expected %d bytes with CRC32C %08x, but the node has %d bytes with CRC32C %08x",
                                 chunk.length(), chunk.crc32c(), receipt.length(), receipt.crc32c()));
     }
 

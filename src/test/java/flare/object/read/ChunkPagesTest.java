@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 
 class ChunkPagesTest {
 
-    /** Blobs as long lists of chunks. */
+    /** Fake metadata with blobs that have long chunk lists. */
     private static final class Blobs implements Metadata {
         private final Map<BlobId, List<ChunkRecord>> chunks = new HashMap<>();
         private int queries;
@@ -90,7 +90,7 @@ class ChunkPagesTest {
         return parts;
     }
 
-    /** The bytes as (blob, offset in blob) runs, laid end to end and merged. */
+    /** Converts chunk ranges to slices of blobs, and merges adjacent ones. */
     private static List<Slice> runs(List<ChunkRange> parts, Map<BlobId, Long> chunkBytes) {
         List<Slice> runs = new ArrayList<>();
         for (ChunkRange part : parts) {
@@ -113,7 +113,7 @@ class ChunkPagesTest {
     }
 
     @Test
-    void anyRangeOfAnySlicesComesOutByteForByte() {
+    void mapsAnyRangeOfAnySlicesExactly() {
         long seed = Seed.VALUE;
         Random random = new Random(seed);
         for (int round = 0; round < 400; round++) {
@@ -156,7 +156,7 @@ class ChunkPagesTest {
     }
 
     @Test
-    void theEndOfALongBlobIsFoundWithoutTheChunksBeforeIt() {
+    void findsEndOfLongBlobWithoutListingEarlierChunks() {
         Blobs blobs = new Blobs();
         BlobId blob = blobs.add(1, 1, 100_000);
         ChunkPages pages = pages(
