@@ -84,10 +84,10 @@ public final class KeyAdministration {
     }
 
     /** Returns a client that reaches the other API processes through their admin APIs. */
-    public static EncryptionKeys.Others others(Metadata metadata, PeerCalls calls, ClusterSecret secret) {
-        return new EncryptionKeys.Others() {
+    public static EncryptionKeys.Peers others(Metadata metadata, PeerCalls calls, ClusterSecret secret) {
+        return new EncryptionKeys.Peers() {
             @Override
-            public CompletionStage<Optional<byte[]>> ask(String fingerprint) {
+            public CompletionStage<Optional<byte[]>> fetch(String fingerprint) {
                 String path = FILE_KEY + "?fingerprint=" + URLEncoder.encode(fingerprint, StandardCharsets.UTF_8);
                 return otherSessions(metadata).thenCompose(sessions -> ask(sessions, path));
             }
@@ -105,7 +105,7 @@ public final class KeyAdministration {
             }
 
             @Override
-            public CompletionStage<Void> tell() {
+            public CompletionStage<Void> announceNewKey() {
                 return otherSessions(metadata)
                         .thenCompose(sessions -> CompletableFuture.allOf(sessions.stream()
                                 .map(session -> call(calls, session, STATUS)

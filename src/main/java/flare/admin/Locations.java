@@ -19,18 +19,18 @@ import java.util.stream.Collectors;
 /** Reports where the bytes of an object are stored. */
 public final class Locations {
 
-    private final Function<ObjectLocator.Question, CompletionStage<ObjectLocator.Page>> locator;
+    private final Function<ObjectLocator.Request, CompletionStage<ObjectLocator.Page>> locator;
     private final Supplier<List<NodeHealth>> health;
 
     public Locations(
-            Function<ObjectLocator.Question, CompletionStage<ObjectLocator.Page>> locator,
+            Function<ObjectLocator.Request, CompletionStage<ObjectLocator.Page>> locator,
             Supplier<List<NodeHealth>> health) {
         this.locator = locator;
         this.health = health;
     }
 
     /** Returns one page of an object's chunks, with the locations of their copies. */
-    public CompletionStage<LocatedObject> locate(ObjectLocator.Question question) {
+    public CompletionStage<LocatedObject> locate(ObjectLocator.Request question) {
         Map<NodeId, String> unreadable = health.get().stream()
                 .filter(node -> !node.readable())
                 .collect(Collectors.toMap(NodeHealth::node, NodeHealth::reason));
@@ -73,7 +73,7 @@ public final class Locations {
                 copy.node().url().toString(),
                 copy.node().zone(),
                 lower(copy.node().state()),
-                lower(copy.standing()),
+                lower(copy.status()),
                 check == null ? null : lower(check.verdict()),
                 note.isEmpty() ? null : note);
     }

@@ -21,12 +21,12 @@ import org.apache.pekko.util.ByteString;
  * The checksums to compute and verify while a body is stored.
  *
  * @param compute the algorithms to compute
- * @param kept the algorithm whose checksum is stored with the object or part
+ * @param stored the algorithm whose checksum is stored with the object or part
  * @param expected supplies the client's checksums after the last byte, because they may arrive in a trailer. A mismatch
  *     fails the upload with BAD_DIGEST, and an algorithm that was not computed with INVALID_REQUEST.
  */
 public record BodyChecks(
-        Set<ChecksumAlgorithm> compute, Optional<ChecksumAlgorithm> kept, Supplier<List<Expected>> expected) {
+        Set<ChecksumAlgorithm> compute, Optional<ChecksumAlgorithm> stored, Supplier<List<Expected>> expected) {
 
     public static final BodyChecks NONE = new BodyChecks(Set.of(), Optional.empty(), List::of);
 
@@ -35,28 +35,28 @@ public record BodyChecks(
 
     public BodyChecks {
         compute = Set.copyOf(compute);
-        if (kept.isPresent() && !compute.contains(kept.get())) {
+        if (stored.isPresent() && !compute.contains(stored.get())) {
             throw new IllegalArgumentException(
-                    "The stored checksum " + kept.get() + " must be among the computed ones");
+                    "The stored checksum " + stored.get() + " must be among the computed ones");
         }
     }
 
     /** Returns checks that store a checksum with this algorithm, unless another one is already stored. */
-    public BodyChecks orKeeping(ChecksumAlgorithm algorithm) {
-        if (kept.isPresent()) {
+    public BodyChecks orStoring(ChecksumAlgorithm algorithm) {
+        if (stored.isPresent()) {
             return this;
         }
-        Set<ChecksumAlgorithm> more = new HashSet<>(compute);
-        more.add(algorithm);
-        return new BodyChecks(more, Optional.of(algorithm), expected);
+        Set<ChecksumAlgorithm> algorithms = new HashSet<>(compute);
+        algorithms.add(algorithm);
+        return new BodyChecks(algorithms, Optional.of(algorithm), expected);
     }
 
     /** Verifies a buffered body as an upload would, and returns the checksum to store. */
-    public Optional<Checksum> verified(ByteString whole) {
+    public Optional<Checksum> verify(ByteString whole) {
         Run run = start();
         run.update(whole);
         run.verify();
-        return run.kept();
+        return run.stored();
     }
 
     public Run start() {
@@ -68,14 +68,14 @@ public record BodyChecks(
 
         private final BodyChecks checks;
         private final Map<ChecksumAlgorithm, RunningChecksum> running = new EnumMap<>(ChecksumAlgorithm.class);
-        private final Map<ChecksumAlgorithm, String> found = new EnumMap<>(ChecksumAlgorithm.class);
+        private final Map<ChecksumAlgorithm, String> computed = new EnumMap<>(ChecksumAlgorithm.class);
 
         private Run(BodyChecks checks) {
             this.checks = checks;
             checks.compute.forEach(algorithm -> running.put(algorithm, RunningChecksum.of(algorithm)));
         }
 
-        public Source<ByteString, ?> over(Source<ByteString, ?> body) {
+        public Source<ByteString, ?> attachTo(Source<ByteString, ?> body) {
             return running.isEmpty()
                     ? body
                     : body.map(bytes -> {
@@ -85,14 +85,14 @@ public record BodyChecks(
         }
 
         public void update(ByteString bytes) {
-            running.values().forEach(one -> bytes.getByteBuffers().forEach(one::update));
+            running.values().forEach(checksum -> bytes.getByteBuffers().forEach(checksum::update));
         }
 
         public void verify() {
-            running.forEach(
-                    (algorithm, one) -> found.put(algorithm, Base64.getEncoder().encodeToString(one.finish())));
+            running.forEach((algorithm, checksum) ->
+                    computed.put(algorithm, Base64.getEncoder().encodeToString(checksum.finish())));
             for (Expected expected : checks.expected.get()) {
-                String value = found.get(expected.algorithm());
+                String value = computed.get(expected.algorithm());
                 if (value == null) {
                     throw new FlareException(
                             Fault.INVALID_REQUEST,
@@ -111,9 +111,9 @@ public record BodyChecks(
             return text.getBytes(StandardCharsets.US_ASCII);
         }
 
-        public Optional<Checksum> kept() {
-            return checks.kept.map(algorithm ->
-                    new Checksum(algorithm, String.valueOf(found.get(algorithm)), Checksum.Type.FULL_OBJECT));
+        public Optional<Checksum> stored() {
+            return checks.stored.map(algorithm ->
+                    new Checksum(algorithm, String.valueOf(computed.get(algorithm)), Checksum.Type.FULL_OBJECT));
         }
     }
 }

@@ -46,37 +46,37 @@ public final class CustomerKey {
      * Checks the supplied key against the encryption of a version or upload. Throws INVALID_REQUEST if the key is
      * missing or not applicable, and ACCESS_DENIED if it is wrong.
      */
-    public static void require(Optional<WrappedKey> encryption, Optional<CustomerKey> given) {
-        boolean wanted =
+    public static void require(Optional<WrappedKey> encryption, Optional<CustomerKey> supplied) {
+        boolean required =
                 encryption.filter(key -> key.mode() == WrappedKey.Mode.SSE_C).isPresent();
-        if (!wanted && given.isEmpty()) {
+        if (!required && supplied.isEmpty()) {
             return;
         }
-        if (!wanted) {
+        if (!required) {
             throw new FlareException(
                     Fault.INVALID_REQUEST,
                     "The encryption parameters are not applicable: the object is not encrypted with"
                             + " a customer-provided key (SSE-C)");
         }
-        open(encryption.orElseThrow(), given);
+        unwrap(encryption.orElseThrow(), supplied);
     }
 
     /** Like {@link #require}, but for a part, where S3 also reports a wrong key as INVALID_REQUEST. */
-    public static void requireForPart(Optional<WrappedKey> encryption, Optional<CustomerKey> given) {
+    public static void requireForPart(Optional<WrappedKey> encryption, Optional<CustomerKey> supplied) {
         try {
-            require(encryption, given);
-        } catch (FlareException refusal) {
+            require(encryption, supplied);
+        } catch (FlareException e) {
             throw new FlareException(
                     Fault.INVALID_REQUEST,
                     "Each part must use the encryption key that the multipart upload was created with. "
-                            + refusal.getMessage(),
-                    refusal);
+                            + e.getMessage(),
+                    e);
         }
     }
 
     /** Unwraps a data key with the supplied key. Throws like {@link #require}. */
-    public static SecretKey256 open(WrappedKey key, Optional<CustomerKey> given) {
-        return given.orElseThrow(() -> new FlareException(
+    public static SecretKey256 unwrap(WrappedKey key, Optional<CustomerKey> supplied) {
+        return supplied.orElseThrow(() -> new FlareException(
                         Fault.INVALID_REQUEST,
                         "The object is encrypted with a customer-provided key (SSE-C). The request "
                                 + "must include that key."))

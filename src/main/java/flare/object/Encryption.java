@@ -7,7 +7,7 @@ import java.util.Optional;
 /** The requested encryption: SSE-C with the client's key, or SSE-S3 if {@code key} is empty. */
 public record Encryption(Optional<CustomerKey> key) {
 
-    public static final Encryption BY_CLUSTER = new Encryption(Optional.empty());
+    public static final Encryption SSE_S3 = new Encryption(Optional.empty());
 
     public WrappedKey.Mode mode() {
         return key.isPresent() ? WrappedKey.Mode.SSE_C : WrappedKey.Mode.SSE_S3;
@@ -15,6 +15,6 @@ public record Encryption(Optional<CustomerKey> key) {
 
     /** Starts JIT-compiling the cipher, which HTTPS also uses, in the background. */
     public static void warmUp() {
-        CipherWarmUp.begin();
+        CipherWarmUp.start();
     }
 }

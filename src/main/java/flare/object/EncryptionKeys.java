@@ -17,7 +17,7 @@ public interface EncryptionKeys {
      * @param memoryOnly the missing keys that are still in memory, and therefore usable until a restart
      * @param file the path of the key file
      * @param fileProblem the reason why the file cannot be read
-     * @param besideChunks true if the file is on the same disk as chunks
+     * @param onDataDisk true if the file is on the same disk as chunks
      */
     record State(
             List<MasterKey> keys,
@@ -25,7 +25,7 @@ public interface EncryptionKeys {
             List<String> memoryOnly,
             String file,
             Optional<String> fileProblem,
-            boolean besideChunks) {
+            boolean onDataDisk) {
         public State {
             keys = List.copyOf(keys);
             missing = List.copyOf(missing);
@@ -56,15 +56,15 @@ public interface EncryptionKeys {
     Optional<byte[]> fileKey(String fingerprint);
 
     /** The other processes of the cluster. Stages do not fail if a process is unreachable. */
-    interface Others {
+    interface Peers {
 
-        Others NONE = fingerprint -> CompletableFuture.completedStage(Optional.empty());
+        Peers NONE = fingerprint -> CompletableFuture.completedStage(Optional.empty());
 
         /** Fetches a key that this process lacks. Returns empty if no reachable process has it. */
-        CompletionStage<Optional<byte[]>> ask(String fingerprint);
+        CompletionStage<Optional<byte[]>> fetch(String fingerprint);
 
         /** Notifies the other processes of a new key. Completes when all reachable ones have fetched it. */
-        default CompletionStage<Void> tell() {
+        default CompletionStage<Void> announceNewKey() {
             return CompletableFuture.completedStage(null);
         }
     }

@@ -9,14 +9,14 @@ import java.util.Optional;
  *
  * @param marker a file that records that the key file has existed; empty if the key file is in the data directory
  * @param chunks the directories of the data nodes in this process
- * @param others the processes to ask if the key file lacks a key
+ * @param peers the processes to ask if the key file lacks a key
  */
-public record EncryptionSource(Path keyFile, Optional<Path> marker, List<Path> chunks, EncryptionKeys.Others others) {
+public record EncryptionSource(Path keyFile, Optional<Path> marker, List<Path> chunks, EncryptionKeys.Peers peers) {
     public EncryptionSource {
         chunks = List.copyOf(chunks);
     }
 
-    public EncryptionSource(Path keyFile, List<Path> chunks, EncryptionKeys.Others others) {
-        this(keyFile, Optional.empty(), chunks, others);
+    public EncryptionSource(Path keyFile, List<Path> chunks, EncryptionKeys.Peers peers) {
+        this(keyFile, Optional.empty(), chunks, peers);
     }
 }

@@ -40,7 +40,7 @@ public interface ObjectService {
     }
 
     /** Returns true if uploads are near their limits, so that slow uploads hold up others. */
-    default boolean isCrowded() {
+    default boolean isUnderPressure() {
         return false;
     }
 
@@ -136,8 +136,8 @@ public interface ObjectService {
         }
 
         /** Returns this reference bound to the bucket that was authorized. */
-        public VersionRef in(BucketInfo authorised) {
-            return new VersionRef(BucketRef.of(authorised), key, version, customerKey);
+        public VersionRef in(BucketInfo authorized) {
+            return new VersionRef(BucketRef.of(authorized), key, version, customerKey);
         }
     }
 
@@ -264,26 +264,26 @@ public interface ObjectService {
      * An object that has been opened for reading.
      *
      * @param range the range that is returned, or empty for the whole object
-     * @param atHand the same bytes if they are in memory; {@code bytes} then holds no resources and need not be run
+     * @param buffered the same bytes if they are in memory; {@code bytes} then holds no resources and need not be run
      * @param part the part, if it was requested by number
      */
     record ObjectRead(
             ObjectInfo info,
             Optional<ByteRange> range,
             Source<ByteString, NotUsed> bytes,
-            Optional<ByteString> atHand,
+            Optional<ByteString> buffered,
             Optional<ObjectPart> part) {
 
         public ObjectRead(
                 ObjectInfo info,
                 Optional<ByteRange> range,
                 Source<ByteString, NotUsed> bytes,
-                Optional<ByteString> atHand) {
-            this(info, range, bytes, atHand, Optional.empty());
+                Optional<ByteString> buffered) {
+            this(info, range, bytes, buffered, Optional.empty());
         }
 
-        public ObjectRead of(Optional<ObjectPart> asked) {
-            return new ObjectRead(info, range, bytes, atHand, asked);
+        public ObjectRead withPart(Optional<ObjectPart> requestedPart) {
+            return new ObjectRead(info, range, bytes, buffered, requestedPart);
         }
 
         public ObjectRead(ObjectInfo info, Optional<ByteRange> range, Source<ByteString, NotUsed> bytes) {

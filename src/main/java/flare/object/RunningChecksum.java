@@ -65,32 +65,32 @@ public interface RunningChecksum {
 
     /** Consumes a range of an array. */
     @FunctionalInterface
-    interface Taker {
-        Object take(byte[] array, int offset, int length);
+    interface ArrayConsumer {
+        Object accept(byte[] array, int offset, int length);
     }
 
-    private static void put(ByteBuffer buffer, Taker taker) {
+    private static void put(ByteBuffer buffer, ArrayConsumer consumer) {
         if (buffer.hasArray()) {
-            taker.take(buffer.array(), buffer.arrayOffset() + buffer.position(), buffer.remaining());
+            consumer.accept(buffer.array(), buffer.arrayOffset() + buffer.position(), buffer.remaining());
             buffer.position(buffer.limit());
         } else {
             byte[] copy = new byte[buffer.remaining()];
             buffer.get(copy);
-            taker.take(copy, 0, copy.length);
+            consumer.accept(copy, 0, copy.length);
         }
     }
 
     /** Consumes the remaining bytes of a buffer. */
     @FunctionalInterface
-    interface Update {
-        void take(ByteBuffer buffer);
+    interface BufferConsumer {
+        void accept(ByteBuffer buffer);
     }
 
-    private static RunningChecksum of(Update update, LongSupplier value, int bytes) {
+    private static RunningChecksum of(BufferConsumer update, LongSupplier value, int bytes) {
         return new RunningChecksum() {
             @Override
             public void update(ByteBuffer buffer) {
-                update.take(buffer);
+                update.accept(buffer);
             }
 
             @Override

@@ -103,7 +103,7 @@ final class Handlers {
 
     /** Returns true if other uploads need the memory that slow uploads hold. */
     boolean isUnderPressure() {
-        return service.isCrowded();
+        return service.isUnderPressure();
     }
 
     Authorizer authorizer() {

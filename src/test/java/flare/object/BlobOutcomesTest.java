@@ -144,7 +144,7 @@ class BlobOutcomesTest {
                         await(flare.service.list(new ObjectService.ListRequest(
                                 BucketRef.named(BUCKET), new byte[0], new byte[0], new byte[0], 1)));
                     }
-                    flare.metadata.refusesToSubmit = thrown;
+                    flare.metadata.submitFailure = thrown;
                     assertThat(flare.putFault(BYTES))
                             .isEqualTo(thrown instanceof FlareException ? Fault.SLOW_DOWN : Fault.INTERNAL);
                     flare.assertAbandoned();
@@ -170,7 +170,7 @@ class BlobOutcomesTest {
                 CompletionStage<ObjectInfo> upload = flare.service.put(request, Source.completionStage(body));
                 await().until(() -> flare.metadata.queries.stream().anyMatch(Query.FindWriteTarget.class::isInstance));
                 await(flare.metadata.submit(new Command.DeleteBucket(first)));
-                flare.metadata.failsLookUps = failure;
+                flare.metadata.lookupFailure = failure;
                 body.complete(ByteString.fromArray(BYTES));
                 fault(upload);
                 await().untilAsserted(() -> assertThat(flare.metadata.abandoned).hasSize(1));

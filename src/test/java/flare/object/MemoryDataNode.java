@@ -49,11 +49,11 @@ public final class MemoryDataNode implements DataNode {
     volatile CompletableFuture<Void> durable = CompletableFuture.completedFuture(null);
 
     /** If true, the node computes the receipt but discards the data. */
-    volatile boolean forgets;
+    volatile boolean discardsData;
 
-    final AtomicLong forgottenBytes = new AtomicLong();
+    final AtomicLong discardedBytes = new AtomicLong();
 
-    volatile boolean damagesWhatItStores;
+    volatile boolean corruptsData;
     volatile boolean claimsOtherChecksum;
     volatile Duration putPause = Duration.ZERO;
 
@@ -66,7 +66,7 @@ public final class MemoryDataNode implements DataNode {
     final AtomicInteger busyReads = new AtomicInteger();
 
     /** If true, reads return buffered content, as packs and single-buffer HTTP responses do. */
-    volatile boolean givesAtHand;
+    volatile boolean returnsBuffered;
 
     volatile Duration openPause = Duration.ZERO;
     volatile boolean down;
@@ -93,11 +93,11 @@ public final class MemoryDataNode implements DataNode {
         if (down) {
             return Sink.<ByteString>cancelled().mapMaterializedValue(none -> failed(Kind.UNREACHABLE, "is down"));
         }
-        if (forgets) {
+        if (discardsData) {
             RunningCrc crc = new RunningCrc();
             return Sink.<ByteString>foreach(bytes -> {
                         crc.update(bytes);
-                        forgottenBytes.addAndGet(bytes.size());
+                        discardedBytes.addAndGet(bytes.size());
                     })
                     .mapMaterializedValue(done -> done.thenApply(all -> new CopyReceipt(crc.length(), crc.value())));
         }
@@ -148,7 +148,7 @@ public final class MemoryDataNode implements DataNode {
         if (failPutAt == bytes.length) {
             return failed(putFailure, "fails at the end");
         }
-        if (damagesWhatItStores) {
+        if (corruptsData) {
             bytes[bytes.length / 2] ^= 1;
         }
         copies.put(chunk, bytes);
@@ -176,7 +176,7 @@ public final class MemoryDataNode implements DataNode {
             return failed(Kind.NOT_FOUND, "has no chunk " + chunk);
         }
         readsBegun.incrementAndGet();
-        if (!givesAtHand) {
+        if (!returnsBuffered) {
             readsOpen.incrementAndGet();
         }
         readBlocks.addAndGet(blocks);
@@ -186,7 +186,7 @@ public final class MemoryDataNode implements DataNode {
         if (flipOnTheWireAt >= from && flipOnTheWireAt < until) {
             sent[(int) flipOnTheWireAt - from] ^= 1;
         }
-        if (givesAtHand) {
+        if (returnsBuffered) {
             return CompletableFuture.completedFuture(
                     CopyContent.atHand(copy.length, table(copy), ByteString.fromArray(sent)));
         }

@@ -156,7 +156,7 @@ public final class ObjectFixture implements AutoCloseable {
                 new MemoryBudget(settings.clientBudget()),
                 session,
                 () -> cluster,
-                new EncryptionSource(keyFile(), List.of(), EncryptionKeys.Others.NONE),
+                new EncryptionSource(keyFile(), List.of(), EncryptionKeys.Peers.NONE),
                 meters,
                 System::nanoTime,
                 SystemMaterializer.get(system).materializer());

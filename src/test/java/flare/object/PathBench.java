@@ -111,7 +111,7 @@ final class PathBench {
                 base.readHedgeAfter(),
                 base.readHedgePercent());
         ObjectFixture flare = new ObjectFixture(system, copies, copies, settings, CHUNK_BYTES);
-        flare.nodes.forEach(node -> node.forgets = true);
+        flare.nodes.forEach(node -> node.discardsData = true);
         return flare.service.put(ObjectFixture.request((long) BODY_MIB * MIB), body());
     }
 

@@ -81,7 +81,7 @@ class ReadFaultsTest extends ReadFixture {
         ObjectFixture flare = stored(1, 1);
         ObjectRead begun = flare.open(Optional.empty());
         flare.node(1).copies.remove(chunks(flare).get(3).id());
-        flare.metadata.failsLookUps = new FlareException(Fault.UNAVAILABLE, "no leader");
+        flare.metadata.lookupFailure = new FlareException(Fault.UNAVAILABLE, "no leader");
         FlareException failure = catchThrowableOfType(FlareException.class, () -> await(flare.read(begun)));
         assertThat(failure.fault()).isEqualTo(Fault.UNAVAILABLE);
         assertThat(failure).hasMessageContaining("cannot look up other copies: no leader");
@@ -129,7 +129,7 @@ class ReadFaultsTest extends ReadFixture {
         NodeId third =
                 new NodeId(6 - chunk.nodes().stream().mapToInt(NodeId::value).sum());
         AtomicBoolean copied = new AtomicBoolean();
-        flare.metadata.meanwhile = asked -> {
+        flare.metadata.beforeEachCall = asked -> {
             if (asked instanceof Command.DropCopy && copied.compareAndSet(false, true)) {
                 long term = flare.metadata.twin.term();
                 long pending = await(flare.metadata.twin.submit(new Command.PlanCopy(chunk.id(), third, term)));

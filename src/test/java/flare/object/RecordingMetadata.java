@@ -36,11 +36,11 @@ public final class RecordingMetadata implements Metadata, Session {
     volatile CompletableFuture<Void> gate = CompletableFuture.completedFuture(null);
 
     /** If set, {@link #submit} throws this before it submits anything. */
-    volatile @Nullable RuntimeException refusesToSubmit;
+    volatile @Nullable RuntimeException submitFailure;
     /** Runs before each command or query, to simulate concurrent activity. */
-    public volatile Consumer<Object> meanwhile = asked -> {};
+    public volatile Consumer<Object> beforeEachCall = asked -> {};
     /** If set, lookups of buckets and chunk locations fail with this. */
-    volatile @Nullable RuntimeException failsLookUps;
+    volatile @Nullable RuntimeException lookupFailure;
 
     RecordingMetadata(InMemoryMetadata twin) {
         this.twin = twin;
@@ -48,20 +48,20 @@ public final class RecordingMetadata implements Metadata, Session {
 
     @Override
     public <R> CompletionStage<R> submit(Command<R> command, Duration limit) {
-        RuntimeException refusal = refusesToSubmit;
+        RuntimeException refusal = submitFailure;
         if (refusal != null) {
             throw refusal;
         }
         commands.add(command);
-        meanwhile.accept(command);
+        beforeEachCall.accept(command);
         return gate.thenApply(open -> twin.submit(command, limit)).thenCompose(Function.identity());
     }
 
     @Override
     public <R> CompletionStage<R> read(Query<R> query) {
         queries.add(query);
-        meanwhile.accept(query);
-        RuntimeException failure = failsLookUps;
+        beforeEachCall.accept(query);
+        RuntimeException failure = lookupFailure;
         if (failure != null && (query instanceof Query.FindWriteTarget || query instanceof Query.ListChunks)) {
             return CompletableFuture.failedFuture(failure);
         }

@@ -48,7 +48,7 @@ class SmallObjectsTest extends ReadFixture {
     void readsBackEveryLengthWhetherBufferedOrStreamed() {
         ObjectFixture flare = cluster(3, 3);
         for (boolean atHand : List.of(true, false)) {
-            flare.nodes.forEach(node -> node.givesAtHand = atHand);
+            flare.nodes.forEach(node -> node.returnsBuffered = atHand);
             for (int length : List.of(0, 1, 4096, 4097, 65_536, 65_537, 262_143, 262_144, 262_145, 300_000)) {
                 byte[] bytes = randomBytes(length, length);
                 ObjectInfo atOnce = await(storeAtOnce(flare, bytes));
@@ -82,7 +82,7 @@ class SmallObjectsTest extends ReadFixture {
         List<Consumer<MemoryDataNode>> faults = List.of(
                 node -> node.down = true,
                 node -> node.failPutAt = 100,
-                node -> node.damagesWhatItStores = true,
+                node -> node.corruptsData = true,
                 node -> node.claimsOtherChecksum = true);
         for (Consumer<MemoryDataNode> fault : faults) {
             ObjectFixture flare = cluster(4, 3);
@@ -142,7 +142,7 @@ class SmallObjectsTest extends ReadFixture {
     @Test
     void skipsAndReportsCorruptCopy() {
         ObjectFixture flare = cluster(2, 2);
-        flare.nodes.forEach(node -> node.givesAtHand = true);
+        flare.nodes.forEach(node -> node.returnsBuffered = true);
         await(storeAtOnce(flare, SMALL));
         ChunkRecord chunk = onlyChunk(flare);
         flare.node(1).flip(chunk.id(), 70_000);
@@ -155,7 +155,7 @@ class SmallObjectsTest extends ReadFixture {
     @Test
     void returnsNoBytesIfAllCopiesAreCorrupt() {
         ObjectFixture flare = cluster(2, 2);
-        flare.nodes.forEach(node -> node.givesAtHand = true);
+        flare.nodes.forEach(node -> node.returnsBuffered = true);
         await(storeAtOnce(flare, SMALL));
         flare.nodes.forEach(node -> node.flip(onlyChunk(flare).id(), 70_000));
         assertThat(fault(flare.service.get(ObjectFixture.BUCKET, KEY, info -> Optional.empty())))

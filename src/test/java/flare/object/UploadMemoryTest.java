@@ -38,19 +38,19 @@ class UploadMemoryTest {
     private static long mostHeld(ActorSystem system, int chunkBytes, int objectBytes) {
         try (ObjectFixture flare = new ObjectFixture(system, 1, 1, ObjectFixture.settings(Etag.FAST), chunkBytes)) {
             MemoryDataNode node = flare.node(1);
-            node.forgets = true;
+            node.discardsData = true;
             AtomicLong sent = new AtomicLong();
             AtomicLong most = new AtomicLong();
             ByteString piece = ByteString.fromArray(new byte[PIECE_BYTES]);
             Source<ByteString, ?> body = Source.repeat(piece)
                     .take(objectBytes / PIECE_BYTES)
                     .map(bytes -> {
-                        long held = sent.addAndGet(bytes.size()) - node.forgottenBytes.get();
+                        long held = sent.addAndGet(bytes.size()) - node.discardedBytes.get();
                         most.accumulateAndGet(held, Math::max);
                         return bytes;
                     });
             ObjectFixture.await(flare.service.put(ObjectFixture.request(objectBytes), body));
-            assertThat(node.forgottenBytes.get()).isEqualTo(objectBytes);
+            assertThat(node.discardedBytes.get()).isEqualTo(objectBytes);
             return most.get();
         }
     }

@@ -158,7 +158,7 @@ class WriteFaultsTest {
     @Test
     void copyWithWrongDataOrReceiptCountsAsFailed() {
         List<Consumer<MemoryDataNode>> lies =
-                List.of(node -> node.damagesWhatItStores = true, node -> node.claimsOtherChecksum = true);
+                List.of(node -> node.corruptsData = true, node -> node.claimsOtherChecksum = true);
         for (Consumer<MemoryDataNode> lie : lies) {
             try (ObjectFixture flare = ObjectFixture.of(system, 3, 3)) {
                 lie.accept(flare.node(2));

@@ -42,7 +42,7 @@ class RendezvousTest {
             int copies = 1 + random.nextInt(5);
             assertThat(Rendezvous.choose(chunk, PlacementRequest.of(copies, excluded), new PlacementMap(candidates)))
                     .as("seed %d round %d", SEED, round)
-                    .isEqualTo(twin(chunk, copies, excluded, candidates));
+                    .isEqualTo(reference(chunk, copies, excluded, candidates));
         }
     }
 
@@ -107,7 +107,8 @@ class RendezvousTest {
     }
 
     /** Reference implementation: sorts nodes by score, and picks the best one in a zone with the fewest copies. */
-    private static List<NodeId> twin(ChunkId chunk, int copies, ExcludedNodes excluded, List<Candidate> candidates) {
+    private static List<NodeId> reference(
+            ChunkId chunk, int copies, ExcludedNodes excluded, List<Candidate> candidates) {
         Map<String, Integer> perZone = new HashMap<>();
         candidates.stream()
                 .filter(c -> excluded.holders().contains(c.node()))

@@ -101,7 +101,7 @@ public final class MemoryObjectService implements ObjectService {
                 && !Arrays.equals(md5, request.contentMd5().get())) {
             throw new FlareException(Fault.BAD_DIGEST, "Content-MD5 is another");
         }
-        Optional<Checksum> checksum = request.checks().verified(bytes);
+        Optional<Checksum> checksum = request.checks().verify(bytes);
         check(request.key(), request.condition());
         ObjectInfo info = new ObjectInfo(
                         request.key(),
@@ -160,7 +160,7 @@ public final class MemoryObjectService implements ObjectService {
                     }
                     return info.size() == 0 ? Optional.empty() : Optional.of(new ByteRange(0, info.size()));
                 })
-                .thenApply(read -> read.of(Optional.of(whole(read.info()))));
+                .thenApply(read -> read.withPart(Optional.of(whole(read.info()))));
     }
 
     private static ObjectPart whole(ObjectInfo info) {

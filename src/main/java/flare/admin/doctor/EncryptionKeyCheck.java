@@ -63,7 +63,7 @@ public final class EncryptionKeyCheck implements Check {
                     "Copy the file encryption-key from an API process that has it, or from your backup, to "
                             + state.file()));
         }
-        if (state.besideChunks()) {
+        if (state.onDataDisk()) {
             findings.add(Finding.warn(
                     NAME,
                     state.file(),

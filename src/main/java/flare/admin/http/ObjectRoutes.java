@@ -38,7 +38,7 @@ final class ObjectRoutes extends AdminRoutes {
 
     private CompletionStage<LocatedObject> locate(QueryParameters parameters) {
         QueryParameters query = parameters.allowOnly("bucket", "key", "version", "from", "limit", "verify");
-        return locations.locate(new ObjectLocator.Question(
+        return locations.locate(new ObjectLocator.Request(
                 new BucketName(query.require("bucket")),
                 ObjectKey.of(query.require("key")),
                 query.get("version").map(VersionId::parse),

@@ -4,7 +4,7 @@ import flare.io.IoReason;
 import flare.model.Fault;
 import flare.model.FlareException;
 import flare.model.MasterKey;
-import flare.object.EncryptionKeys.Others;
+import flare.object.EncryptionKeys.Peers;
 import flare.object.EncryptionKeys.State;
 import flare.object.EncryptionSource;
 import flare.object.crypto.KeyFile;
@@ -32,7 +32,7 @@ final class FileKeys {
 
     private final KeyFile file;
     private final List<Path> chunks;
-    private final Others others;
+    private final Peers peers;
     /** Fingerprints of the keys that were obtained. Readable while {@link #file} waits for its disk. */
     private final Set<String> inMemory = ConcurrentHashMap.newKeySet();
 
@@ -41,7 +41,7 @@ final class FileKeys {
     FileKeys(EncryptionSource source, SecureRandom random) {
         this.file = new KeyFile(source.keyFile(), source.marker(), random);
         this.chunks = source.chunks();
-        this.others = source.others();
+        this.peers = source.peers();
     }
 
     Optional<SecretKey256> find(String fingerprint) {
@@ -53,7 +53,7 @@ final class FileKeys {
         Optional<SecretKey256> own = file.find(fingerprint);
         CompletionStage<Optional<SecretKey256>> found = own.isPresent()
                 ? CompletableFuture.completedStage(own)
-                : others.ask(fingerprint).thenApply(given -> received(fingerprint, given));
+                : peers.fetch(fingerprint).thenApply(given -> received(fingerprint, given));
         return found.thenApply(key -> {
             key.ifPresent(present -> inMemory.add(fingerprint));
             return key;
@@ -155,10 +155,10 @@ final class FileKeys {
                 memoryOnly(masterKeys),
                 file.path().toString(),
                 file.contents().problem(),
-                chunks.stream().anyMatch(directory -> isOnOneDisk(directory, file.path())));
+                chunks.stream().anyMatch(directory -> isOnSameDisk(directory, file.path())));
     }
 
-    private static boolean isOnOneDisk(Path one, Path other) {
+    private static boolean isOnSameDisk(Path one, Path other) {
         try {
             return Files.getFileStore(one).equals(Files.getFileStore(other));
         } catch (IOException missing) {

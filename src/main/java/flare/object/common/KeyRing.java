@@ -38,20 +38,20 @@ public final class KeyRing implements EncryptionKeys {
     /** The feature level that introduced encryption. */
     private static final int LEVEL = 4;
 
-    private static final int MAX_REMEMBERED = 10_000;
+    private static final int MAX_CACHED = 10_000;
 
     private static final long PAUSE_NANOS = TimeUnit.SECONDS.toNanos(3);
 
     private final Metadata metadata;
     private final FileKeys fileKeys;
-    private final Others others;
+    private final Peers peers;
     private final Clock clock;
     private final SecureRandom random = new SecureRandom();
 
     private volatile Ring ring = new Ring(new Query.MasterKeys(List.of(), 0), Map.of(), List.of(), 0);
     private volatile boolean levelReached;
     /** Recently unwrapped SSE-S3 data keys. Unwrapping a key takes longer than decrypting a small object. */
-    private final Map<WrappedKey, SecretKey256> lately = new ConcurrentHashMap<>();
+    private final Map<WrappedKey, SecretKey256> dataKeyCache = new ConcurrentHashMap<>();
 
     /**
      * A snapshot of the master keys.
@@ -71,14 +71,14 @@ public final class KeyRing implements EncryptionKeys {
 
     /** Wraps data keys with the master key or the client's key. */
     @FunctionalInterface
-    public interface Wrapping {
+    public interface Wrapper {
         WrappedKey wrap(SecretKey256 key);
     }
 
-    /** Unwraps data keys. Throws like {@link CustomerKey#open}. */
+    /** Unwraps data keys. Throws like {@link CustomerKey#unwrap}. */
     @FunctionalInterface
-    public interface Opening {
-        SecretKey256 open(WrappedKey key);
+    public interface Unwrapper {
+        SecretKey256 unwrap(WrappedKey key);
     }
 
     /** A newly generated data key, and its wrapped form for the metadata. */
@@ -87,28 +87,29 @@ public final class KeyRing implements EncryptionKeys {
     public KeyRing(Metadata metadata, EncryptionSource source, Clock clock) {
         this.metadata = metadata;
         this.fileKeys = new FileKeys(source, random);
-        this.others = source.others();
+        this.peers = source.peers();
         this.clock = clock;
     }
 
     /** Generates a data key. Fails with NOT_IMPLEMENTED below the feature level, or UNAVAILABLE without a file key. */
-    public CompletionStage<NewKey> newKey(Encryption how) {
-        return wrapping(how).thenApply(wrapping -> {
+    public CompletionStage<NewKey> newKey(Encryption encryption) {
+        return wrapper(encryption).thenApply(wrapper -> {
             SecretKey256 key = SecretKey256.random(random);
-            return new NewKey(key, wrapping.wrap(key));
+            return new NewKey(key, wrapper.wrap(key));
         });
     }
 
     /** Returns a wrapper for the requested encryption. Fails like {@link #newKey}. */
-    public CompletionStage<Wrapping> wrapping(Encryption how) {
-        if (how.key().isPresent()) {
-            SecretKey256 own = how.key().get().secret();
-            return atLevel().thenApply(reached -> key -> new WrappedKey(WrappedKey.Mode.SSE_C, "", own.wrap(key)));
+    public CompletionStage<Wrapper> wrapper(Encryption encryption) {
+        if (encryption.key().isPresent()) {
+            SecretKey256 own = encryption.key().get().secret();
+            return requireFeatureLevel()
+                    .thenApply(reached -> key -> new WrappedKey(WrappedKey.Mode.SSE_C, "", own.wrap(key)));
         }
         Ring now = ring;
         return (now.current().filter(key -> now.open().containsKey(key.id())).isPresent()
                         ? CompletableFuture.completedStage(now)
-                        : loaded())
+                        : loadOrCreate())
                 .thenApply(found -> {
                     String id = found.current().orElseThrow().id();
                     SecretKey256 master = master(found, id);
@@ -125,53 +126,53 @@ public final class KeyRing implements EncryptionKeys {
     }
 
     /** Returns an unwrapper for these keys, which throws UNAVAILABLE if a required master key is not available. */
-    public CompletionStage<Opening> opening(Collection<WrappedKey> keys, Optional<CustomerKey> customer) {
+    public CompletionStage<Unwrapper> unwrapper(Collection<WrappedKey> keys, Optional<CustomerKey> customer) {
         Ring now = ring;
         return (keys.stream()
                                 .allMatch(key ->
                                         key.masterKey().isEmpty() || now.open().containsKey(key.masterKey()))
                         ? CompletableFuture.completedStage(now)
-                        : loaded())
-                .thenApply(found -> key -> open(found, key, customer));
+                        : loadOrCreate())
+                .thenApply(found -> key -> unwrap(found, key, customer));
     }
 
-    private SecretKey256 open(Ring found, WrappedKey key, Optional<CustomerKey> customer) {
+    private SecretKey256 unwrap(Ring found, WrappedKey key, Optional<CustomerKey> customer) {
         if (key.mode() == WrappedKey.Mode.SSE_C) {
-            return CustomerKey.open(key, customer);
+            return CustomerKey.unwrap(key, customer);
         }
-        SecretKey256 remembered = lately.get(key);
-        if (remembered != null) {
-            return remembered;
+        SecretKey256 cached = dataKeyCache.get(key);
+        if (cached != null) {
+            return cached;
         }
         SecretKey256 opened = master(found, key.masterKey())
                 .unwrap(key.wrapped())
                 .orElseThrow(() -> new FlareException(
                         Fault.DATA_DAMAGED,
                         "The object's data key is corrupt: master key " + key.masterKey() + " cannot unwrap it"));
-        if (lately.size() >= MAX_REMEMBERED) {
-            lately.clear();
+        if (dataKeyCache.size() >= MAX_CACHED) {
+            dataKeyCache.clear();
         }
-        lately.put(key, opened);
+        dataKeyCache.put(key, opened);
         return opened;
     }
 
     private SecretKey256 master(Ring found, String id) {
         SecretKey256 master = found.open().get(id);
         if (master == null) {
-            throw new FlareException(Fault.UNAVAILABLE, lacking(found.missing())).shownToClients();
+            throw new FlareException(Fault.UNAVAILABLE, missingKeyMessage(found.missing())).shownToClients();
         }
         return master;
     }
 
     /** Returns the message for a missing file key. Clients see it, so it does not contain the file's path. */
-    private static String lacking(List<String> missing) {
+    private static String missingKeyMessage(List<String> missing) {
         return "This API process lacks the encryption key "
                 + (missing.isEmpty() ? "" : "with the fingerprint " + String.join(", ", missing) + " ")
                 + "that encrypted objects need, and no other process could provide it. Run 'flare doctor' to "
                 + "see how to fix this";
     }
 
-    private CompletionStage<Boolean> atLevel() {
+    private CompletionStage<Boolean> requireFeatureLevel() {
         if (levelReached) {
             return CompletableFuture.completedStage(true);
         }
@@ -191,67 +192,69 @@ public final class KeyRing implements EncryptionKeys {
     }
 
     /** Loads the current master keys, and creates the first one if there is none. */
-    private CompletionStage<Ring> loaded() {
-        return looked().thenCompose(found -> found.known().keys().isEmpty()
-                ? atLevel().thenCompose(reached -> added(found.known(), true))
-                : CompletableFuture.completedStage(found));
+    private CompletionStage<Ring> loadOrCreate() {
+        return refreshIfDue()
+                .thenCompose(found -> found.known().keys().isEmpty()
+                        ? requireFeatureLevel().thenCompose(reached -> addMasterKey(found.known(), true))
+                        : CompletableFuture.completedStage(found));
     }
 
-    private CompletionStage<Ring> looked() {
+    private CompletionStage<Ring> refreshIfDue() {
         Ring before = ring;
         if (!before.missing().isEmpty() && System.nanoTime() - before.nanos() < PAUSE_NANOS) {
             // The other processes were asked very recently.
             return CompletableFuture.completedStage(before);
         }
-        return lookedAgain();
+        return refresh();
     }
 
-    private CompletionStage<Ring> lookedAgain() {
-        return metadata.read(new Query.GetMasterKeys()).thenCompose(this::opened);
+    private CompletionStage<Ring> refresh() {
+        return metadata.read(new Query.GetMasterKeys()).thenCompose(this::unwrapMasterKeys);
     }
 
-    private CompletionStage<Ring> added(Query.MasterKeys known, boolean orOthers) {
+    private CompletionStage<Ring> addMasterKey(Query.MasterKeys known, boolean acceptConcurrent) {
         List<MasterKey> keys = new ArrayList<>(known.keys());
-        keys.add(another(fileKeys.latest()));
-        return set(keys, known.revision(), orOthers);
+        keys.add(newMasterKey(fileKeys.latest()));
+        return set(keys, known.revision(), acceptConcurrent);
     }
 
-    private MasterKey another(SecretKey256 outer) {
+    private MasterKey newMasterKey(SecretKey256 wrappingKey) {
         SecretKey256 master = SecretKey256.random(random);
-        return wrapped(master.fingerprint(), master, outer, clock.instant());
+        return wrapMasterKey(master.fingerprint(), master, wrappingKey, clock.instant());
     }
 
-    private static MasterKey wrapped(String id, SecretKey256 master, SecretKey256 outer, Instant created) {
-        return new MasterKey(id, outer.fingerprint(), HexFormat.of().formatHex(outer.wrap(master)), created);
+    private static MasterKey wrapMasterKey(String id, SecretKey256 master, SecretKey256 wrappingKey, Instant created) {
+        return new MasterKey(
+                id, wrappingKey.fingerprint(), HexFormat.of().formatHex(wrappingKey.wrap(master)), created);
     }
 
-    /** Stores the master keys. If {@code orOthers} is true, a concurrent update by another process is accepted too. */
-    private CompletionStage<Ring> set(List<MasterKey> keys, long seen, boolean orOthers) {
-        return metadata.submit(new Command.SetMasterKeys(keys, seen))
-                .exceptionallyCompose(failure -> orOthers && Failures.is(Fault.CONFLICT, failure)
+    /** Stores the master keys. If {@code acceptConcurrent} is true, a concurrent update by another process is accepted too. */
+    private CompletionStage<Ring> set(List<MasterKey> keys, long revision, boolean acceptConcurrent) {
+        return metadata.submit(new Command.SetMasterKeys(keys, revision))
+                .exceptionallyCompose(failure -> acceptConcurrent && Failures.is(Fault.CONFLICT, failure)
                         ? CompletableFuture.completedStage(new Command.Done())
                         : CompletableFuture.failedStage(failure))
-                .thenCompose(done -> lookedAgain())
+                .thenCompose(done -> refresh())
                 // Distribute the key before it encrypts anything, in case this process's disk fails.
-                .thenCompose(found -> others.tell().thenApply(told -> found));
+                .thenCompose(found -> peers.announceNewKey().thenApply(announced -> found));
     }
 
     /** Unwraps the master keys. Keys that were unwrapped before stay usable even if the file has lost its key. */
-    private CompletionStage<Ring> opened(Query.MasterKeys known) {
+    private CompletionStage<Ring> unwrapMasterKeys(Query.MasterKeys known) {
         Map<String, SecretKey256> open = new HashMap<>(ring.open());
         CompletionStage<List<String>> missing = CompletableFuture.completedStage(new ArrayList<>());
         for (String fileKey :
                 known.keys().stream().map(MasterKey::fileKey).distinct().toList()) {
-            missing = missing.thenCombine(fileKeys.obtain(fileKey), (so, outer) -> {
-                if (outer.isEmpty()) {
-                    so.add(fileKey);
+            missing = missing.thenCombine(fileKeys.obtain(fileKey), (missingSoFar, wrappingKey) -> {
+                if (wrappingKey.isEmpty()) {
+                    missingSoFar.add(fileKey);
                 }
                 known.keys().stream()
                         .filter(key -> key.fileKey().equals(fileKey))
-                        .forEach(key -> outer.flatMap(
-                                        found -> found.unwrap(HexFormat.of().parseHex(key.wrapped())))
+                        .forEach(key -> wrappingKey
+                                .flatMap(found -> found.unwrap(HexFormat.of().parseHex(key.wrapped())))
                                 .ifPresent(master -> open.put(key.id(), master)));
-                return so;
+                return missingSoFar;
             });
         }
         return missing.thenApply(lacking -> {
@@ -263,7 +266,7 @@ public final class KeyRing implements EncryptionKeys {
 
     @Override
     public CompletionStage<State> state() {
-        return looked().thenApply(this::checked);
+        return refreshIfDue().thenApply(this::checkState);
     }
 
     @Override
@@ -279,7 +282,7 @@ public final class KeyRing implements EncryptionKeys {
         }
     }
 
-    private State checked(Ring found) {
+    private State checkState(Ring found) {
         fileKeys.check(found.known().keys());
         return fileKeys.state(found.known().keys());
     }
@@ -288,7 +291,7 @@ public final class KeyRing implements EncryptionKeys {
     @Override
     public State restoreFile() {
         Ring now = ring;
-        State before = checked(now);
+        State before = checkState(now);
         if (before.memoryOnly().isEmpty()) {
             return before;
         }
@@ -297,30 +300,31 @@ public final class KeyRing implements EncryptionKeys {
                 .reduce((older, newer) -> newer)
                 .orElseThrow();
         fileKeys.store(newest);
-        return checked(now);
+        return checkState(now);
     }
 
     @Override
     public CompletionStage<State> rotate(boolean newFileKey) {
-        return loaded().thenCompose(found -> {
-                    refuseIfOnlyInMemory(found);
+        return loadOrCreate()
+                .thenCompose(found -> {
+                    rejectIfOnlyInMemory(found);
                     if (newFileKey) {
-                        return rewrapped(found);
+                        return rewrap(found);
                     }
                     if (!found.missing().isEmpty()) {
                         throw new FlareException(
                                 Fault.UNAVAILABLE,
-                                lacking(found.missing())
+                                missingKeyMessage(found.missing())
                                         + ". If no copy of the key is left, run 'flare encryption rotate-key "
                                         + "--new-file-key' so that new objects can be encrypted.");
                     }
-                    return added(found.known(), false);
+                    return addMasterKey(found.known(), false);
                 })
-                .thenApply(this::checked);
+                .thenApply(this::checkState);
     }
 
     /** Rotation would recreate the file as a side effect, possibly on an empty mount point. */
-    private void refuseIfOnlyInMemory(Ring found) {
+    private void rejectIfOnlyInMemory(Ring found) {
         fileKeys.check(found.known().keys());
         if (!fileKeys.memoryOnly(found.known().keys()).isEmpty()) {
             throw new FlareException(
@@ -331,15 +335,15 @@ public final class KeyRing implements EncryptionKeys {
     }
 
     /** Rewraps all master keys with a new file key. A key that cannot be unwrapped is kept for later recovery. */
-    private CompletionStage<Ring> rewrapped(Ring found) {
-        SecretKey256 outer = SecretKey256.random(random);
-        fileKeys.store(outer);
+    private CompletionStage<Ring> rewrap(Ring found) {
+        SecretKey256 wrappingKey = SecretKey256.random(random);
+        fileKeys.store(wrappingKey);
         List<MasterKey> keys = new ArrayList<>();
         for (MasterKey key : found.known().keys()) {
             SecretKey256 master = found.open().get(key.id());
-            keys.add(master == null ? key : wrapped(key.id(), master, outer, key.created()));
+            keys.add(master == null ? key : wrapMasterKey(key.id(), master, wrappingKey, key.created()));
         }
-        keys.add(another(outer));
+        keys.add(newMasterKey(wrappingKey));
         return set(keys, found.known().revision(), false);
     }
 

@@ -19,9 +19,9 @@ import org.apache.pekko.stream.Materializer;
 /**
  * The dependencies of the write path and the read path.
  *
- * @param silent tests whether health probes have found a data node unresponsive
- * @param readPace tracks nodes that are slow for reads
- * @param writePace tracks nodes that are slow for writes
+ * @param unresponsive tests whether health probes have found a data node unresponsive
+ * @param slowReadNodes tracks nodes that are slow for reads
+ * @param slowWriteNodes tracks nodes that are slow for writes
  * @param heap the memory budget that transfers share with connections
  * @param cluster supplies the current cluster settings; called once per upload
  * @param encryption the location of the key file
@@ -31,9 +31,9 @@ public record ObjectEnvironment(
         Metadata metadata,
         Placement placement,
         DataNodes dataNodes,
-        Predicate<NodeId> silent,
-        SlowNodeTracker readPace,
-        SlowNodeTracker writePace,
+        Predicate<NodeId> unresponsive,
+        SlowNodeTracker slowReadNodes,
+        SlowNodeTracker slowWriteNodes,
         ObjectSettings settings,
         MemoryBudget heap,
         SessionSettings session,

@@ -69,7 +69,7 @@ public final class ObjectMetrics {
     }
 
     /** Counts a download that the server aborted. */
-    public void readCut(String reason) {
+    public void readAborted(String reason) {
         meters.counter("flare.reads.cut", "reason", reason).increment();
     }
 }

@@ -18,20 +18,20 @@ public final class CipherFlows {
     private CipherFlows() {}
 
     /** Returns a flow that encrypts a stream, starting at the given frame number. */
-    public static Flow<ByteString, ByteString, NotUsed> sealing(FrameCipher cipher, long firstPiece) {
+    public static Flow<ByteString, ByteString, NotUsed> encrypting(FrameCipher cipher, long firstFrame) {
         return Flow.fromGraph(new Conversion("Encrypt") {
             @Override
             Converter converter() {
-                Encryptor sealer = new Encryptor(cipher, firstPiece);
+                Encryptor encryptor = new Encryptor(cipher, firstFrame);
                 return new Converter() {
                     @Override
                     public ByteString next(ByteString bytes) {
-                        return sealer.seal(bytes);
+                        return encryptor.encrypt(bytes);
                     }
 
                     @Override
                     public ByteString last() {
-                        return sealer.finish();
+                        return encryptor.finish();
                     }
                 };
             }
@@ -42,20 +42,20 @@ public final class CipherFlows {
      * Returns a flow that decrypts the concatenated frames of these ranges and emits the requested plaintext. It fails
      * with DATA_DAMAGED if a frame is corrupt or missing.
      */
-    public static Flow<ByteString, ByteString, NotUsed> opening(Iterable<EncryptedRange> runs) {
+    public static Flow<ByteString, ByteString, NotUsed> decrypting(Iterable<EncryptedRange> ranges) {
         return Flow.fromGraph(new Conversion("Decrypt") {
             @Override
             Converter converter() {
-                Decryptor opener = new Decryptor(runs.iterator());
+                Decryptor decryptor = new Decryptor(ranges.iterator());
                 return new Converter() {
                     @Override
                     public ByteString next(ByteString bytes) {
-                        return opener.open(bytes);
+                        return decryptor.decrypt(bytes);
                     }
 
                     @Override
                     public ByteString last() {
-                        opener.finish();
+                        decryptor.finish();
                         return ByteString.emptyByteString();
                     }
                 };
@@ -63,16 +63,16 @@ public final class CipherFlows {
         });
     }
 
-    public static ByteString seal(FrameCipher cipher, ByteString plain) {
-        Encryptor sealer = new Encryptor(cipher, 0);
-        return sealer.seal(plain).concat(sealer.finish());
+    public static ByteString encrypt(FrameCipher cipher, ByteString plain) {
+        Encryptor encryptor = new Encryptor(cipher, 0);
+        return encryptor.encrypt(plain).concat(encryptor.finish());
     }
 
-    /** Decrypts buffered frames. Fails like {@link #opening}. */
-    public static ByteString open(Iterable<EncryptedRange> runs, ByteString pieces) {
-        Decryptor opener = new Decryptor(runs.iterator());
-        ByteString plain = opener.open(pieces);
-        opener.finish();
+    /** Decrypts buffered frames. Fails like {@link #decrypting}. */
+    public static ByteString decrypt(Iterable<EncryptedRange> ranges, ByteString frames) {
+        Decryptor decryptor = new Decryptor(ranges.iterator());
+        ByteString plain = decryptor.decrypt(frames);
+        decryptor.finish();
         return plain;
     }
 

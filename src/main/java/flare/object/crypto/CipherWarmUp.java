@@ -18,13 +18,13 @@ public final class CipherWarmUp {
     private static final int NONCE_BYTES = 12;
     private static final int TAG_BITS = 128;
 
-    private static final AtomicBoolean BEGUN = new AtomicBoolean();
+    private static final AtomicBoolean STARTED = new AtomicBoolean();
 
     private CipherWarmUp() {}
 
     /** Starts the warm-up in a background thread, once per JVM. It takes about a second. */
-    public static void begin() {
-        if (!BEGUN.get() && BEGUN.compareAndSet(false, true)) {
+    public static void start() {
+        if (!STARTED.get() && STARTED.compareAndSet(false, true)) {
             Thread thread = new Thread(CipherWarmUp::exercise, "flare-cipher-warm-up");
             thread.setDaemon(true);
             thread.start();
@@ -41,9 +41,9 @@ public final class CipherWarmUp {
                 GCMParameterSpec nonce = new GCMParameterSpec(
                         TAG_BITS, ByteBuffer.allocate(NONCE_BYTES).putInt(call).array());
                 cipher.init(Cipher.ENCRYPT_MODE, key, nonce);
-                byte[] sealed = cipher.doFinal(plain);
+                byte[] ciphertext = cipher.doFinal(plain);
                 cipher.init(Cipher.DECRYPT_MODE, key, nonce);
-                plain = cipher.doFinal(sealed);
+                plain = cipher.doFinal(ciphertext);
             }
         } catch (GeneralSecurityException e) {
             throw new IllegalStateException("AES-GCM is not available", e);

@@ -15,78 +15,78 @@ import org.jspecify.annotations.Nullable;
  */
 final class Decryptor {
 
-    private final Iterator<EncryptedRange> runs;
+    private final Iterator<EncryptedRange> ranges;
     private final Cipher cipher = FrameCipher.cipher();
-    private @Nullable EncryptedRange run;
-    private ByteRange left = new ByteRange(0, 1);
-    private ByteString gathered = ByteString.emptyByteString();
+    private @Nullable EncryptedRange range;
+    private ByteRange remaining = new ByteRange(0, 1);
+    private ByteString pending = ByteString.emptyByteString();
 
-    Decryptor(Iterator<EncryptedRange> runs) {
-        this.runs = runs;
+    Decryptor(Iterator<EncryptedRange> ranges) {
+        this.ranges = ranges;
         next();
     }
 
     private void next() {
-        run = runs.hasNext() ? runs.next() : null;
-        if (run != null) {
-            left = run.pieces();
+        range = ranges.hasNext() ? ranges.next() : null;
+        if (range != null) {
+            remaining = range.frames();
         }
     }
 
     /** Returns the requested plaintext of all frames that are now complete, possibly none. Throws DATA_DAMAGED. */
-    ByteString open(ByteString sealed) {
-        gathered = gathered.isEmpty() ? sealed : gathered.concat(sealed);
-        ByteString opened = ByteString.emptyByteString();
-        if (run != null && gathered.size() >= pieceBytes()) {
+    ByteString decrypt(ByteString ciphertext) {
+        pending = pending.isEmpty() ? ciphertext : pending.concat(ciphertext);
+        ByteString decrypted = ByteString.emptyByteString();
+        if (range != null && pending.size() >= frameBytes()) {
             // Decrypt all complete frames straight from the input array into one output array.
-            byte[] pieces = gathered.toArrayUnsafe();
-            byte[] plain = new byte[pieces.length];
+            byte[] frames = pending.toArrayUnsafe();
+            byte[] plain = new byte[frames.length];
             int from = 0;
-            while (run != null && pieces.length - from >= pieceBytes()) {
-                int length = pieceBytes();
-                opened = opened.concat(piece(run, pieces, from, length, plain));
+            while (range != null && frames.length - from >= frameBytes()) {
+                int length = frameBytes();
+                decrypted = decrypted.concat(decryptFrame(range, frames, from, length, plain));
                 from += length;
             }
-            gathered = ByteString.fromArrayUnsafe(pieces, from, pieces.length - from);
+            pending = ByteString.fromArrayUnsafe(frames, from, frames.length - from);
         }
-        if (run == null && !gathered.isEmpty()) {
+        if (range == null && !pending.isEmpty()) {
             throw damaged("received more bytes than requested", null);
         }
-        return opened;
+        return decrypted;
     }
 
-    private int pieceBytes() {
-        return (int) Math.min(CiphertextSize.FRAME_BYTES, left.length());
+    private int frameBytes() {
+        return (int) Math.min(CiphertextSize.FRAME_BYTES, remaining.length());
     }
 
     /** Decrypts the frame at {@code from} to the same offset of {@code plain}, and advances to the next frame. */
-    private ByteString piece(EncryptedRange of, byte[] pieces, int from, int length, byte[] plain) {
-        long number = left.offset() / CiphertextSize.FRAME_BYTES;
+    private ByteString decryptFrame(EncryptedRange current, byte[] frames, int from, int length, byte[] plain) {
+        long number = remaining.offset() / CiphertextSize.FRAME_BYTES;
         int plainBytes;
         try {
-            plainBytes = of.cipher().open(cipher, number, pieces, from, length, plain);
-        } catch (FrameCipher.WrongPieceException e) {
+            plainBytes = current.cipher().decrypt(cipher, number, frames, from, length, plain);
+        } catch (FrameCipher.CorruptFrameException e) {
             throw damaged(e.getMessage(), e);
         }
         long start = number * CiphertextSize.PLAIN_FRAME_BYTES;
-        int wantedFrom = (int) Math.max(0, of.wanted().offset() - start);
-        int wantedUntil = (int) Math.min(plainBytes, of.wanted().end() - start);
-        if (length == left.length()) {
+        int wantedFrom = (int) Math.max(0, current.wanted().offset() - start);
+        int wantedUntil = (int) Math.min(plainBytes, current.wanted().end() - start);
+        if (length == remaining.length()) {
             next();
         } else {
-            left = new ByteRange(left.offset() + length, left.length() - length);
+            remaining = new ByteRange(remaining.offset() + length, remaining.length() - length);
         }
         return ByteString.fromArrayUnsafe(plain, from + wantedFrom, wantedUntil - wantedFrom);
     }
 
     /** Throws {@link FlareException} with DATA_DAMAGED if bytes are missing. */
     void finish() {
-        if (run != null) {
+        if (range != null) {
             throw damaged("the data is truncated", null);
         }
     }
 
-    private static FlareException damaged(@Nullable String what, @Nullable Throwable cause) {
-        return new FlareException(Fault.DATA_DAMAGED, "Cannot decrypt the object's data: " + what, cause);
+    private static FlareException damaged(@Nullable String reason, @Nullable Throwable cause) {
+        return new FlareException(Fault.DATA_DAMAGED, "Cannot decrypt the object's data: " + reason, cause);
     }
 }

@@ -14,57 +14,57 @@ final class Encryptor {
 
     private static final int BLOCK_BYTES = 16;
 
-    private final FrameCipher pieces;
+    private final FrameCipher frameCipher;
     private final Cipher cipher = FrameCipher.cipher();
-    private long piece;
-    private int leftInPiece;
+    private long frame;
+    private int leftInFrame;
 
-    Encryptor(FrameCipher pieces, long firstPiece) {
-        this.pieces = pieces;
-        this.piece = firstPiece;
+    Encryptor(FrameCipher frameCipher, long firstFrame) {
+        this.frameCipher = frameCipher;
+        this.frame = firstFrame;
     }
 
-    ByteString seal(ByteString plain) {
+    ByteString encrypt(ByteString plain) {
         byte[] bytes = plain.toArrayUnsafe();
-        byte[] sealed = new byte
+        byte[] ciphertext = new byte
                 [bytes.length
                         + CiphertextSize.TAG_BYTES * (bytes.length / CiphertextSize.PLAIN_FRAME_BYTES + 2)
                         + BLOCK_BYTES];
         int at = 0;
         int from = 0;
         while (from < bytes.length) {
-            if (leftInPiece == 0) {
-                pieces.beginSealing(cipher, piece++);
-                leftInPiece = CiphertextSize.PLAIN_FRAME_BYTES;
+            if (leftInFrame == 0) {
+                frameCipher.initEncryption(cipher, frame++);
+                leftInFrame = CiphertextSize.PLAIN_FRAME_BYTES;
             }
-            int length = Math.min(leftInPiece, bytes.length - from);
-            leftInPiece -= length;
-            at += some(bytes, from, length, sealed, at);
+            int length = Math.min(leftInFrame, bytes.length - from);
+            leftInFrame -= length;
+            at += encryptPart(bytes, from, length, ciphertext, at);
             from += length;
         }
-        return ByteString.fromArrayUnsafe(sealed, 0, at);
+        return ByteString.fromArrayUnsafe(ciphertext, 0, at);
     }
 
-    private int some(byte[] plain, int from, int length, byte[] sealed, int at) {
+    private int encryptPart(byte[] plain, int from, int length, byte[] ciphertext, int at) {
         try {
-            return leftInPiece > 0
-                    ? cipher.update(plain, from, length, sealed, at)
-                    : cipher.doFinal(plain, from, length, sealed, at);
+            return leftInFrame > 0
+                    ? cipher.update(plain, from, length, ciphertext, at)
+                    : cipher.doFinal(plain, from, length, ciphertext, at);
         } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("Cannot encrypt frame " + (piece - 1), e);
+            throw new IllegalStateException("Cannot encrypt frame " + (frame - 1), e);
         }
     }
 
     /** Completes the last frame, unless it was already full. */
     ByteString finish() {
-        if (leftInPiece == 0) {
+        if (leftInFrame == 0) {
             return ByteString.emptyByteString();
         }
-        leftInPiece = 0;
+        leftInFrame = 0;
         try {
             return ByteString.fromArrayUnsafe(cipher.doFinal());
         } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("Cannot encrypt frame " + (piece - 1), e);
+            throw new IllegalStateException("Cannot encrypt frame " + (frame - 1), e);
         }
     }
 }

@@ -15,7 +15,7 @@ import javax.crypto.spec.SecretKeySpec;
  * been moved fails authentication.
  *
  * <p><b>A nonce must never be used twice with one key</b>, because that would reveal plaintext. The key is derived from
- * a salt that is generated for each upload attempt ({@link SecretKey256#pieces}), and an attempt encrypts each frame
+ * a salt that is generated for each upload attempt ({@link SecretKey256#frameCipher}), and an attempt encrypts each frame
  * only once. All copies, including replacement copies, receive the same ciphertext. A client's retry and a rebuilt
  * command each start a new attempt.
  */
@@ -31,16 +31,16 @@ public final class FrameCipher {
     }
 
     /** Thrown if a frame fails authentication: it is corrupt, was moved, or belongs to another key. */
-    static final class WrongPieceException extends Exception {
+    static final class CorruptFrameException extends Exception {
         private static final long serialVersionUID = 1;
 
-        WrongPieceException(long piece, Throwable cause) {
-            super("frame " + piece + " failed authentication", cause);
+        CorruptFrameException(long frame, Throwable cause) {
+            super("frame " + frame + " failed authentication", cause);
         }
     }
 
     static Cipher cipher() {
-        CipherWarmUp.begin();
+        CipherWarmUp.start();
         try {
             return Cipher.getInstance(GCM);
         } catch (GeneralSecurityException e) {
@@ -49,30 +49,31 @@ public final class FrameCipher {
     }
 
     /** Initializes the cipher to encrypt one frame. */
-    void beginSealing(Cipher cipher, long piece) {
-        begin(cipher, Cipher.ENCRYPT_MODE, piece);
+    void initEncryption(Cipher cipher, long frame) {
+        init(cipher, Cipher.ENCRYPT_MODE, frame);
     }
 
     /** Decrypts the frame at {@code from} to the same offset of {@code plain}, and returns the plaintext length. */
-    int open(Cipher cipher, long piece, byte[] sealed, int from, int length, byte[] plain) throws WrongPieceException {
-        begin(cipher, Cipher.DECRYPT_MODE, piece);
+    int decrypt(Cipher cipher, long frame, byte[] ciphertext, int from, int length, byte[] plain)
+            throws CorruptFrameException {
+        init(cipher, Cipher.DECRYPT_MODE, frame);
         try {
-            return cipher.doFinal(sealed, from, length, plain, from);
+            return cipher.doFinal(ciphertext, from, length, plain, from);
         } catch (AEADBadTagException e) {
-            throw new WrongPieceException(piece, e);
+            throw new CorruptFrameException(frame, e);
         } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("Cannot decrypt frame " + piece + " of " + length + " bytes", e);
+            throw new IllegalStateException("Cannot decrypt frame " + frame + " of " + length + " bytes", e);
         }
     }
 
-    private void begin(Cipher cipher, int mode, long piece) {
+    private void init(Cipher cipher, int mode, long frame) {
         byte[] nonce = ByteBuffer.allocate(NONCE_BYTES)
-                .putLong(NONCE_BYTES - Long.BYTES, piece)
+                .putLong(NONCE_BYTES - Long.BYTES, frame)
                 .array();
         try {
             cipher.init(mode, key, new GCMParameterSpec(CiphertextSize.TAG_BYTES * Byte.SIZE, nonce));
         } catch (InvalidKeyException | InvalidAlgorithmParameterException e) {
-            throw new IllegalStateException("Cannot initialize the cipher for frame " + piece, e);
+            throw new IllegalStateException("Cannot initialize the cipher for frame " + frame, e);
         }
     }
 }

@@ -127,21 +127,21 @@ public final class KeyFile {
         try {
             stored = read();
         } catch (NoSuchFileException e) {
-            refuseIfExpected();
+            failIfExpected();
             stored = Map.of();
         }
-        found(stored);
+        remember(stored);
         return stored;
     }
 
-    private void refuseIfExpected() throws IOException {
+    private void failIfExpected() throws IOException {
         DurableFiles.rejectDanglingLink(path);
         if (existed || isMarked()) {
             throw new IOException(path + " no longer exists");
         }
     }
 
-    private void found(Map<String, SecretKey256> stored) {
+    private void remember(Map<String, SecretKey256> stored) {
         known.putAll(stored);
         contents = new Contents(Set.copyOf(stored.keySet()), Optional.empty());
         if (!stored.isEmpty() && !existed) {
@@ -202,6 +202,6 @@ public final class KeyFile {
                 .forEach(key ->
                         text.append(HexFormat.of().formatHex(key.bytes())).append('\n'));
         DurableFiles.replacePrivate(path, text.toString().getBytes(StandardCharsets.US_ASCII));
-        found(all);
+        remember(all);
     }
 }

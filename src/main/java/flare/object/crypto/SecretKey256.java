@@ -80,8 +80,8 @@ public final class SecretKey256 {
     }
 
     /** Derives the cipher for the data of one upload attempt. The salt must be unique to that attempt. */
-    public FrameCipher pieces(Salt salt) {
-        return new FrameCipher(derived(
+    public FrameCipher frameCipher(Salt salt) {
+        return new FrameCipher(derive(
                 ENCRYPTING,
                 ByteBuffer.allocate(2 * Long.BYTES)
                         .putLong(salt.high())
@@ -91,32 +91,32 @@ public final class SecretKey256 {
 
     /** Returns an identifier of the key that reveals nothing about the secret. */
     public String fingerprint() {
-        byte[] beginning = expanded("flare fingerprint v1", new byte[0]);
+        byte[] beginning = expand("flare fingerprint v1", new byte[0]);
         return HexFormat.of().formatHex(beginning, 0, Long.BYTES);
     }
 
     /** Returns a keyed hash of a digest, which reveals nothing about the digest without the key. */
     public byte[] tagOf(byte[] digest) {
-        return expanded("flare tag v1", digest);
+        return expand("flare tag v1", digest);
     }
 
     private SecretKeySpec wrapping() {
-        SecretKeySpec made = wrapping;
-        if (made == null) {
-            made = derived(WRAPPING, new byte[0]);
-            wrapping = made;
+        SecretKeySpec subkey = wrapping;
+        if (subkey == null) {
+            subkey = derive(WRAPPING, new byte[0]);
+            wrapping = subkey;
         }
-        return made;
+        return subkey;
     }
 
-    private SecretKeySpec derived(String purpose, byte[] context) {
-        return new SecretKeySpec(expanded(purpose, context), AES);
+    private SecretKeySpec derive(String purpose, byte[] context) {
+        return new SecretKeySpec(expand(purpose, context), AES);
     }
 
     /**
      * Computes one block of HKDF-Expand (RFC 5869, section 2.3). The secret is random, so no extract step is needed.
      */
-    private byte[] expanded(String purpose, byte[] context) {
+    private byte[] expand(String purpose, byte[] context) {
         try {
             Mac mac = Mac.getInstance(HMAC);
             mac.init(new SecretKeySpec(secret, HMAC));

@@ -43,7 +43,7 @@ public final class ChunkPages {
     /** A position in the slices: the index of a slice, and how many of its bytes earlier pages cover. */
     public record Position(int slice, long doneBytes) {}
 
-    public record Page(List<ChunkRange> parts, Position next) {}
+    public record Page(List<ChunkRange> ranges, Position next) {}
 
     public static Position start() {
         return new Position(0, 0);
@@ -80,7 +80,7 @@ public final class ChunkPages {
         }
         return metadata.read(new Query.ListChunks(blob, 0, 1)).thenApply(first -> {
             if (first.isEmpty()) {
-                throw damaged("Blob " + blob + " has no chunk 0");
+                throw inconsistent("Blob " + blob + " has no chunk 0");
             }
             return first.get(0).length();
         });
@@ -91,7 +91,7 @@ public final class ChunkPages {
         Slice slice = slices.get(at.slice());
         long end = slice.offset() + slice.length();
         long offset = slice.offset() + at.doneBytes();
-        List<ChunkRange> parts = new ArrayList<>();
+        List<ChunkRange> ranges = new ArrayList<>();
         for (ChunkRecord chunk : chunks) {
             long start = chunk.id().ordinal() * chunkBytes;
             if (start + chunk.length() <= offset && chunk.length() == chunkBytes) {
@@ -102,21 +102,21 @@ public final class ChunkPages {
             }
             long until = Math.min(end, start + chunk.length());
             if (start > offset || until <= offset) {
-                throw damaged(
+                throw inconsistent(
                         "Chunk " + chunk.id() + " of " + chunk.length() + " bytes does not contain offset " + offset);
             }
-            parts.add(new ChunkRange(chunk, new ByteRange(offset - start, until - offset)));
+            ranges.add(new ChunkRange(chunk, new ByteRange(offset - start, until - offset)));
             offset = until;
         }
-        if (parts.isEmpty()) {
-            throw damaged("Blob " + slice.blob() + " has no chunk at offset " + offset);
+        if (ranges.isEmpty()) {
+            throw inconsistent("Blob " + slice.blob() + " has no chunk at offset " + offset);
         }
         Position next =
                 offset == end ? new Position(at.slice() + 1, 0) : new Position(at.slice(), offset - slice.offset());
-        return new Page(parts, next);
+        return new Page(ranges, next);
     }
 
-    private static FlareException damaged(String message) {
+    private static FlareException inconsistent(String message) {
         return new FlareException(Fault.INTERNAL, message);
     }
 
@@ -125,6 +125,6 @@ public final class ChunkPages {
         if (isEnd(at)) {
             return CompletableFuture.completedFuture(Optional.empty());
         }
-        return page(at).thenApply(page -> Optional.of(Pair.create(page.next(), page.parts())));
+        return page(at).thenApply(page -> Optional.of(Pair.create(page.next(), page.ranges())));
     }
 }

@@ -29,38 +29,38 @@ import org.jspecify.annotations.Nullable;
  */
 final class ChunkRangeRead {
 
-    private static final long FIRST_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+    private static final long MIN_BACKOFF_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
     /** Maximum number of backoff pauses. Each is twice as long as the previous one, about 13 seconds in total. */
-    private static final int MOST_PAUSES = 8;
+    private static final int MAX_BACKOFFS = 8;
 
     private final CopyReader reader;
     private final DamageReport damage;
     private final ObjectMetrics metrics;
-    private final ChunkRange part;
+    private final ChunkRange range;
     private final ArrayDeque<NodeId> untried;
-    private final Set<NodeId> triedAgain = new HashSet<>();
-    private final Set<NodeId> late = new HashSet<>();
+    private final Set<NodeId> retried = new HashSet<>();
+    private final Set<NodeId> recordSlow = new HashSet<>();
     private final List<NodeId> suspects = new ArrayList<>();
     private final List<String> reasons = new ArrayList<>();
     private final Set<NodeId> known;
     private final List<NodeId> busy = new ArrayList<>();
-    private int pauses;
+    private int backoffs;
     private boolean locatedAgain;
-    private boolean someUnreached;
+    private boolean anyUnreachable;
     private @Nullable CompletionStage<OpenCopy> opening;
 
-    ChunkRangeRead(CopyReader reader, DamageReport damage, ObjectMetrics metrics, ChunkRange part) {
+    ChunkRangeRead(CopyReader reader, DamageReport damage, ObjectMetrics metrics, ChunkRange range) {
         this.reader = reader;
         this.damage = damage;
         this.metrics = metrics;
-        this.part = part;
-        this.untried = new ArrayDeque<>(reader.order(part.chunk()));
+        this.range = range;
+        this.untried = new ArrayDeque<>(reader.order(range.chunk()));
         this.known = new HashSet<>(untried);
-        hedging().begun();
+        hedging().recordRead();
     }
 
-    ChunkRange part() {
-        return part;
+    ChunkRange range() {
+        return range;
     }
 
     Hedging hedging() {
@@ -69,30 +69,30 @@ final class ChunkRangeRead {
 
     /** Starts opening the first copy, possibly before its bytes are needed. Repeated calls return the same stage. */
     synchronized CompletionStage<OpenCopy> open() {
-        CompletionStage<OpenCopy> begun = opening;
-        if (begun == null) {
-            begun = openNext(part.wanted().offset());
-            opening = begun;
+        CompletionStage<OpenCopy> started = opening;
+        if (started == null) {
+            started = openNext(range.wanted().offset());
+            opening = started;
         }
-        return begun;
+        return started;
     }
 
     /** Releases the copy that {@link #open} opened, if the range will not be read. */
     synchronized void discard() {
-        CompletionStage<OpenCopy> begun = opening;
-        if (begun != null) {
-            begun.thenAccept(this::giveBack);
+        CompletionStage<OpenCopy> started = opening;
+        if (started != null) {
+            started.thenAccept(this::release);
         }
     }
 
     /** Closes a copy that is not needed now. It can be opened again later. */
-    void giveBack(OpenCopy unused) {
+    void release(OpenCopy unused) {
         unused.discard(reader.materializer());
-        passedOver(unused.node());
+        requeue(unused.node());
     }
 
     /** Queues a copy as the last choice, because another copy was faster. */
-    synchronized void passedOver(NodeId node) {
+    synchronized void requeue(NodeId node) {
         untried.addLast(node);
     }
 
@@ -105,7 +105,7 @@ final class ChunkRangeRead {
     }
 
     CompletionStage<OpenCopy> openOn(NodeId node, long offset) {
-        return reader.open(part.chunk(), node, part.from(offset));
+        return reader.open(range.chunk(), node, range.from(offset));
     }
 
     synchronized Optional<NodeId> takeNext() {
@@ -115,44 +115,44 @@ final class ChunkRangeRead {
     /** Returns a copy that has not failed yet. Retries are used only when no other request is pending. */
     synchronized Optional<NodeId> takeFresh() {
         Optional<NodeId> fresh =
-                untried.stream().filter(node -> !triedAgain.contains(node)).findFirst();
+                untried.stream().filter(node -> !retried.contains(node)).findFirst();
         fresh.ifPresent(untried::remove);
         return fresh;
     }
 
     /** Returns the delay before a hedged request, or empty if no other copy is left or hedging is disabled. */
-    synchronized OptionalLong patienceNanos() {
+    synchronized OptionalLong hedgeDelayNanos() {
         NodeId next = untried.peek();
-        long patience = next == null ? Long.MAX_VALUE : hedging().patienceNanos(next);
-        return patience == Long.MAX_VALUE ? OptionalLong.empty() : OptionalLong.of(patience);
+        long delay = next == null ? Long.MAX_VALUE : hedging().delayNanos(next);
+        return delay == Long.MAX_VALUE ? OptionalLong.empty() : OptionalLong.of(delay);
     }
 
     /** Records that a copy has delivered nothing for longer than the hedge delay. */
-    synchronized void late(NodeId node) {
-        if (late.add(node)) {
-            hedging().ended(node, true);
+    synchronized void recordSlow(NodeId node) {
+        if (recordSlow.add(node)) {
+            hedging().recordTransfer(node, true);
         }
     }
 
     /** Records that a copy delivered valid bytes, which entitles it to another retry. */
-    synchronized void progressed(NodeId node) {
-        triedAgain.remove(node);
+    synchronized void recordProgress(NodeId node) {
+        retried.remove(node);
     }
 
     /** Records a failed copy, and queues it for a retry unless it is corrupt, missing or already retried. */
-    synchronized void failed(NodeId node, Throwable wrapped) {
+    synchronized void recordFailure(NodeId node, Throwable wrapped) {
         Throwable failure = FlareException.unwrap(wrapped);
         Kind kind = kindOf(failure);
         metrics.failedOver(kind.name());
         reasons.add("node " + node + ": " + failure.getMessage());
         if (kind == Kind.CORRUPT || kind == Kind.NOT_FOUND) {
             suspects.add(node);
-        } else if (triedAgain.add(node)) {
+        } else if (retried.add(node)) {
             untried.addLast(node);
         } else if (kind == Kind.BUSY) {
             busy.add(node);
         } else {
-            someUnreached = true;
+            anyUnreachable = true;
         }
     }
 
@@ -162,17 +162,17 @@ final class ChunkRangeRead {
     CompletionStage<Boolean> findMore() {
         synchronized (this) {
             if (locatedAgain) {
-                return busyAgain();
+                return retryBusyNodes();
             }
             locatedAgain = true;
         }
-        return reader.locate(part.chunk().id())
-                .exceptionally(this::unlocated)
-                .thenCompose(nodes -> addNew(nodes) ? CompletableFuture.completedStage(true) : busyAgain());
+        return reader.locate(range.chunk().id())
+                .exceptionally(this::onLookupFailure)
+                .thenCompose(nodes -> addNew(nodes) ? CompletableFuture.completedStage(true) : retryBusyNodes());
     }
 
-    private synchronized List<NodeId> unlocated(Throwable failure) {
-        someUnreached = true;
+    private synchronized List<NodeId> onLookupFailure(Throwable failure) {
+        anyUnreachable = true;
         reasons.add(
                 "cannot look up other copies: " + FlareException.unwrap(failure).getMessage());
         return List.of();
@@ -183,16 +183,16 @@ final class ChunkRangeRead {
         return !untried.isEmpty();
     }
 
-    private synchronized CompletionStage<Boolean> busyAgain() {
-        if (busy.isEmpty() || pauses == MOST_PAUSES) {
+    private synchronized CompletionStage<Boolean> retryBusyNodes() {
+        if (busy.isEmpty() || backoffs == MAX_BACKOFFS) {
             return CompletableFuture.completedStage(false);
         }
-        List<NodeId> again = List.copyOf(busy);
+        List<NodeId> toRetry = List.copyOf(busy);
         CompletableFuture<Boolean> paused = new CompletableFuture<>();
-        hedging().after(FIRST_PAUSE_NANOS << pauses++, () -> {
+        hedging().schedule(MIN_BACKOFF_NANOS << backoffs++, () -> {
             synchronized (this) {
-                busy.removeAll(again);
-                untried.addAll(again);
+                busy.removeAll(toRetry);
+                untried.addAll(toRetry);
             }
             paused.complete(true);
         });
@@ -200,26 +200,26 @@ final class ChunkRangeRead {
     }
 
     private static Kind kindOf(Throwable failure) {
-        if (failure instanceof DataNodeException named) {
-            return named.kind();
+        if (failure instanceof DataNodeException nodeFailure) {
+            return nodeFailure.kind();
         }
         return failure instanceof CorruptBlockException ? Kind.CORRUPT : Kind.UNREACHABLE;
     }
 
     /** Records that the whole range was read. A good copy therefore exists, so the bad ones are reported. */
-    synchronized void completed(NodeId last) {
-        if (!late.contains(last)) {
-            hedging().ended(last, false);
+    synchronized void recordCompletion(NodeId last) {
+        if (!recordSlow.contains(last)) {
+            hedging().recordTransfer(last, false);
         }
-        ChunkRecord chunk = part.chunk();
-        suspects.forEach(node -> damage.suspect(chunk, node));
+        ChunkRecord chunk = range.chunk();
+        suspects.forEach(node -> damage.report(chunk, node));
     }
 
     /** Returns the error for a range that no copy can serve. */
-    synchronized FlareException nothingLeft() {
-        ChunkRecord chunk = part.chunk();
+    synchronized FlareException noCopyError() {
+        ChunkRecord chunk = range.chunk();
         return new FlareException(
-                someUnreached || !busy.isEmpty() ? Fault.UNAVAILABLE : Fault.DATA_DAMAGED,
+                anyUnreachable || !busy.isEmpty() ? Fault.UNAVAILABLE : Fault.DATA_DAMAGED,
                 "No copy of chunk " + chunk.id() + " can be read: "
                         + (reasons.isEmpty() ? "the chunk has no copies" : String.join("; ", reasons)));
     }

@@ -29,9 +29,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class CopyDropper implements DamageReport {
 
-    private static final int MAX_UNDER_WAY = 64;
+    private static final int MAX_IN_FLIGHT = 64;
     /** Maximum number of checks of one copy. A check is repeated only if the chunk gained a copy during it. */
-    private static final int LOOKS = 3;
+    private static final int MAX_CHECKS = 3;
 
     private static final String DROPPED = "dropped";
     private static final String KEPT = "kept";
@@ -39,7 +39,7 @@ public final class CopyDropper implements DamageReport {
 
     private final ObjectEnvironment environment;
     private final ObjectMetrics metrics;
-    private final Set<Suspicion> underWay = ConcurrentHashMap.newKeySet();
+    private final Set<Suspicion> inFlight = ConcurrentHashMap.newKeySet();
 
     public CopyDropper(ObjectEnvironment environment, ObjectMetrics metrics) {
         this.environment = environment;
@@ -49,28 +49,28 @@ public final class CopyDropper implements DamageReport {
     private record Suspicion(ChunkId chunk, NodeId node) {}
 
     @Override
-    public void suspect(ChunkRecord chunk, NodeId id) {
+    public void report(ChunkRecord chunk, NodeId id) {
         Suspicion suspicion = new Suspicion(chunk.id(), id);
         Optional<DataNode> node = environment.dataNodes().find(id);
-        if (node.isEmpty() || underWay.size() >= MAX_UNDER_WAY || !underWay.add(suspicion)) {
+        if (node.isEmpty() || inFlight.size() >= MAX_IN_FLIGHT || !inFlight.add(suspicion)) {
             return;
         }
-        look(chunk, id, node.get(), LOOKS).whenComplete((outcome, failure) -> {
-            underWay.remove(suspicion);
+        check(chunk, id, node.get(), MAX_CHECKS).whenComplete((outcome, failure) -> {
+            inFlight.remove(suspicion);
             metrics.damage(failure == null ? outcome : "failed");
         });
     }
 
     /** Verifies a copy and drops it if it is damaged. Repeats if the drop conflicts with a newly added copy. */
-    private CompletionStage<String> look(ChunkRecord chunk, NodeId id, DataNode node, int looksLeft) {
+    private CompletionStage<String> check(ChunkRecord chunk, NodeId id, DataNode node, int checksLeft) {
         // Read the log index before verifying, because the copy may be rewritten before the command is applied.
         OptionalLong checkedAt = OptionalLong.of(environment.metadata().status().appliedIndex());
         Command.DropCopy drop = new Command.DropCopy(chunk.id(), id, checkedAt);
         return node.verify(chunk.id())
                 .handle((receipt, failure) -> isDamaged(chunk, receipt, failure))
                 .thenCompose(damaged -> damaged ? submit(drop) : CompletableFuture.completedStage(SOUND))
-                .thenCompose(outcome -> outcome.equals(KEPT) && looksLeft > 1
-                        ? look(chunk, id, node, looksLeft - 1)
+                .thenCompose(outcome -> outcome.equals(KEPT) && checksLeft > 1
+                        ? check(chunk, id, node, checksLeft - 1)
                         : CompletableFuture.completedStage(outcome));
     }
 
@@ -80,8 +80,8 @@ public final class CopyDropper implements DamageReport {
             return receipt.length() != chunk.length() || receipt.crc32c() != chunk.crc32c();
         }
         return failure != null
-                && FlareException.unwrap(failure) instanceof DataNodeException named
-                && (named.kind() == Kind.CORRUPT || named.kind() == Kind.NOT_FOUND);
+                && FlareException.unwrap(failure) instanceof DataNodeException nodeFailure
+                && (nodeFailure.kind() == Kind.CORRUPT || nodeFailure.kind() == Kind.NOT_FOUND);
     }
 
     private CompletionStage<String> submit(Command.DropCopy drop) {

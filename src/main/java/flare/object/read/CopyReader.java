@@ -36,7 +36,7 @@ final class CopyReader {
 
     private final ObjectEnvironment environment;
     private final Hedging hedging;
-    private final AtomicInteger turn = new AtomicInteger();
+    private final AtomicInteger rotation = new AtomicInteger();
 
     CopyReader(ObjectEnvironment environment, Hedging hedging) {
         this.environment = environment;
@@ -52,9 +52,10 @@ final class CopyReader {
      *
      * @param bytes the requested range; each block is verified before it is emitted
      * @param content the node's response, which must be canceled if {@code bytes} is not run
-     * @param atHand the same bytes, already verified, if they are in memory
+     * @param buffered the same bytes, already verified, if they are in memory
      */
-    record OpenCopy(NodeId node, Source<ByteString, NotUsed> bytes, CopyContent content, Optional<ByteString> atHand) {
+    record OpenCopy(
+            NodeId node, Source<ByteString, NotUsed> bytes, CopyContent content, Optional<ByteString> buffered) {
 
         void discard(Materializer materializer) {
             CopyReader.discard(content, materializer);
@@ -69,7 +70,7 @@ final class CopyReader {
             return chunk.nodes();
         }
         List<NodeId> order = new ArrayList<>(chunk.nodes());
-        Collections.rotate(order, nextTurn(order.size()));
+        Collections.rotate(order, nextRotation(order.size()));
         return hedging.order(order);
     }
 
@@ -77,8 +78,8 @@ final class CopyReader {
      * Returns an evenly distributed but non-sequential rotation. A sequential one would align with round-robin
      * placement, and an object that is read in write order would come from a single node.
      */
-    private int nextTurn(int copies) {
-        return ((turn.getAndAdd(GOLDEN_RATIO) >>> Short.SIZE) * copies) >>> Short.SIZE;
+    private int nextRotation(int copies) {
+        return ((rotation.getAndAdd(GOLDEN_RATIO) >>> Short.SIZE) * copies) >>> Short.SIZE;
     }
 
     /** Looks up the chunk's current locations, because the list of a long-running read may be hours old. */
@@ -102,11 +103,11 @@ final class CopyReader {
         CompletableFuture<CopyContent> opening = node.get(
                         chunk.id(), BlockVerifier.firstBlock(wanted), BlockVerifier.blockCount(wanted))
                 .toCompletableFuture();
-        return (opening.isDone() ? opening : inTime(opening, chunk, id))
-                .thenApply(content -> checked(chunk, id, wanted, content));
+        return (opening.isDone() ? opening : withTimeout(opening, chunk, id))
+                .thenApply(content -> verify(chunk, id, wanted, content));
     }
 
-    private CompletableFuture<CopyContent> inTime(
+    private CompletableFuture<CopyContent> withTimeout(
             CompletableFuture<CopyContent> opening, ChunkRecord chunk, NodeId id) {
         long limitMillis = environment.settings().readStallTimeout().toMillis();
         CompletableFuture<CopyContent> bounded = opening.copy().orTimeout(limitMillis, TimeUnit.MILLISECONDS);
@@ -123,7 +124,7 @@ final class CopyReader {
         });
     }
 
-    private OpenCopy checked(ChunkRecord chunk, NodeId id, ByteRange wanted, CopyContent content) {
+    private OpenCopy verify(ChunkRecord chunk, NodeId id, ByteRange wanted, CopyContent content) {
         try {
             if (content.chunkLength() != chunk.length()) {
                 throw new CorruptBlockException(

@@ -6,5 +6,5 @@ import flare.model.NodeId;
 /** Receives the copies that a read found missing or corrupt while another copy was good. Never blocks or fails. */
 public interface DamageReport {
 
-    void suspect(ChunkRecord chunk, NodeId node);
+    void report(ChunkRecord chunk, NodeId node);
 }

@@ -72,7 +72,7 @@ final class FailoverRead extends GraphStage<SourceShape<ByteString>> {
 
     private final class Logic extends TimerGraphStageLogic {
 
-        private long offset = read.part().wanted().offset();
+        private long offset = read.range().wanted().offset();
         private @Nullable OpenCopy copy;
         private @Nullable SubSinkInlet<ByteString> inlet;
         private @Nullable AsyncCallback<NotUsed> openings;
@@ -80,12 +80,12 @@ final class FailoverRead extends GraphStage<SourceShape<ByteString>> {
         private final AtomicReference<@Nullable OpenCopy> arrived = new AtomicReference<>();
 
         private volatile boolean ended;
-        private boolean begun;
+        private boolean started;
         private long waitingSinceNanos;
         private long longestWaitNanos;
         private boolean hedgeArmed;
         /** The offset at which the pending hedged request starts, or -1 if there is none. */
-        private long challengeOffset = -1;
+        private long hedgeOffset = -1;
 
         Logic() {
             super(shape);
@@ -93,8 +93,8 @@ final class FailoverRead extends GraphStage<SourceShape<ByteString>> {
                 @Override
                 public void onPull() {
                     waitingSinceNanos = nanos.getAsLong();
-                    if (!begun) {
-                        begun = true;
+                    if (!started) {
+                        started = true;
                         await(read.open());
                     } else if (inlet != null) {
                         inlet.pull();
@@ -106,7 +106,7 @@ final class FailoverRead extends GraphStage<SourceShape<ByteString>> {
                 public void onDownstreamFinish(Throwable cause) {
                     if (inlet != null) {
                         inlet.cancel(cause);
-                    } else if (!begun) {
+                    } else if (!started) {
                         read.discard();
                     }
                     cancelStage(cause);
@@ -116,7 +116,7 @@ final class FailoverRead extends GraphStage<SourceShape<ByteString>> {
 
         @Override
         public void preStart() {
-            openings = createAsyncCallback(ended -> opened());
+            openings = createAsyncCallback(ended -> onOpened());
             Duration pause = stallLimit.dividedBy(CHECKS_PER_STALL);
             scheduleWithFixedDelay(this, pause, pause);
         }
@@ -128,70 +128,70 @@ final class FailoverRead extends GraphStage<SourceShape<ByteString>> {
                 if (failure == null) {
                     arrived.set(opened);
                     if (ended) {
-                        giveBackArrived();
+                        releaseArrived();
                     }
                 }
                 callback.invoke(NotUsed.getInstance());
             });
         }
 
-        private void giveBackArrived() {
+        private void releaseArrived() {
             OpenCopy unused = arrived.getAndSet(null);
             if (unused != null) {
-                read.giveBack(unused);
+                read.release(unused);
             }
         }
 
         @Override
         public void postStop() {
             ended = true;
-            giveBackArrived();
+            releaseArrived();
         }
 
-        private void opened() {
-            boolean challenges = challengeOffset >= 0;
-            boolean inStep = !challenges || challengeOffset == offset;
-            challengeOffset = -1;
+        private void onOpened() {
+            boolean isHedge = hedgeOffset >= 0;
+            boolean atCurrentOffset = !isHedge || hedgeOffset == offset;
+            hedgeOffset = -1;
             OpenCopy open = arrived.getAndSet(null);
             if (open == null) {
-                if (!challenges) {
-                    lookFurther();
+                if (!isHedge) {
+                    findMoreCopies();
                 } else if (inlet == null) {
                     await(read.openNext(offset));
                 }
-            } else if (inStep && isAvailable(out)) {
-                giveUpSlow();
-                goOnWith(open);
-            } else if (inlet == null && inStep) {
-                goOnWith(open);
+            } else if (atCurrentOffset && isAvailable(out)) {
+                cancelSlowCopy();
+                readFrom(open);
+            } else if (inlet == null && atCurrentOffset) {
+                readFrom(open);
             } else {
-                read.giveBack(open);
+                read.release(open);
                 if (inlet == null) {
                     await(read.openNext(offset));
                 }
             }
         }
 
-        private void lookFurther() {
-            AsyncCallback<Boolean> looked = createAsyncCallback(more -> {
-                if (more) {
+        private void findMoreCopies() {
+            AsyncCallback<Boolean> onResult = createAsyncCallback(found -> {
+                if (found) {
                     await(read.openNext(offset));
                 } else {
-                    failStage(read.nothingLeft());
+                    failStage(read.noCopyError());
                 }
             });
-            read.findMore().thenAccept(looked::invoke);
+            read.findMore().thenAccept(onResult::invoke);
         }
 
         /** Cancels the current copy, if any, in favor of the hedged one. */
-        private void giveUpSlow() {
+        private void cancelSlowCopy() {
             if (inlet != null) {
                 inlet.cancel();
-                read.passedOver(Objects.requireNonNull(copy).node());
+                read.requeue(Objects.requireNonNull(copy).node());
             }
         }
 
-        private void goOnWith(OpenCopy open) {
+        private void readFrom(OpenCopy open) {
             SubSinkInlet<ByteString> bytes = new SubSinkInlet<>("FailoverRead.copy");
             bytes.setHandler(new CopyHandler(bytes));
             copy = open;
@@ -205,39 +205,39 @@ final class FailoverRead extends GraphStage<SourceShape<ByteString>> {
         }
 
         private void armHedge() {
-            if (!hedgeArmed && challengeOffset < 0) {
-                read.patienceNanos().ifPresent(patience -> {
+            if (!hedgeArmed && hedgeOffset < 0) {
+                read.hedgeDelayNanos().ifPresent(delay -> {
                     hedgeArmed = true;
-                    scheduleOnce(HEDGE, Duration.ofNanos(patience));
+                    scheduleOnce(HEDGE, Duration.ofNanos(delay));
                 });
             }
         }
 
         /** Handles the hedge timer. One timer covers many short waits, so it is rearmed if this wait is not yet due. */
         private void hedge() {
-            OptionalLong patience = read.patienceNanos();
-            if (patience.isEmpty() || challengeOffset >= 0) {
+            OptionalLong delay = read.hedgeDelayNanos();
+            if (delay.isEmpty() || hedgeOffset >= 0) {
                 return;
             }
-            long leftNanos = patience.getAsLong() - (nanos.getAsLong() - waitingSinceNanos);
+            long leftNanos = delay.getAsLong() - (nanos.getAsLong() - waitingSinceNanos);
             if (leftNanos > 0) {
                 hedgeArmed = true;
                 scheduleOnce(HEDGE, Duration.ofNanos(leftNanos));
             } else {
-                read.late(Objects.requireNonNull(copy).node());
-                if (read.hedging().isGranted()) {
-                    challengeOffset = offset;
+                read.recordSlow(Objects.requireNonNull(copy).node());
+                if (read.hedging().tryAcquire()) {
+                    hedgeOffset = offset;
                     await(read.openNext(offset));
                 }
             }
         }
 
-        private void goOnElsewhere(Throwable failure) {
+        private void failOver(Throwable failure) {
             OpenCopy failed = Objects.requireNonNull(copy);
             copy = null;
             inlet = null;
-            read.failed(failed.node(), failure);
-            if (challengeOffset < 0) {
+            read.recordFailure(failed.node(), failure);
+            if (hedgeOffset < 0) {
                 await(read.openNext(offset));
             }
         }
@@ -247,15 +247,15 @@ final class FailoverRead extends GraphStage<SourceShape<ByteString>> {
             if (key.equals(HEDGE)) {
                 hedgeArmed = false;
             }
-            SubSinkInlet<ByteString> waitedFor = inlet;
-            if (waitedFor == null || !isAvailable(out)) {
+            SubSinkInlet<ByteString> current = inlet;
+            if (current == null || !isAvailable(out)) {
                 return;
             }
             if (key.equals(HEDGE)) {
                 hedge();
             } else if (nanos.getAsLong() - waitingSinceNanos >= stallLimit.toNanos()) {
-                waitedFor.cancel();
-                goOnElsewhere(new DataNodeException(
+                current.cancel();
+                failOver(new DataNodeException(
                         DataNodeException.Kind.UNREACHABLE,
                         "no data received for " + Durations.format(stallLimit) + " at offset " + offset));
             }
@@ -275,12 +275,12 @@ final class FailoverRead extends GraphStage<SourceShape<ByteString>> {
                 NodeId node = Objects.requireNonNull(copy).node();
                 longestWaitNanos = Math.max(longestWaitNanos, nanos.getAsLong() - waitingSinceNanos);
                 offset += bytes.size();
-                read.progressed(node);
+                read.recordProgress(node);
                 push(out, bytes);
-                if (offset == read.part().wanted().end()) {
+                if (offset == read.range().wanted().end()) {
                     from.cancel();
-                    read.hedging().waited(node, longestWaitNanos);
-                    read.completed(node);
+                    read.hedging().recordLatency(node, longestWaitNanos);
+                    read.recordCompletion(node);
                     completeStage();
                 }
             }
@@ -288,7 +288,7 @@ final class FailoverRead extends GraphStage<SourceShape<ByteString>> {
             @Override
             public void onUpstreamFinish() {
                 if (from == inlet) {
-                    goOnElsewhere(new DataNodeException(
+                    failOver(new DataNodeException(
                             DataNodeException.Kind.UNREACHABLE, "the copy ended early, at offset " + offset));
                 }
             }
@@ -296,7 +296,7 @@ final class FailoverRead extends GraphStage<SourceShape<ByteString>> {
             @Override
             public void onUpstreamFailure(Throwable failure) {
                 if (from == inlet) {
-                    goOnElsewhere(failure);
+                    failOver(failure);
                 }
             }
         }

@@ -26,47 +26,47 @@ final class HedgedOpening {
 
     static CompletionStage<OpenCopy> of(ChunkRangeRead read, long offset) {
         HedgedOpening opening = new HedgedOpening(read, offset);
-        opening.next();
+        opening.tryNext();
         return opening.result;
     }
 
     /** Tries the next copy. The attempt is counted first, so that a concurrent failure does not end the opening. */
-    private void next() {
+    private void tryNext() {
         synchronized (this) {
             running++;
         }
         Optional<NodeId> node = read.takeNext();
         if (node.isPresent()) {
             open(node.get());
-        } else if (isLastToEnd()) {
-            result.completeExceptionally(read.nothingLeft());
+        } else if (endAttempt()) {
+            result.completeExceptionally(read.noCopyError());
         }
     }
 
-    private synchronized boolean isLastToEnd() {
+    private synchronized boolean endAttempt() {
         running--;
         return running == 0;
     }
 
     private void open(NodeId node) {
-        long begunNanos = read.hedging().nanos();
+        long startNanos = read.hedging().nanos();
         CompletionStage<OpenCopy> opening = read.openOn(node, offset);
         if (!opening.toCompletableFuture().isDone()) {
-            arm(node, opening.toCompletableFuture());
+            scheduleHedge(node, opening.toCompletableFuture());
         }
         opening.whenComplete((copy, failure) -> {
-            read.hedging().waited(node, read.hedging().nanos() - begunNanos);
+            read.hedging().recordLatency(node, read.hedging().nanos() - startNanos);
             if (failure == null) {
-                opened(copy);
+                onOpened(copy);
             } else {
-                failed(node, failure);
+                onFailed(node, failure);
             }
         });
     }
 
-    private void arm(NodeId node, CompletableFuture<OpenCopy> opening) {
-        read.patienceNanos().ifPresent(patience -> {
-            Cancellable armed = read.hedging().after(patience, () -> overdue(node, opening));
+    private void scheduleHedge(NodeId node, CompletableFuture<OpenCopy> opening) {
+        read.hedgeDelayNanos().ifPresent(delay -> {
+            Cancellable armed = read.hedging().schedule(delay, () -> onOverdue(node, opening));
             synchronized (this) {
                 timer = armed;
             }
@@ -76,33 +76,33 @@ final class HedgedOpening {
         });
     }
 
-    private void overdue(NodeId node, CompletableFuture<OpenCopy> opening) {
+    private void onOverdue(NodeId node, CompletableFuture<OpenCopy> opening) {
         if (!opening.isDone() && !result.isDone()) {
-            read.late(node);
-            if (read.hedging().isGranted()) {
-                next();
+            read.recordSlow(node);
+            if (read.hedging().tryAcquire()) {
+                tryNext();
             }
         }
     }
 
-    private void opened(OpenCopy copy) {
+    private void onOpened(OpenCopy copy) {
         // Leave this attempt counted, so that a concurrent failure does not report that no copy is left.
         synchronized (this) {
             timer.cancel();
         }
         if (!result.complete(copy)) {
-            read.giveBack(copy);
+            read.release(copy);
         }
     }
 
-    private void failed(NodeId node, Throwable failure) {
-        read.failed(node, failure);
+    private void onFailed(NodeId node, Throwable failure) {
+        read.recordFailure(node, failure);
         // Try a fresh copy even if an overdue attempt is still pending. The new attempt takes over this one's count.
         Optional<NodeId> fresh = result.isDone() ? Optional.empty() : read.takeFresh();
         if (fresh.isPresent()) {
             open(fresh.get());
-        } else if (isLastToEnd() && !result.isDone()) {
-            next();
+        } else if (endAttempt() && !result.isDone()) {
+            tryNext();
         }
     }
 }

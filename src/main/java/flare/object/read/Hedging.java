@@ -21,24 +21,24 @@ import org.apache.pekko.actor.Cancellable;
  */
 final class Hedging {
 
-    private static final int COST = 100;
+    private static final int TOKENS_PER_HEDGE = 100;
     /** Capacity of the token bucket, which limits bursts of hedged requests. */
-    private static final int MOST_SAVED = 10 * COST;
+    private static final int MAX_TOKENS = 10 * TOKENS_PER_HEDGE;
 
     private final ObjectEnvironment environment;
     private final ObjectMetrics metrics;
-    private final SlowNodeTracker pace;
-    private final long leastNanos;
-    private final int income;
-    private final ReadWaits waits = new ReadWaits();
-    private final AtomicInteger saved = new AtomicInteger(MOST_SAVED);
+    private final SlowNodeTracker slowNodes;
+    private final long minDelayNanos;
+    private final int tokensPerRead;
+    private final ReadLatencies latencies = new ReadLatencies();
+    private final AtomicInteger tokens = new AtomicInteger(MAX_TOKENS);
 
     Hedging(ObjectEnvironment environment, ObjectMetrics metrics) {
         this.environment = environment;
         this.metrics = metrics;
-        this.pace = environment.readPace();
-        this.leastNanos = environment.settings().readHedgeAfter().toNanos();
-        this.income = environment.settings().readHedgePercent();
+        this.slowNodes = environment.slowReadNodes();
+        this.minDelayNanos = environment.settings().readHedgeAfter().toNanos();
+        this.tokensPerRead = environment.settings().readHedgePercent();
     }
 
     private enum Rank {
@@ -59,45 +59,46 @@ final class Hedging {
     }
 
     private Rank rank(NodeId node) {
-        if (environment.silent().test(node)) {
+        if (environment.unresponsive().test(node)) {
             return Rank.SILENT;
         }
-        if (pace.lags(node)) {
-            return pace.beginsTrial(node) ? Rank.TRIAL : Rank.LAGS;
+        if (slowNodes.lags(node)) {
+            return slowNodes.beginsTrial(node) ? Rank.TRIAL : Rank.LAGS;
         }
         return environment.dataNodes().isLocal(node) ? Rank.LOCAL : Rank.REMOTE;
     }
 
     /** Adds tokens for one read of a chunk range. */
-    void begun() {
-        if (saved.get() < MOST_SAVED) {
-            saved.addAndGet(income);
+    void recordRead() {
+        if (tokens.get() < MAX_TOKENS) {
+            tokens.addAndGet(tokensPerRead);
         }
     }
 
     /** Returns how long to wait for the current copy before sending a hedged request to {@code next}. */
-    long patienceNanos(NodeId next) {
-        return income == 0 ? Long.MAX_VALUE : Math.max(leastNanos, waits.highNanos(next));
+    long delayNanos(NodeId next) {
+        return tokensPerRead == 0 ? Long.MAX_VALUE : Math.max(minDelayNanos, latencies.percentileNanos(next));
     }
 
     /** Takes the tokens for one hedged request. Returns false if there are too few. */
-    boolean isGranted() {
-        boolean granted = saved.getAndUpdate(now -> now >= COST ? now - COST : now) >= COST;
+    boolean tryAcquire() {
+        boolean granted =
+                tokens.getAndUpdate(now -> now >= TOKENS_PER_HEDGE ? now - TOKENS_PER_HEDGE : now) >= TOKENS_PER_HEDGE;
         metrics.hedged(granted ? "asked" : "refused");
         return granted;
     }
 
-    Cancellable after(long delayNanos, Runnable act) {
+    Cancellable schedule(long delayNanos, Runnable action) {
         ActorSystem system = environment.materializer().system();
-        return system.scheduler().scheduleOnce(Duration.ofNanos(delayNanos), act, system.dispatcher());
+        return system.scheduler().scheduleOnce(Duration.ofNanos(delayNanos), action, system.dispatcher());
     }
 
-    void waited(NodeId node, long forNanos) {
-        waits.add(node, forNanos);
+    void recordLatency(NodeId node, long latencyNanos) {
+        latencies.add(node, latencyNanos);
     }
 
-    void ended(NodeId node, boolean late) {
-        pace.recordTransfer(node, late);
+    void recordTransfer(NodeId node, boolean late) {
+        slowNodes.recordTransfer(node, late);
     }
 
     long nanos() {

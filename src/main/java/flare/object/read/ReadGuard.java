@@ -36,20 +36,20 @@ final class ReadGuard extends GraphStage<FlowShape<ByteString, ByteString>> {
     private final ReadLease lease;
     private final SessionSettings settings;
     private final ObjectMetrics metrics;
-    private final BooleanSupplier crowded;
+    private final BooleanSupplier memoryPressure;
     private final Duration rateInterval;
 
-    /** @param crowded true while download memory is nearly used up; see {@link MinimumRate#endInterval} */
+    /** @param memoryPressure true while download memory is nearly used up; see {@link MinimumRate#endInterval} */
     ReadGuard(
             ReadLease lease,
             SessionSettings settings,
             ObjectMetrics metrics,
-            BooleanSupplier crowded,
+            BooleanSupplier memoryPressure,
             Duration rateInterval) {
         this.lease = lease;
         this.settings = settings;
         this.metrics = metrics;
-        this.crowded = crowded;
+        this.memoryPressure = memoryPressure;
         this.rateInterval = rateInterval;
     }
 
@@ -67,7 +67,7 @@ final class ReadGuard extends GraphStage<FlowShape<ByteString, ByteString>> {
 
         private final MinimumRate rate =
                 new MinimumRate(settings.minReadRate().bytes() * rateInterval.toMillis() / 1_000);
-        private boolean begun;
+        private boolean started;
 
         Logic() {
             super(shape);
@@ -90,8 +90,8 @@ final class ReadGuard extends GraphStage<FlowShape<ByteString, ByteString>> {
 
         @Override
         public void preStart() {
-            begun = lease.begin();
-            if (begun) {
+            started = lease.start();
+            if (started) {
                 scheduleOnce(AGE, settings.maxReadAge());
                 scheduleWithFixedDelay(RATE, rateInterval, rateInterval);
             } else {
@@ -103,13 +103,13 @@ final class ReadGuard extends GraphStage<FlowShape<ByteString, ByteString>> {
         @Override
         public void onTimer(Object key) {
             if (key.equals(AGE)) {
-                cut(AGE, "The download took longer than the limit of " + Durations.format(settings.maxReadAge()));
+                abort(AGE, "The download took longer than the limit of " + Durations.format(settings.maxReadAge()));
                 return;
             }
             // Do not blame the client while the stream is waiting for data nodes.
-            boolean underPressure = !hasBeenPulled(in) && crowded.getAsBoolean();
+            boolean underPressure = !hasBeenPulled(in) && memoryPressure.getAsBoolean();
             if (!rate.endInterval(underPressure)) {
-                cut(
+                abort(
                         RATE,
                         "The download is slower than flare.session.min-read-rate, "
                                 + settings.minReadRate().bytes() + " bytes per second"
@@ -117,14 +117,14 @@ final class ReadGuard extends GraphStage<FlowShape<ByteString, ByteString>> {
             }
         }
 
-        private void cut(String reason, String message) {
-            metrics.readCut(reason);
+        private void abort(String reason, String message) {
+            metrics.readAborted(reason);
             failStage(new FlareException(Fault.REQUEST_TIMEOUT, message));
         }
 
         @Override
         public void postStop() {
-            if (begun) {
+            if (started) {
                 lease.close();
             }
         }

@@ -46,10 +46,10 @@ final class ReadLease {
     }
 
     /** Marks the stream as started. Returns false if the lease has expired or the stream was started before. */
-    boolean begin() {
-        boolean begun = state.compareAndSet(State.WAITING, State.RUNNING);
+    boolean start() {
+        boolean started = state.compareAndSet(State.WAITING, State.RUNNING);
         expiry.cancel();
-        return begun;
+        return started;
     }
 
     /** Sets the timer that closes the lease if the stream never starts. Call this before handing out the stream. */
@@ -58,23 +58,23 @@ final class ReadLease {
     }
 
     /** Opens a chunk range ahead of time. The lease discards it if no stream takes it. */
-    ChunkRangeRead openAhead(ChunkRangeRead part) {
-        if (ahead.add(part)) {
-            part.open();
+    ChunkRangeRead openAhead(ChunkRangeRead read) {
+        if (ahead.add(read)) {
+            read.open();
         }
-        if (state.get() == State.CLOSED && ahead.remove(part)) {
-            part.discard();
+        if (state.get() == State.CLOSED && ahead.remove(read)) {
+            read.discard();
         }
-        return part;
+        return read;
     }
 
     /** Transfers a chunk range to the stream that reads it, which then has to discard it. */
-    ChunkRangeRead take(ChunkRangeRead part) {
-        ahead.remove(part);
-        return part;
+    ChunkRangeRead take(ChunkRangeRead read) {
+        ahead.remove(read);
+        return read;
     }
 
-    void closeUnlessBegun() {
+    void closeUnlessStarted() {
         if (state.compareAndSet(State.WAITING, State.CLOSED)) {
             release();
         }
@@ -93,9 +93,9 @@ final class ReadLease {
         if (reservation != null) {
             reservation.close();
         }
-        for (ChunkRangeRead part : List.copyOf(ahead)) {
-            if (ahead.remove(part)) {
-                part.discard();
+        for (ChunkRangeRead read : List.copyOf(ahead)) {
+            if (ahead.remove(read)) {
+                read.discard();
             }
         }
     }

@@ -64,7 +64,7 @@ public final class ReadPath {
     /** Opens an object. If {@code part} is given, that part's position is looked up in the same query. */
     public CompletionStage<ObjectRead> get(
             VersionRef object, Optional<Integer> part, Function<OpenedObject, Optional<ByteRange>> range) {
-        return leased(
+        return openWithLease(
                 lease -> buckets.with(
                         object.bucket(),
                         id -> environment
@@ -75,7 +75,7 @@ public final class ReadPath {
     }
 
     public CompletionStage<ObjectRead> get(CopySource object, Function<OpenedObject, Optional<ByteRange>> range) {
-        return leased(
+        return openWithLease(
                 lease -> environment
                         .metadata()
                         .read(new Query.OpenObject(
@@ -84,7 +84,7 @@ public final class ReadPath {
                 object.customerKey());
     }
 
-    private CompletionStage<ObjectRead> leased(
+    private CompletionStage<ObjectRead> openWithLease(
             Function<ReadLease, CompletionStage<OpenedObject>> record,
             Function<OpenedObject, Optional<ByteRange>> range,
             Optional<CustomerKey> customerKey) {
@@ -107,7 +107,7 @@ public final class ReadPath {
         if (opened.content() instanceof StoredContent.Inline inline) {
             lease.close();
             metrics.downloaded(range.map(ByteRange::length).orElse(info.size()));
-            return CompletableFuture.completedFuture(atHand(info, range, inline));
+            return CompletableFuture.completedFuture(readInline(info, range, inline));
         }
         ByteRange wanted = range.orElseGet(() -> new ByteRange(0, info.size()));
         StoredContent.Extents content = (StoredContent.Extents) opened.content();
@@ -133,18 +133,19 @@ public final class ReadPath {
                     metrics,
                     admission::areDownloadsUnderPressure,
                     ReadGuard.RATE_INTERVAL);
-            lease.expireWith(expiry(lease));
+            lease.expireWith(scheduleExpiry(lease));
             return new ObjectRead(info, range, bytes.via(guard));
         });
     }
 
-    private Cancellable expiry(ReadLease lease) {
+    private Cancellable scheduleExpiry(ReadLease lease) {
         ActorSystem system = environment.materializer().system();
         return system.scheduler()
-                .scheduleOnce(environment.settings().readStallTimeout(), lease::closeUnlessBegun, system.dispatcher());
+                .scheduleOnce(
+                        environment.settings().readStallTimeout(), lease::closeUnlessStarted, system.dispatcher());
     }
 
-    private static ObjectRead atHand(ObjectInfo info, Optional<ByteRange> range, StoredContent.Inline inline) {
+    private static ObjectRead readInline(ObjectInfo info, Optional<ByteRange> range, StoredContent.Inline inline) {
         ByteString all = ByteString.fromArrayUnsafe(inline.bytes());
         ByteString wanted = range.map(part -> all.slice((int) part.offset(), (int) part.end()))
                 .orElse(all);

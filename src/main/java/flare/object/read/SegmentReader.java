@@ -109,12 +109,12 @@ final class SegmentReader {
 
     private CompletionStage<Opened> openNow(ChunkPages pages) {
         return pages.page(ChunkPages.start()).thenCompose(page -> {
-            ChunkRangeRead first = lease.openAhead(newRead.apply(page.parts().get(0)));
+            ChunkRangeRead first = lease.openAhead(newRead.apply(page.ranges().get(0)));
             return first.open().thenApply(copy -> {
-                boolean singleChunk = page.parts().size() == 1 && pages.isEnd(page.next());
-                if (singleChunk && copy.atHand().isPresent()) {
-                    lease.take(first).completed(copy.node());
-                    return Opened.of(copy.atHand().get());
+                boolean singleChunk = page.ranges().size() == 1 && pages.isEnd(page.next());
+                if (singleChunk && copy.buffered().isPresent()) {
+                    lease.take(first).recordCompletion(copy.node());
+                    return Opened.of(copy.buffered().get());
                 }
                 return Opened.of(singleChunk ? source(first) : withReadAhead(pages, page, first));
             });
@@ -123,7 +123,7 @@ final class SegmentReader {
 
     private Source<ByteString, NotUsed> withReadAhead(ChunkPages pages, ChunkPages.Page page, ChunkRangeRead first) {
         Source<ChunkRangeRead, NotUsed> rest = Source.from(
-                        page.parts().subList(1, page.parts().size()))
+                        page.ranges().subList(1, page.ranges().size()))
                 .concatLazy(ranges(pages, page.next()))
                 .map(newRead::apply);
         int readAhead = environment.settings().readAhead();
@@ -150,12 +150,12 @@ final class SegmentReader {
     private CompletionStage<Iterable<EncryptedRange>> unwrapKeys(List<Extent.EncryptedSlice> slices) {
         Set<WrappedKey> wrapped = new HashSet<>();
         slices.forEach(slice -> wrapped.add(slice.key()));
-        return keys.opening(wrapped, customerKey).thenApply(unwrapper -> {
+        return keys.unwrapper(wrapped, customerKey).thenApply(unwrapper -> {
             Map<WrappedKey, SecretKey256> dataKeys = new HashMap<>();
-            wrapped.forEach(key -> dataKeys.put(key, unwrapper.open(key)));
+            wrapped.forEach(key -> dataKeys.put(key, unwrapper.unwrap(key)));
             return () -> slices.stream()
                     .map(slice -> new EncryptedRange(
-                            Objects.requireNonNull(dataKeys.get(slice.key())).pieces(slice.salt()),
+                            Objects.requireNonNull(dataKeys.get(slice.key())).frameCipher(slice.salt()),
                             slice.size(),
                             new ByteRange(slice.offset(), slice.length())))
                     .iterator();
@@ -164,9 +164,9 @@ final class SegmentReader {
 
     private static Opened decrypt(Opened stored, Segment segment, Iterable<EncryptedRange> ranges) {
         if (stored.buffered().isPresent()) {
-            return Opened.of(CipherFlows.open(ranges, stored.buffered().get()));
+            return Opened.of(CipherFlows.decrypt(ranges, stored.buffered().get()));
         }
-        Flow<ByteString, ByteString, NotUsed> flow = CipherFlows.opening(ranges);
+        Flow<ByteString, ByteString, NotUsed> flow = CipherFlows.decrypting(ranges);
         long length = segment.encrypted().stream()
                 .mapToLong(Extent.EncryptedSlice::length)
                 .sum();

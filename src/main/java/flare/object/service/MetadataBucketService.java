@@ -27,7 +27,7 @@ import java.util.concurrent.CompletionStage;
 public final class MetadataBucketService implements BucketService {
 
     /** Cache size in lifecycle rules, over all buckets. A bucket may have a thousand rules, but most have a few. */
-    private static final int MAX_RULES_KNOWN = 10_000;
+    private static final int MAX_CACHED_RULES = 10_000;
 
     private final ObjectEnvironment environment;
     private final Buckets buckets;
@@ -79,27 +79,27 @@ public final class MetadataBucketService implements BucketService {
 
     @Override
     public CompletionStage<Optional<LifecycleRules>> lifecycle(BucketRef bucket, long number) {
-        Optional<LifecycleRules> known = known(number);
+        Optional<LifecycleRules> known = cached(number);
         return known.isPresent()
                 ? CompletableFuture.completedFuture(known)
                 : buckets.with(bucket, id -> environment.metadata().read(new Query.GetLifecycle(id)))
-                        .thenApply(found -> found.map(this::learn));
+                        .thenApply(found -> found.map(this::addToCache));
     }
 
-    private Optional<LifecycleRules> known(long number) {
+    private Optional<LifecycleRules> cached(long number) {
         synchronized (rules) {
             return Optional.ofNullable(rules.get(number));
         }
     }
 
-    private LifecycleRules learn(Query.NumberedRules found) {
+    private LifecycleRules addToCache(Query.NumberedRules found) {
         synchronized (rules) {
             rules.put(found.number(), found.rules());
             int count = rules.values().stream()
                     .mapToInt(known -> known.rules().size())
                     .sum();
             Iterator<LifecycleRules> oldest = rules.values().iterator();
-            while (count > MAX_RULES_KNOWN) {
+            while (count > MAX_CACHED_RULES) {
                 count -= oldest.next().rules().size();
                 oldest.remove();
             }

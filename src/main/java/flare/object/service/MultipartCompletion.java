@@ -57,16 +57,16 @@ final class MultipartCompletion {
                     "The specified object size of " + request.size().get()
                             + " bytes does not match the parts' total of " + size + " bytes");
         }
-        boolean otherKind =
+        boolean otherType =
                 request.type().filter(type -> type != upload.checksumType()).isPresent();
-        if (otherKind && upload.algorithm().isPresent()) {
+        if (otherType && upload.algorithm().isPresent()) {
             throw new FlareException(
                     Fault.INVALID_REQUEST,
                     "The upload was created with checksum type " + upload.checksumType() + ", not "
                             + request.type().get());
         }
         Optional<Checksum> checksum = checksum(parts);
-        expected(checksum);
+        verifyExpected(checksum);
         return new Command.CompleteUpload(
                 request.upload(),
                 parts.stream()
@@ -83,15 +83,15 @@ final class MultipartCompletion {
         }
         List<PartInfo> parts = new ArrayList<>();
         int before = 0;
-        for (CompletedPart wanted : request.parts()) {
-            if (wanted.number() <= before) {
+        for (CompletedPart listed : request.parts()) {
+            if (listed.number() <= before) {
                 throw new FlareException(
                         Fault.INVALID_PART_ORDER,
-                        "The list of parts is not in ascending order: part " + wanted.number() + " follows part "
+                        "The list of parts is not in ascending order: part " + listed.number() + " follows part "
                                 + before);
             }
-            before = wanted.number();
-            parts.add(part(wanted));
+            before = listed.number();
+            parts.add(part(listed));
         }
         for (PartInfo part : parts.subList(0, parts.size() - 1)) {
             if (part.size() < minPartBytes) {
@@ -109,11 +109,11 @@ final class MultipartCompletion {
         return parts;
     }
 
-    private PartInfo part(CompletedPart wanted) {
-        PartInfo part = known.get(wanted.number());
+    private PartInfo part(CompletedPart listed) {
+        PartInfo part = known.get(listed.number());
         boolean same = part != null
-                && part.etag().equals(wanted.etag())
-                && wanted.checksum()
+                && part.etag().equals(listed.etag())
+                && listed.checksum()
                         .map(value -> part.checksum()
                                 .map(kept -> kept.value().equals(value))
                                 .orElse(false))
@@ -121,12 +121,12 @@ final class MultipartCompletion {
         if (part == null || !same) {
             throw new FlareException(
                             Fault.INVALID_PART,
-                            "Part " + wanted.number() + " with ETag " + wanted.etag()
+                            "Part " + listed.number() + " with ETag " + listed.etag()
                                     + (part == null
                                             ? " was not uploaded"
                                             : " does not match the uploaded part, whose ETag is " + part.etag()))
-                    .with("PartNumber", wanted.number())
-                    .with("ETag", wanted.etag());
+                    .with("PartNumber", listed.number())
+                    .with("ETag", listed.etag());
         }
         return part;
     }
@@ -196,7 +196,7 @@ final class MultipartCompletion {
      * algorithm: verifying it would require reading all the data, and rejecting it would fail correct requests. Each
      * part was verified when it was uploaded, and is identified here by its ETag.
      */
-    private void expected(Optional<Checksum> checksum) {
+    private void verifyExpected(Optional<Checksum> checksum) {
         if (request.checksum().isEmpty() || upload.algorithm().isEmpty()) {
             return;
         }

@@ -55,22 +55,22 @@ public final class ObjectLocator {
     public static final int MAX_PAGE = 256;
 
     /** Number of chunks whose copies are verified concurrently. Each check reads a whole copy from disk. */
-    private static final int VERIFIED_AT_ONCE = 8;
+    private static final int VERIFY_BATCH_CHUNKS = 8;
     /** Timeout for one check. The object is pinned meanwhile, and a long-lived pin blocks all reclaim. */
-    static final Duration CHECK_LIMIT = Duration.ofMinutes(1);
+    static final Duration CHECK_TIMEOUT = Duration.ofMinutes(1);
 
     private final Metadata metadata;
     private final DataNodes dataNodes;
     private final Buckets buckets;
     private final DamageReport damage;
-    private final Duration checkLimit;
+    private final Duration checkTimeout;
 
-    ObjectLocator(Metadata metadata, DataNodes dataNodes, Buckets buckets, DamageReport damage, Duration checkLimit) {
+    ObjectLocator(Metadata metadata, DataNodes dataNodes, Buckets buckets, DamageReport damage, Duration checkTimeout) {
         this.metadata = metadata;
         this.dataNodes = dataNodes;
         this.buckets = buckets;
         this.damage = damage;
-        this.checkLimit = checkLimit;
+        this.checkTimeout = checkTimeout;
     }
 
     /**
@@ -81,10 +81,10 @@ public final class ObjectLocator {
      * @param limit the number of pieces, from 1 to {@link #MAX_PAGE}
      * @param verify true to have the data nodes read and verify their copies
      */
-    public record Question(
+    public record Request(
             BucketName bucket, ObjectKey key, Optional<VersionId> version, long from, int limit, boolean verify) {
 
-        public Question {
+        public Request {
             if (from < 0) {
                 throw new FlareException(
                         Fault.INVALID_ARGUMENT, "Invalid from = " + from + ": expected a byte offset of 0 or more");
@@ -115,7 +115,7 @@ public final class ObjectLocator {
     }
 
     /** A copy that is LOCATED, PENDING or FREED. {@code check} is empty if the copy was not verified. */
-    public record Copy(NodeInfo node, CopyStatus standing, Optional<Check> check) {}
+    public record Copy(NodeInfo node, CopyStatus status, Optional<Check> check) {}
 
     /** The result of verifying a copy. The note gives the reason, and is empty for a good copy. */
     public record Check(Verdict verdict, String note) {}
@@ -131,27 +131,28 @@ public final class ObjectLocator {
     }
 
     /** Returns one page. Fails like {@link Query.OpenObject}, or with INVALID_ARGUMENT for an offset past the end. */
-    public CompletionStage<Page> page(Question question) {
-        return CompletableFuture.completedFuture(question)
-                .thenCompose(asked -> {
+    public CompletionStage<Page> page(Request pageRequest) {
+        return CompletableFuture.completedFuture(pageRequest)
+                .thenCompose(request -> {
                     Pin pin = metadata.session().pin();
-                    return opened(asked, pin)
-                            .thenCompose(object -> cut(object, asked))
+                    return open(request, pin)
+                            .thenCompose(object -> locate(object, request))
                             .thenCompose(this::withCopies)
-                            .thenCompose(page -> asked.verify() ? verified(page) : done(page))
+                            .thenCompose(page -> request.verify() ? verify(page) : done(page))
                             .whenComplete((page, failure) -> pin.close());
                 })
-                .exceptionallyCompose(failure -> CompletableFuture.failedFuture(explained(Failures.named(failure))));
+                .exceptionallyCompose(
+                        failure -> CompletableFuture.failedFuture(explainDeleteMarker(Failures.named(failure))));
     }
 
-    private CompletionStage<OpenedObject> opened(Question asked, Pin pin) {
+    private CompletionStage<OpenedObject> open(Request request, Pin pin) {
         return buckets.with(
-                BucketRef.named(asked.bucket()),
+                BucketRef.named(request.bucket()),
                 id -> metadata.read(
-                        new Query.OpenObject(id, asked.key(), asked.version(), Optional.empty(), pin.session())));
+                        new Query.OpenObject(id, request.key(), request.version(), Optional.empty(), pin.session())));
     }
 
-    private static FlareException explained(FlareException failure) {
+    private static FlareException explainDeleteMarker(FlareException failure) {
         return failure.deleteMarker()
                 .map(marker -> FlareException.ofDeleteMarker(
                         failure.fault(),
@@ -161,100 +162,107 @@ public final class ObjectLocator {
                 .orElse(failure);
     }
 
-    private CompletionStage<Page> cut(OpenedObject object, Question asked) {
+    private CompletionStage<Page> locate(OpenedObject object, Request request) {
         long size = object.info().size();
-        if (asked.from() > 0 && asked.from() >= size) {
+        if (request.from() > 0 && request.from() >= size) {
             throw new FlareException(
-                    Fault.INVALID_ARGUMENT, "Invalid from = " + asked.from() + ": the object has " + size + " bytes");
+                    Fault.INVALID_ARGUMENT, "Invalid from = " + request.from() + ": the object has " + size + " bytes");
         }
         if (object.content() instanceof StoredContent.Extents content && size > 0) {
-            List<Segment> segments = Segment.of(content.extents(), new ByteRange(asked.from(), size - asked.from()));
-            return pieces(new Cut(object.info(), asked, content.firstChunks()), segments, new ArrayList<>());
+            List<Segment> segments =
+                    Segment.of(content.extents(), new ByteRange(request.from(), size - request.from()));
+            return pieces(new PageContext(object.info(), request, content.firstChunks()), segments, new ArrayList<>());
         }
-        List<Piece> whole = size == 0 ? List.of() : List.of(here(asked.from(), size - asked.from()));
+        List<Piece> whole = size == 0 ? List.of() : List.of(inline(request.from(), size - request.from()));
         return done(new Page(object.info(), whole, OptionalLong.empty()));
     }
 
-    private record Cut(ObjectInfo info, Question asked, List<ChunkRecord> known) {
+    private record PageContext(ObjectInfo info, Request request, List<ChunkRecord> known) {
 
         Page page(List<Piece> found) {
-            List<Piece> wanted = found.subList(0, Math.min(found.size(), asked.limit()));
+            List<Piece> wanted = found.subList(0, Math.min(found.size(), request.limit()));
             long end = end(wanted);
             return new Page(info, wanted, end < info.size() ? OptionalLong.of(end) : OptionalLong.empty());
         }
 
         long end(List<Piece> found) {
             return found.isEmpty()
-                    ? asked.from()
+                    ? request.from()
                     : found.get(found.size() - 1).offset()
                             + found.get(found.size() - 1).length();
         }
     }
 
-    private CompletionStage<Page> pieces(Cut cut, List<Segment> segments, List<Piece> found) {
-        if (segments.isEmpty() || found.size() >= cut.asked().limit()) {
-            return done(cut.page(found));
+    private CompletionStage<Page> pieces(PageContext context, List<Segment> segments, List<Piece> found) {
+        if (segments.isEmpty() || found.size() >= context.request().limit()) {
+            return done(context.page(found));
         }
         List<Segment> rest = segments.subList(1, segments.size());
         Segment segment = segments.get(0);
         if (segment instanceof Segment.Inline inline) {
-            found.add(here(cut.end(found), inline.plainLength()));
-            return pieces(cut, rest, found);
+            found.add(inline(context.end(found), inline.plainLength()));
+            return pieces(context, rest, found);
         }
         if (!segment.encrypted().isEmpty()) {
-            return sealed(cut, segment.encrypted(), found).thenCompose(all -> pieces(cut, rest, all));
+            return locateEncrypted(context, segment.encrypted(), found).thenCompose(all -> pieces(context, rest, all));
         }
-        ChunkPages pages = ChunkPages.of(metadata, ((Segment.Chunks) segment).slices(), cut.known());
-        return chunks(cut, pages, ChunkPages.start(), found).thenCompose(all -> pieces(cut, rest, all));
+        ChunkPages pages = ChunkPages.of(metadata, ((Segment.Chunks) segment).slices(), context.known());
+        return chunks(context, pages, ChunkPages.start(), found).thenCompose(all -> pieces(context, rest, all));
     }
 
     /** Locates encrypted slices one at a time, because plaintext offsets must be computed separately for each. */
-    private CompletionStage<List<Piece>> sealed(Cut cut, List<Extent.EncryptedSlice> runs, List<Piece> found) {
-        if (runs.isEmpty() || found.size() >= cut.asked().limit()) {
+    private CompletionStage<List<Piece>> locateEncrypted(
+            PageContext context, List<Extent.EncryptedSlice> slices, List<Piece> found) {
+        if (slices.isEmpty() || found.size() >= context.request().limit()) {
             return done(found);
         }
-        Extent.EncryptedSlice run = runs.get(0);
-        ChunkPages pages =
-                ChunkPages.of(metadata, Segment.Chunks.ofEncrypted(List.of(run)).slices(), cut.known());
-        return sealed(cut, run, pages, ChunkPages.start(), found)
-                .thenCompose(all -> sealed(cut, runs.subList(1, runs.size()), all));
+        Extent.EncryptedSlice slice = slices.get(0);
+        ChunkPages pages = ChunkPages.of(
+                metadata, Segment.Chunks.ofEncrypted(List.of(slice)).slices(), context.known());
+        return locateEncrypted(context, slice, pages, ChunkPages.start(), found)
+                .thenCompose(all -> locateEncrypted(context, slices.subList(1, slices.size()), all));
     }
 
     /** Locates one encrypted slice. Chunks consist of whole frames, so each maps to a contiguous plaintext range. */
-    private CompletionStage<List<Piece>> sealed(
-            Cut cut, Extent.EncryptedSlice run, ChunkPages pages, ChunkPages.Position at, List<Piece> found) {
-        if (pages.isEnd(at) || found.size() >= cut.asked().limit()) {
+    private CompletionStage<List<Piece>> locateEncrypted(
+            PageContext context,
+            Extent.EncryptedSlice slice,
+            ChunkPages pages,
+            ChunkPages.Position at,
+            List<Piece> found) {
+        if (pages.isEnd(at) || found.size() >= context.request().limit()) {
             return done(found);
         }
-        long begin = CiphertextSize.framesOf(new ByteRange(run.offset(), run.length()), run.size())
+        long begin = CiphertextSize.framesOf(new ByteRange(slice.offset(), slice.length()), slice.size())
                 .offset();
         return pages.page(at).thenCompose(page -> {
             long offset = begin + at.doneBytes();
-            for (ChunkRange part : page.parts()) {
-                long from = Math.max(run.offset(), CiphertextSize.plainBefore(offset));
+            for (ChunkRange part : page.ranges()) {
+                long from = Math.max(slice.offset(), CiphertextSize.plainBefore(offset));
                 offset += part.wanted().length();
                 long until = Math.min(
-                        run.offset() + run.length(),
-                        offset % CiphertextSize.FRAME_BYTES == 0 ? CiphertextSize.plainBefore(offset) : run.size());
-                found.add(new Piece(cut.end(found), until - from, Optional.of(part.chunk()), List.of()));
+                        slice.offset() + slice.length(),
+                        offset % CiphertextSize.FRAME_BYTES == 0 ? CiphertextSize.plainBefore(offset) : slice.size());
+                found.add(new Piece(context.end(found), until - from, Optional.of(part.chunk()), List.of()));
             }
-            return sealed(cut, run, pages, page.next(), found);
+            return locateEncrypted(context, slice, pages, page.next(), found);
         });
     }
 
-    private static Piece here(long offset, long length) {
+    private static Piece inline(long offset, long length) {
         return new Piece(offset, length, Optional.empty(), List.of());
     }
 
-    private CompletionStage<List<Piece>> chunks(Cut cut, ChunkPages pages, ChunkPages.Position at, List<Piece> found) {
-        if (pages.isEnd(at) || found.size() >= cut.asked().limit()) {
+    private CompletionStage<List<Piece>> chunks(
+            PageContext context, ChunkPages pages, ChunkPages.Position at, List<Piece> found) {
+        if (pages.isEnd(at) || found.size() >= context.request().limit()) {
             return done(found);
         }
         return pages.page(at).thenCompose(page -> {
-            for (ChunkRange part : page.parts()) {
-                found.add(new Piece(cut.end(found), part.wanted().length(), Optional.of(part.chunk()), List.of()));
+            for (ChunkRange part : page.ranges()) {
+                found.add(new Piece(context.end(found), part.wanted().length(), Optional.of(part.chunk()), List.of()));
             }
-            return chunks(cut, pages, page.next(), found);
+            return chunks(context, pages, page.next(), found);
         });
     }
 
@@ -274,7 +282,7 @@ public final class ObjectLocator {
                 if (usage.node().state() != NodeState.REMOVED) {
                     copies = copies.thenCombine(
                             metadata.read(new Query.ExplainCopies(usage.node().id(), chunks)),
-                            (so, standings) -> added(so, usage.node(), chunks, standings));
+                            (soFar, statuses) -> addCopies(soFar, usage.node(), chunks, statuses));
                 }
             }
             return copies.thenApply(all -> new Page(
@@ -288,29 +296,29 @@ public final class ObjectLocator {
         });
     }
 
-    private static Map<ChunkId, List<Copy>> added(
-            Map<ChunkId, List<Copy>> copies, NodeInfo node, List<ChunkId> chunks, List<CopyStatus> standings) {
+    private static Map<ChunkId, List<Copy>> addCopies(
+            Map<ChunkId, List<Copy>> copies, NodeInfo node, List<ChunkId> chunks, List<CopyStatus> statuses) {
         for (int i = 0; i < chunks.size(); i++) {
-            CopyStatus standing = standings.get(i);
-            if (standing == CopyStatus.LOCATED || standing == CopyStatus.PENDING || standing == CopyStatus.FREED) {
+            CopyStatus status = statuses.get(i);
+            if (status == CopyStatus.LOCATED || status == CopyStatus.PENDING || status == CopyStatus.FREED) {
                 copies.computeIfAbsent(chunks.get(i), chunk -> new ArrayList<>())
-                        .add(new Copy(node, standing, Optional.empty()));
+                        .add(new Copy(node, status, Optional.empty()));
             }
         }
         return copies;
     }
 
-    private CompletionStage<Page> verified(Page page) {
+    private CompletionStage<Page> verify(Page page) {
         CompletionStage<List<Piece>> checked = done(new ArrayList<>());
-        for (int begin = 0; begin < page.pieces().size(); begin += VERIFIED_AT_ONCE) {
+        for (int begin = 0; begin < page.pieces().size(); begin += VERIFY_BATCH_CHUNKS) {
             List<Piece> batch = page.pieces()
                     .subList(
                             begin,
-                            Math.min(begin + VERIFIED_AT_ONCE, page.pieces().size()));
+                            Math.min(begin + VERIFY_BATCH_CHUNKS, page.pieces().size()));
             checked = checked.thenCompose(before -> {
                 CompletionStage<List<Piece>> all = done(before);
                 for (Piece piece : batch) {
-                    all = all.thenCombine(checked(piece), (list, one) -> {
+                    all = all.thenCombine(check(piece), (list, one) -> {
                         list.add(one);
                         return list;
                     });
@@ -321,22 +329,22 @@ public final class ObjectLocator {
         return checked.thenApply(pieces -> new Page(page.info(), pieces, page.next()));
     }
 
-    private CompletionStage<Piece> checked(Piece piece) {
+    private CompletionStage<Piece> check(Piece piece) {
         CompletionStage<List<Copy>> all = done(new ArrayList<>());
         for (Copy copy : piece.copies()) {
-            all = all.thenCombine(checked(piece.chunk().orElseThrow(), copy), (list, one) -> {
+            all = all.thenCombine(check(piece.chunk().orElseThrow(), copy), (list, one) -> {
                 list.add(one);
                 return list;
             });
         }
         return all.thenApply(copies -> {
-            piece.chunk().ifPresent(chunk -> suspectBad(chunk, copies));
+            piece.chunk().ifPresent(chunk -> reportBadCopies(chunk, copies));
             return piece.with(copies);
         });
     }
 
-    private CompletionStage<Copy> checked(ChunkRecord chunk, Copy copy) {
-        if (copy.standing() != CopyStatus.LOCATED) {
+    private CompletionStage<Copy> check(ChunkRecord chunk, Copy copy) {
+        if (copy.status() != CopyStatus.LOCATED) {
             return done(copy);
         }
         NodeId id = copy.node().id();
@@ -348,38 +356,38 @@ public final class ObjectLocator {
                         .verify(chunk.id())
                         .toCompletableFuture()
                         .copy()
-                        .orTimeout(checkLimit.toMillis(), TimeUnit.MILLISECONDS)
-                        .handle((receipt, failure) -> judged(chunk, receipt, failure));
-        return check.thenApply(judged -> new Copy(copy.node(), copy.standing(), Optional.of(judged)));
+                        .orTimeout(checkTimeout.toMillis(), TimeUnit.MILLISECONDS)
+                        .handle((receipt, failure) -> evaluate(chunk, receipt, failure));
+        return check.thenApply(result -> new Copy(copy.node(), copy.status(), Optional.of(result)));
     }
 
     /** Reports bad copies only if a good one exists. Otherwise the damaged copies are all that is left of the data. */
-    private void suspectBad(ChunkRecord chunk, List<Copy> copies) {
-        if (copies.stream().anyMatch(copy -> isJudged(copy, Verdict.SOUND))) {
+    private void reportBadCopies(ChunkRecord chunk, List<Copy> copies) {
+        if (copies.stream().anyMatch(copy -> hasVerdict(copy, Verdict.SOUND))) {
             copies.stream()
-                    .filter(copy -> isJudged(copy, Verdict.CORRUPT) || isJudged(copy, Verdict.MISSING))
-                    .forEach(copy -> damage.suspect(chunk, copy.node().id()));
+                    .filter(copy -> hasVerdict(copy, Verdict.CORRUPT) || hasVerdict(copy, Verdict.MISSING))
+                    .forEach(copy -> damage.report(chunk, copy.node().id()));
         }
     }
 
-    private static boolean isJudged(Copy copy, Verdict verdict) {
+    private static boolean hasVerdict(Copy copy, Verdict verdict) {
         return copy.check().filter(check -> check.verdict() == verdict).isPresent();
     }
 
-    private static Check judged(ChunkRecord chunk, @Nullable CopyReceipt receipt, @Nullable Throwable failure) {
+    private static Check evaluate(ChunkRecord chunk, @Nullable CopyReceipt receipt, @Nullable Throwable failure) {
         if (receipt == null) {
-            Throwable bare =
+            Throwable cause =
                     FlareException.unwrap(failure == null ? new IllegalStateException("no response") : failure);
-            if (bare instanceof TimeoutException) {
+            if (cause instanceof TimeoutException) {
                 return new Check(Verdict.UNKNOWN, "the check timed out");
             }
-            Kind kind = bare instanceof DataNodeException named ? named.kind() : Kind.UNREACHABLE;
+            Kind kind = cause instanceof DataNodeException nodeFailure ? nodeFailure.kind() : Kind.UNREACHABLE;
             Verdict verdict = switch (kind) {
                 case CORRUPT -> Verdict.CORRUPT;
                 case NOT_FOUND -> Verdict.MISSING;
                 default -> Verdict.UNKNOWN;
             };
-            return new Check(verdict, String.valueOf(bare.getMessage()));
+            return new Check(verdict, String.valueOf(cause.getMessage()));
         }
         return receipt.isOf(chunk)
                 ? new Check(Verdict.SOUND, "")

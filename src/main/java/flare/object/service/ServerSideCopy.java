@@ -52,29 +52,30 @@ final class ServerSideCopy {
     private final Buckets buckets;
     private final SourceChecksums checksums;
     private final WritePath writes;
-    private final Rewrapping rewrapping;
+    private final KeyRewrapper rewrapper;
 
     ServerSideCopy(ObjectEnvironment environment, Buckets buckets, ReadPath reads, WritePath writes, KeyRing keys) {
         this.writes = writes;
-        this.rewrapping = new Rewrapping(environment.metadata(), keys);
+        this.rewrapper = new KeyRewrapper(environment.metadata(), keys);
         this.environment = environment;
         this.buckets = buckets;
         this.checksums = new SourceChecksums(reads, environment.materializer());
     }
 
     CompletionStage<Copied> copy(CopyRequest request) {
-        return seeing(
+        return withSource(
                 request.source(),
-                seen -> (isToBeEncrypted(seen, request.encryption()) || wouldExposeHash(seen, request.encryption())
-                                ? moved(request, allowed(seen))
-                                : asked(request, allowed(seen))
-                                        .thenCompose(checksum -> keys(request, seen)
-                                                .thenCompose(keys -> submit(request, seen, checksum, keys))))
-                        .thenApply(made -> new Copied(made, seen)));
+                sourceInfo -> (needsEncryption(sourceInfo, request.encryption())
+                                        || wouldExposeHash(sourceInfo, request.encryption())
+                                ? copyData(request, checkSize(sourceInfo))
+                                : requestedChecksum(request, checkSize(sourceInfo))
+                                        .thenCompose(checksum -> keys(request, sourceInfo)
+                                                .thenCompose(keys -> submit(request, sourceInfo, checksum, keys))))
+                        .thenApply(created -> new Copied(created, sourceInfo)));
     }
 
-    private static boolean isToBeEncrypted(ObjectInfo seen, Optional<Encryption> how) {
-        return how.isPresent() && seen.extras().encryption().isEmpty();
+    private static boolean needsEncryption(ObjectInfo sourceInfo, Optional<Encryption> encryption) {
+        return encryption.isPresent() && sourceInfo.extras().encryption().isEmpty();
     }
 
     /**
@@ -82,68 +83,72 @@ final class ServerSideCopy {
      * listings show ETags without the customer key. An SSE-C copy therefore shares data only with an SSE-C source whose
      * ETag is not an MD5. Earlier versions of Flare created SSE-C copies with an MD5.
      */
-    private static boolean wouldExposeHash(ObjectInfo seen, Optional<Encryption> how) {
-        boolean sourceIsSecret = seen.extras()
+    private static boolean wouldExposeHash(ObjectInfo sourceInfo, Optional<Encryption> encryption) {
+        boolean sourceIsSecret = sourceInfo
+                .extras()
                 .encryption()
                 .filter(key -> key.mode() == WrappedKey.Mode.SSE_C)
                 .isPresent();
-        return how.flatMap(Encryption::key).isPresent()
-                && !(sourceIsSecret && seen.etag().contains("-"));
+        return encryption.flatMap(Encryption::key).isPresent()
+                && !(sourceIsSecret && sourceInfo.etag().contains("-"));
     }
 
     /** Returns the rewrapped keys for the copy, or empty if the source's keys can be reused. */
-    private CompletionStage<Optional<Command.NewKeys>> keys(CopyRequest request, ObjectInfo seen) {
-        return Rewrapping.isNeedless(seen, request.encryption())
+    private CompletionStage<Optional<Command.NewKeys>> keys(CopyRequest request, ObjectInfo sourceInfo) {
+        return KeyRewrapper.canReuseKeys(sourceInfo, request.encryption())
                 ? CompletableFuture.completedFuture(Optional.empty())
-                : rewrapping
-                        .of(request.source(), seen, request.encryption().orElse(Encryption.BY_CLUSTER))
+                : rewrapper
+                        .rewrap(
+                                request.source(),
+                                sourceInfo,
+                                request.encryption().orElse(Encryption.SSE_S3))
                         .thenApply(Optional::of);
     }
 
     /** Copies by reading the data and storing it again, encrypted. */
-    private CompletionStage<ObjectInfo> moved(CopyRequest request, ObjectInfo seen) {
+    private CompletionStage<ObjectInfo> copyData(CopyRequest request, ObjectInfo sourceInfo) {
         ChecksumAlgorithm algorithm = request.checksum()
-                .or(() -> seen.extras().checksum().map(Checksum::algorithm))
+                .or(() -> sourceInfo.extras().checksum().map(Checksum::algorithm))
                 .orElse(ChecksumAlgorithm.CRC32C);
         PutRequest put = new PutRequest(
                 request.bucket(),
                 request.key(),
-                Optional.of(seen.size()),
+                Optional.of(sourceInfo.size()),
                 Optional.empty(),
-                request.attributes().apply(seen.attributes()),
+                request.attributes().apply(sourceInfo.attributes()),
                 new ObjectExtras(
-                                request.tags().orElse(seen.extras().tags()),
+                                request.tags().orElse(sourceInfo.extras().tags()),
                                 Optional.empty(),
                                 request.owner(),
                                 request.acl())
                         .withLock(request.lock()),
-                BodyChecks.NONE.orKeeping(algorithm),
+                BodyChecks.NONE.orStoring(algorithm),
                 request.encryption(),
                 request.condition());
         return checksums
-                .read(request.source(), seen, Optional.empty())
+                .read(request.source(), sourceInfo, Optional.empty())
                 .thenCompose(read -> writes.put(put, bytes(read)));
     }
 
     private static Source<ByteString, NotUsed> bytes(ObjectRead read) {
-        return read.atHand()
+        return read.buffered()
                 .map(all -> all.isEmpty() ? Source.<ByteString>empty() : Source.single(all))
                 .orElseGet(read::bytes);
     }
 
     private CompletionStage<ObjectInfo> submit(
-            CopyRequest request, ObjectInfo seen, Optional<Checksum> checksum, Optional<Command.NewKeys> keys) {
+            CopyRequest request, ObjectInfo sourceInfo, Optional<Checksum> checksum, Optional<Command.NewKeys> keys) {
         CommitLimit limit = CommitLimit.begin(environment.metadata(), commitTimeout());
         return limit.withTimeout(buckets.with(
                 request.bucket(),
                 bucket -> limit.submit(new Command.CopyObject(
-                        named(request.source(), seen),
+                        toCommandSource(request.source(), sourceInfo),
                         bucket,
                         request.key(),
-                        Optional.of(request.attributes().apply(seen.attributes()))
-                                .filter(wanted -> !wanted.equals(seen.attributes())),
+                        Optional.of(request.attributes().apply(sourceInfo.attributes()))
+                                .filter(wanted -> !wanted.equals(sourceInfo.attributes())),
                         // Use the tags that were authorized, because the source's may change meanwhile.
-                        request.tags().or(() -> Optional.of(seen.extras().tags())),
+                        request.tags().or(() -> Optional.of(sourceInfo.extras().tags())),
                         checksum,
                         request.owner(),
                         request.acl(),
@@ -153,84 +158,84 @@ final class ServerSideCopy {
     }
 
     /** Returns the requested checksum, or empty to keep the source's. */
-    private CompletionStage<Optional<Checksum>> asked(CopyRequest request, ObjectInfo seen) {
+    private CompletionStage<Optional<Checksum>> requestedChecksum(CopyRequest request, ObjectInfo sourceInfo) {
         Optional<ChecksumAlgorithm> algorithm = request.checksum();
         return algorithm.isEmpty()
                 ? CompletableFuture.completedFuture(Optional.empty())
                 : checksums
-                        .of(request.source(), seen, Optional.empty(), algorithm.get())
+                        .of(request.source(), sourceInfo, Optional.empty(), algorithm.get())
                         .thenApply(Optional::of);
     }
 
     /** Copies a range of an object into a part. Computes its checksum if the upload has an algorithm. */
     CompletionStage<CopiedPart> copyPart(CopyPartRequest request, UploadInfo upload) {
-        return seeing(request.source(), seen -> {
-            ByteRange range = request.range().apply(seen).orElseGet(() -> whole(seen));
-            allowed(range.length());
+        return withSource(request.source(), sourceInfo -> {
+            ByteRange range = request.range().apply(sourceInfo).orElseGet(() -> whole(sourceInfo));
+            checkSize(range.length());
             Optional<WrappedKey> key = upload.extras().encryption();
             CustomerKey.requireForPart(key, request.customerKey());
-            Optional<Encryption> how = key.map(any -> new Encryption(request.customerKey()));
-            if (isToBeEncrypted(seen, how)) {
-                return movedPart(request, upload, seen, range);
+            Optional<Encryption> encryption = key.map(any -> new Encryption(request.customerKey()));
+            if (needsEncryption(sourceInfo, encryption)) {
+                return copyPartData(request, upload, sourceInfo, range);
             }
             CompletionStage<Optional<Checksum>> checksum = upload.algorithm().isEmpty()
                     ? CompletableFuture.completedFuture(Optional.empty())
                     : checksums
                             .of(
                                     request.source(),
-                                    seen,
+                                    sourceInfo,
                                     Optional.of(range),
                                     upload.algorithm().get())
                             .thenApply(Optional::of);
-            CompletionStage<List<WrappedKey>> keys = Rewrapping.isNeedless(seen, how)
+            CompletionStage<List<WrappedKey>> keys = KeyRewrapper.canReuseKeys(sourceInfo, encryption)
                     ? CompletableFuture.completedFuture(List.of())
-                    : rewrapping
-                            .of(request.source(), seen, how.orElse(Encryption.BY_CLUSTER))
+                    : rewrapper
+                            .rewrap(request.source(), sourceInfo, encryption.orElse(Encryption.SSE_S3))
                             .thenApply(Command.NewKeys::content);
             return checksum.thenCombine(
                             keys,
-                            (known, anew) -> new Command.CopyPart(
+                            (known, newKeys) -> new Command.CopyPart(
                                     request.upload(),
                                     request.number(),
-                                    named(request.source(), seen),
+                                    toCommandSource(request.source(), sourceInfo),
                                     range,
-                                    opaqueEtag(request, seen, range),
+                                    opaqueEtag(request, sourceInfo, range),
                                     known,
-                                    anew))
+                                    newKeys))
                     .thenCompose(command -> CommitLimit.submit(environment.metadata(), commitTimeout(), command))
-                    .thenApply(part -> new CopiedPart(part, seen, key.map(WrappedKey::mode)));
+                    .thenApply(part -> new CopiedPart(part, sourceInfo, key.map(WrappedKey::mode)));
         });
     }
 
     /** Returns a substitute ETag for an SSE-C part that copies a whole object, so that ListParts leaks no MD5. */
-    private static Optional<String> opaqueEtag(CopyPartRequest request, ObjectInfo seen, ByteRange range) {
-        return request.customerKey().isPresent() && range.length() == seen.size()
-                ? Optional.of(String.format("%032x-1", seen.version()))
+    private static Optional<String> opaqueEtag(CopyPartRequest request, ObjectInfo sourceInfo, ByteRange range) {
+        return request.customerKey().isPresent() && range.length() == sourceInfo.size()
+                ? Optional.of(String.format("%032x-1", sourceInfo.version()))
                 : Optional.empty();
     }
 
-    private CompletionStage<CopiedPart> movedPart(
-            CopyPartRequest request, UploadInfo upload, ObjectInfo seen, ByteRange range) {
+    private CompletionStage<CopiedPart> copyPartData(
+            CopyPartRequest request, UploadInfo upload, ObjectInfo sourceInfo, ByteRange range) {
         MultipartService.PartRequest part = new MultipartService.PartRequest(
                 request.upload(),
                 request.number(),
                 Optional.of(range.length()),
                 Optional.empty(),
-                upload.algorithm().map(BodyChecks.NONE::orKeeping).orElse(BodyChecks.NONE),
+                upload.algorithm().map(BodyChecks.NONE::orStoring).orElse(BodyChecks.NONE),
                 request.customerKey());
         return checksums
-                .read(request.source(), seen, Optional.of(range))
+                .read(request.source(), sourceInfo, Optional.of(range))
                 .thenCompose(read -> writes.putPart(part, bytes(read)))
-                .thenApply(made ->
-                        new CopiedPart(made, seen, upload.extras().encryption().map(WrappedKey::mode)));
+                .thenApply(created -> new CopiedPart(
+                        created, sourceInfo, upload.extras().encryption().map(WrappedKey::mode)));
     }
 
-    private ObjectInfo allowed(ObjectInfo source) {
-        allowed(source.size());
+    private ObjectInfo checkSize(ObjectInfo source) {
+        checkSize(source.size());
         return source;
     }
 
-    private void allowed(long bytes) {
+    private void checkSize(long bytes) {
         long maxBytes = environment.settings().maxCopySize().bytes();
         if (bytes > maxBytes) {
             throw new FlareException(
@@ -251,12 +256,12 @@ final class ServerSideCopy {
         return environment.settings().commitTimeout();
     }
 
-    private static Command.CopySource named(CopySource source, ObjectInfo seen) {
-        return new Command.CopySource(source.bucket(), source.key(), source.version(), seen.version());
+    private static Command.CopySource toCommandSource(CopySource source, ObjectInfo sourceInfo) {
+        return new Command.CopySource(source.bucket(), source.key(), source.version(), sourceInfo.version());
     }
 
     /** Converts the error for a delete marker, which S3 reports as an invalid request if it is a copy source. */
-    private static CompletionStage<ObjectInfo> ofSource(Throwable failure) {
+    private static CompletionStage<ObjectInfo> convertSourceError(Throwable failure) {
         return CompletableFuture.failedFuture(
                 Failures.is(Fault.METHOD_NOT_ALLOWED, failure)
                         ? new FlareException(
@@ -268,27 +273,27 @@ final class ServerSideCopy {
     }
 
     /** Runs an action on the current source version, and retries if the source changes in the meantime. */
-    private <T> CompletionStage<T> seeing(CopySource source, Function<ObjectInfo, CompletionStage<T>> act) {
-        return attempt(source, act, MAX_ATTEMPTS);
+    private <T> CompletionStage<T> withSource(CopySource source, Function<ObjectInfo, CompletionStage<T>> action) {
+        return attempt(source, action, MAX_ATTEMPTS);
     }
 
     private <T> CompletionStage<T> attempt(
-            CopySource source, Function<ObjectInfo, CompletionStage<T>> act, int attempts) {
+            CopySource source, Function<ObjectInfo, CompletionStage<T>> action, int attempts) {
         return environment
                 .metadata()
                 .read(new Query.StatObject(source.bucket(), source.key(), source.version()))
-                .exceptionallyCompose(ServerSideCopy::ofSource)
-                .thenCompose(seen -> {
-                    source.check().accept(seen);
-                    CustomerKey.require(seen.extras().encryption(), source.customerKey());
-                    return act.apply(seen);
+                .exceptionallyCompose(ServerSideCopy::convertSourceError)
+                .thenCompose(sourceInfo -> {
+                    source.check().accept(sourceInfo);
+                    CustomerKey.require(sourceInfo.extras().encryption(), source.customerKey());
+                    return action.apply(sourceInfo);
                 })
                 .handle((result, failure) -> {
                     if (failure == null) {
                         return CompletableFuture.completedFuture(result);
                     }
                     return attempts > 1 && Failures.is(Fault.CONFLICT, failure)
-                            ? attempt(source, act, attempts - 1).toCompletableFuture()
+                            ? attempt(source, action, attempts - 1).toCompletableFuture()
                             : CompletableFuture.<T>failedFuture(failure);
                 })
                 .thenCompose(Function.identity());

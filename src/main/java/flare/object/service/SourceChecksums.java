@@ -30,24 +30,25 @@ final class SourceChecksums {
 
     /** Returns the checksum of a range, or of the whole source. Fails with CONFLICT if the source has changed. */
     CompletionStage<Checksum> of(
-            CopySource source, ObjectInfo seen, Optional<ByteRange> range, ChecksumAlgorithm algorithm) {
-        boolean whole = range.isEmpty() || range.get().length() == seen.size();
-        Optional<Checksum> known = seen.extras()
+            CopySource source, ObjectInfo sourceInfo, Optional<ByteRange> range, ChecksumAlgorithm algorithm) {
+        boolean whole = range.isEmpty() || range.get().length() == sourceInfo.size();
+        Optional<Checksum> known = sourceInfo
+                .extras()
                 .checksum()
                 .filter(kept -> kept.algorithm() == algorithm && kept.type() == Checksum.Type.FULL_OBJECT);
         if (whole && known.isPresent()) {
             return CompletableFuture.completedFuture(known.get());
         }
-        return read(source, seen, range).thenCompose(read -> computed(read, algorithm));
+        return read(source, sourceInfo, range).thenCompose(read -> computed(read, algorithm));
     }
 
     /** Opens exactly the version that was checked. Fails with CONFLICT if the source has changed. */
-    CompletionStage<ObjectRead> read(CopySource source, ObjectInfo seen, Optional<ByteRange> range) {
+    CompletionStage<ObjectRead> read(CopySource source, ObjectInfo sourceInfo, Optional<ByteRange> range) {
         return reads.get(source, opened -> {
-            if (opened.info().version() != seen.version()) {
+            if (opened.info().version() != sourceInfo.version()) {
                 throw new FlareException(
                         Fault.CONFLICT,
-                        "The copy source " + source.key() + " changed from version " + seen.version() + " to "
+                        "The copy source " + source.key() + " changed from version " + sourceInfo.version() + " to "
                                 + opened.info().version() + " during the copy");
             }
             return range;

@@ -26,19 +26,19 @@ import org.apache.pekko.util.ByteString;
 final class StreamingMultipartService implements MultipartService {
 
     /** Maximum number of attempts to complete an upload while its parts are being replaced concurrently. */
-    private static final int JUDGEMENTS = 8;
+    private static final int MAX_COMPLETE_ATTEMPTS = 8;
 
     private final ObjectEnvironment environment;
-    private final ServerSideCopy copying;
+    private final ServerSideCopy copier;
     private final WritePath writes;
     private final KeyRing keys;
     private final long minPartBytes;
 
     StreamingMultipartService(
-            ObjectEnvironment environment, ServerSideCopy copying, WritePath writes, KeyRing keys, long minPartBytes) {
+            ObjectEnvironment environment, ServerSideCopy copier, WritePath writes, KeyRing keys, long minPartBytes) {
         this.keys = keys;
         this.environment = environment;
-        this.copying = copying;
+        this.copier = copier;
         this.writes = writes;
         this.minPartBytes = minPartBytes;
     }
@@ -46,7 +46,7 @@ final class StreamingMultipartService implements MultipartService {
     @Override
     public CompletionStage<UploadId> create(CreateRequest request) {
         return named(writes.precheck(request.bucket(), request.key(), request.condition()))
-                .thenCompose(bucket -> encrypted(request)
+                .thenCompose(bucket -> withDataKey(request)
                         .thenCompose(extras -> submit(new Command.CreateUpload(
                                 bucket,
                                 request.key(),
@@ -57,7 +57,7 @@ final class StreamingMultipartService implements MultipartService {
     }
 
     /** Generates the data key, if one is needed. All parts share it, and each part has its own salt. */
-    private CompletionStage<ObjectExtras> encrypted(CreateRequest request) {
+    private CompletionStage<ObjectExtras> withDataKey(CreateRequest request) {
         return request.encryption().isEmpty()
                 ? CompletableFuture.completedStage(request.extras())
                 : named(keys.newKey(request.encryption().get()))
@@ -80,25 +80,25 @@ final class StreamingMultipartService implements MultipartService {
 
     @Override
     public CompletionStage<CopiedPart> copyPart(CopyPartRequest request) {
-        return named(find(request.upload()).thenCompose(upload -> copying.copyPart(request, upload)));
+        return named(find(request.upload()).thenCompose(upload -> copier.copyPart(request, upload)));
     }
 
     @Override
     public CompletionStage<ObjectInfo> complete(CompleteRequest request) {
-        return complete(request, JUDGEMENTS).thenApply(made -> {
-            if (!made.etag().equals(MultipartCompletion.etag(request.parts()))) {
+        return complete(request, MAX_COMPLETE_ATTEMPTS).thenApply(object -> {
+            if (!object.etag().equals(MultipartCompletion.etag(request.parts()))) {
                 throw new FlareException(
                         Fault.NO_SUCH_UPLOAD,
                         "Multipart upload " + request.upload().id()
                                 + " has already been completed with different parts. The object's ETag is "
-                                + made.etag());
+                                + object.etag());
             }
-            return made;
+            return object;
         });
     }
 
     /** Completes the upload. Between any two steps, other requests may replace parts, complete it or abort it. */
-    private CompletionStage<ObjectInfo> complete(CompleteRequest request, int judgements) {
+    private CompletionStage<ObjectInfo> complete(CompleteRequest request, int attempts) {
         return read(new Query.ListParts(request.upload(), 0, PartInfo.MAX_NUMBER))
                 .thenApply(page -> {
                     page.upload().extras().encryption().ifPresent(keys::requireDurable);
@@ -108,12 +108,12 @@ final class StreamingMultipartService implements MultipartService {
                                 new MultipartCompletion(request, page.upload(), page.parts(), minPartBytes).command())
                         .exceptionallyCompose(
                                 // A part was replaced concurrently. The new part may also match, so validate again.
-                                refusal -> Failures.is(Fault.INVALID_PART, refusal) && judgements > 1
-                                        ? complete(request, judgements - 1)
-                                        : CompletableFuture.failedFuture(refusal)))
-                .exceptionallyCompose(refusal -> Failures.is(Fault.NO_SUCH_UPLOAD, refusal)
+                                failure -> Failures.is(Fault.INVALID_PART, failure) && attempts > 1
+                                        ? complete(request, attempts - 1)
+                                        : CompletableFuture.failedFuture(failure)))
+                .exceptionallyCompose(failure -> Failures.is(Fault.NO_SUCH_UPLOAD, failure)
                         ? completed(request.upload())
-                        : CompletableFuture.failedFuture(refusal));
+                        : CompletableFuture.failedFuture(failure));
     }
 
     /** Returns the object that an already completed upload produced. */

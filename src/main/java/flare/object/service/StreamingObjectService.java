@@ -62,7 +62,7 @@ public final class StreamingObjectService implements ObjectService {
     }
 
     @Override
-    public boolean isCrowded() {
+    public boolean isUnderPressure() {
         return writes.isUnderPressure();
     }
 
@@ -86,12 +86,12 @@ public final class StreamingObjectService implements ObjectService {
         Queue<ObjectPart> found = new ConcurrentLinkedQueue<>();
         return reads.get(object, Optional.of(part), opened -> {
                     check.accept(opened.info());
-                    ObjectPart asked = ObjectPart.of(
+                    ObjectPart requested = ObjectPart.of(
                             opened.info(), part, opened.part().stream().toList());
-                    found.add(asked);
-                    return asked.rangeIn(opened.info());
+                    found.add(requested);
+                    return requested.rangeIn(opened.info());
                 })
-                .thenApply(read -> read.of(found.stream().findFirst()));
+                .thenApply(read -> read.withPart(found.stream().findFirst()));
     }
 
     @Override
@@ -119,7 +119,7 @@ public final class StreamingObjectService implements ObjectService {
 
     @Override
     public CompletionStage<Copied> copy(CopyRequest request) {
-        return named(copying().copy(request));
+        return named(copier().copy(request));
     }
 
     @Override
@@ -171,10 +171,10 @@ public final class StreamingObjectService implements ObjectService {
     }
 
     MultipartService multipart(long minPartBytes) {
-        return new StreamingMultipartService(environment, copying(), writes, keys, minPartBytes);
+        return new StreamingMultipartService(environment, copier(), writes, keys, minPartBytes);
     }
 
-    private ServerSideCopy copying() {
+    private ServerSideCopy copier() {
         return new ServerSideCopy(environment, buckets, reads, writes, keys);
     }
 
@@ -184,7 +184,7 @@ public final class StreamingObjectService implements ObjectService {
 
     public ObjectLocator locator() {
         return new ObjectLocator(
-                environment.metadata(), environment.dataNodes(), buckets, damage, ObjectLocator.CHECK_LIMIT);
+                environment.metadata(), environment.dataNodes(), buckets, damage, ObjectLocator.CHECK_TIMEOUT);
     }
 
     private <T> CompletionStage<T> submit(BucketRef bucket, Function<BucketId, Command<T>> command) {

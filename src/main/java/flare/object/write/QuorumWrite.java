@@ -106,7 +106,7 @@ final class QuorumWrite {
             failCopy(copy, new DataNodeException(Kind.UNREACHABLE, "node " + node + " is unknown"));
             return;
         }
-        environment.writePace().beginsTrial(node);
+        environment.slowWriteNodes().beginsTrial(node);
         CompletionStage<CopyReceipt> receipt = sender.send(copy, found.get());
         attempts.addCopy(plan.chunk(), node, receipt);
         receipt.whenComplete((stored, failure) -> sender.runSerially(() -> onResponse(copy, stored, failure)));
@@ -182,7 +182,7 @@ final class QuorumWrite {
         } else if (ended.isPresent() && stragglers.runningCopies() == 0 && awaitedReplacements == 0) {
             stragglers
                     .slowCopies(ended.getAsLong())
-                    .forEach((copy, late) -> environment.writePace().recordTransfer(nodes.get(copy), late));
+                    .forEach((copy, late) -> environment.slowWriteNodes().recordTransfer(nodes.get(copy), late));
             sender.onStored(nodes(true), nodes(false));
         }
     }
@@ -201,13 +201,13 @@ final class QuorumWrite {
     void dropLate(long lagLimitBytes) {
         stragglers.setLagLimit(lagLimitBytes);
         for (int late : stragglers.findStragglers(environment.nanos().getAsLong(), this::isSilent)) {
-            environment.writePace().recordTransfer(nodes.get(late), true);
+            environment.slowWriteNodes().recordTransfer(nodes.get(late), true);
             drop(late, isSilent(late) ? "the node does not respond" : "too far behind the other copies");
         }
     }
 
     private boolean isSilent(int copy) {
-        return environment.silent().test(nodes.get(copy));
+        return environment.unresponsive().test(nodes.get(copy));
     }
 
     void drop(int copy, String reason) {

@@ -100,7 +100,7 @@ final class Upload {
         Digests digests =
                 new Digests(wantsMd5(), spec.length(), settings.maxObjectSize().bytes());
         Source<ByteString, CompletionStage<Digests.Summary>> read =
-                checks.over(body).viaMat(digests, Keep.right());
+                checks.attachTo(body).viaMat(digests, Keep.right());
         boolean small = spec.length().filter(length -> length <= smallBytes()).isPresent();
         return verifyOrAbandon(small ? collectAndStore(read) : storeInChunks(read));
     }
@@ -331,7 +331,7 @@ final class Upload {
         return new Description(
                 stored.body().length(),
                 etag(stored, content),
-                checks.kept(),
+                checks.stored(),
                 encryption.describe(
                         leased == null
                                 ? new NewContent.Inline(content)

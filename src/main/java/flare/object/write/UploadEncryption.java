@@ -69,7 +69,7 @@ sealed interface UploadEncryption {
         private final FrameCipher cipher;
 
         private Enabled(SecretKey256 key) {
-            this.cipher = key.pieces(salt);
+            this.cipher = key.frameCipher(salt);
         }
 
         /** Returns the plaintext size of a chunk of whole frames. A frame never spans two chunks. */
@@ -90,12 +90,12 @@ sealed interface UploadEncryption {
         @Override
         public Source<ByteString, NotUsed> apply(Chunk chunk, int chunkBytes) {
             long firstFrame = (long) chunk.ordinal() * (chunkBytes / CiphertextSize.FRAME_BYTES);
-            return chunk.bytes().via(CipherFlows.sealing(cipher, firstFrame));
+            return chunk.bytes().via(CipherFlows.encrypting(cipher, firstFrame));
         }
 
         @Override
         public ByteString apply(ByteString wholeBody) {
-            return CipherFlows.seal(cipher, wholeBody);
+            return CipherFlows.encrypt(cipher, wholeBody);
         }
 
         @Override

@@ -110,12 +110,12 @@ public final class WritePath {
 
     /** Stores the object with a newly generated data key. */
     private CompletionStage<ObjectInfo> putEncrypted(BucketId bucket, PutRequest request, Body body) {
-        return keys.newKey(request.encryption().orElse(Encryption.BY_CLUSTER)).thenCompose(key -> {
+        return keys.newKey(request.encryption().orElse(Encryption.SSE_S3)).thenCompose(key -> {
             // The chunk checksums cover the ciphertext, so the object's checksum must be computed separately.
             UploadSpec spec = new UploadSpec(
                             request.length(),
                             request.contentMd5(),
-                            request.checks().orKeeping(ChecksumAlgorithm.CRC32C))
+                            request.checks().orStoring(ChecksumAlgorithm.CRC32C))
                     .encrypted(key.key(), key.wrapped().mode());
             return upload(spec, body, stored -> command(bucket, request.with(key.wrapped()), stored));
         });
@@ -174,8 +174,8 @@ public final class WritePath {
         }
         CustomerKey.requireForPart(key, customerKey);
         WrappedKey wrapped = key.orElseThrow();
-        return keys.opening(List.of(wrapped), customerKey).thenApply(unwrapper -> {
-            SecretKey256 dataKey = unwrapper.open(wrapped);
+        return keys.unwrapper(List.of(wrapped), customerKey).thenApply(unwrapper -> {
+            SecretKey256 dataKey = unwrapper.unwrap(wrapped);
             keys.requireDurable(wrapped);
             return spec.encrypted(dataKey, wrapped.mode());
         });

@@ -36,7 +36,7 @@ public final class DocumentBody {
         BodyChecks checks = ChecksumHeaders.of(headers, request.content(), Optional.empty());
         Optional<byte[]> md5 = ObjectHeaders.contentMd5(headers);
         return readAll(request).thenApply(bytes -> {
-            checks.verified(bytes);
+            checks.verify(bytes);
             byte[] document = bytes.toArray();
             if (md5.isPresent() && !MessageDigest.isEqual(md5.get(), md5(document))) {
                 throw new FlareException(Fault.BAD_DIGEST, "The Content-MD5 header does not match the request body")

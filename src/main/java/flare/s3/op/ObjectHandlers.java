@@ -113,8 +113,8 @@ public final class ObjectHandlers {
     }
 
     private HttpResponse bodyResponse(ObjectRead read, ObjectInfo described) {
-        if (read.atHand().isPresent()) {
-            return Responses.object(described, read.range(), read.atHand().get());
+        if (read.buffered().isPresent()) {
+            return Responses.object(described, read.range(), read.buffered().get());
         }
         if (read.info().size() == 0) {
             read.bytes().runWith(Sink.cancelled(), materializer);

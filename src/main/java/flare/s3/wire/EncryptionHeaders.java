@@ -50,7 +50,7 @@ public final class EncryptionHeaders {
         }
         requireKnown(mode.get());
         requireNoKmsKey(headers);
-        return Optional.of(Encryption.BY_CLUSTER);
+        return Optional.of(Encryption.SSE_S3);
     }
 
     /** Throws unless the algorithm is AES256. */
@@ -172,7 +172,7 @@ public final class EncryptionHeaders {
     public static Optional<Encryption> orBucketDefault(BucketInfo bucket, Optional<Encryption> requested) {
         return requested.isPresent() || bucket.document(DocumentKind.ENCRYPTION).isEmpty()
                 ? requested
-                : Optional.of(Encryption.BY_CLUSTER);
+                : Optional.of(Encryption.SSE_S3);
     }
 
     /** Returns the encryption headers of a response. A customer key is identified by its MD5. */

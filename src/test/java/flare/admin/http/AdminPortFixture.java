@@ -92,7 +92,7 @@ abstract class AdminPortFixture {
     }
 
     /** Fails unless a test overrides it. */
-    CompletionStage<ObjectLocator.Page> locate(ObjectLocator.Question question) {
+    CompletionStage<ObjectLocator.Page> locate(ObjectLocator.Request question) {
         return CompletableFuture.failedStage(new UnsupportedOperationException("no object to locate: " + question));
     }
 

@@ -43,9 +43,9 @@ class ObjectRoutesTest extends AdminPortFixture {
     /** Locates one chunk of an object. The chunk's only copy is missing from its node. */
     private static final class Located {
 
-        private ObjectLocator.@Nullable Question asked;
+        private ObjectLocator.@Nullable Request asked;
 
-        CompletionStage<ObjectLocator.Page> get(ObjectLocator.Question question) {
+        CompletionStage<ObjectLocator.Page> get(ObjectLocator.Request question) {
             asked = question;
             if (question.key().text().equals("gone")) {
                 return CompletableFuture.failedStage(
@@ -76,7 +76,7 @@ class ObjectRoutesTest extends AdminPortFixture {
     }
 
     @Override
-    CompletionStage<ObjectLocator.Page> locate(ObjectLocator.Question question) {
+    CompletionStage<ObjectLocator.Page> locate(ObjectLocator.Request question) {
         return located.get(question);
     }
 
@@ -86,7 +86,7 @@ class ObjectRoutesTest extends AdminPortFixture {
                 LOOPBACK, "/admin/objects/locate?bucket=photos&key=a%2Fb+c&version=null&from=50&limit=1&verify=true"));
 
         assertThat(located.asked)
-                .isEqualTo(new ObjectLocator.Question(
+                .isEqualTo(new ObjectLocator.Request(
                         new BucketName("photos"), ObjectKey.of("a/b c"), Optional.of(VersionId.NULL), 50, 1, true));
         assertThat(page.path("size").asLong()).isEqualTo(100);
         assertThat(page.path("next").asLong()).isEqualTo(100);
@@ -99,8 +99,8 @@ class ObjectRoutesTest extends AdminPortFixture {
 
     @Test
     void explainsWhyUnverifiedCopyIsUnreadable() throws Exception {
-        ObjectLocator.Question question =
-                new ObjectLocator.Question(new BucketName("photos"), ObjectKey.of("a"), Optional.empty(), 0, 1, false);
+        ObjectLocator.Request question =
+                new ObjectLocator.Request(new BucketName("photos"), ObjectKey.of("a"), Optional.empty(), 0, 1, false);
         ObjectLocator.Page page = located.get(question).toCompletableFuture().get();
         ObjectLocator.Piece piece = page.pieces().get(0);
         ObjectLocator.Copy copy = piece.copies().get(0);
@@ -108,7 +108,7 @@ class ObjectRoutesTest extends AdminPortFixture {
                 piece.offset(),
                 piece.length(),
                 piece.chunk(),
-                List.of(new ObjectLocator.Copy(copy.node(), copy.standing(), Optional.empty())));
+                List.of(new ObjectLocator.Copy(copy.node(), copy.status(), Optional.empty())));
 
         LocatedObject shown = Locations.of(
                 question.bucket(),

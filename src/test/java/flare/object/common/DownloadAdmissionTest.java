@@ -14,11 +14,11 @@ import org.junit.jupiter.api.Test;
 
 class DownloadAdmissionTest {
 
-    private static final ByteSize OF_A_SMALL_HEAP = ByteSize.mebibytes(256);
+    private static final ByteSize SMALL_HEAP_LIMIT = ByteSize.mebibytes(256);
     private static final long LARGE = 1L << 30;
     private static final long SMALL = 16 * 1024;
 
-    private final TransferAdmission admission = new TransferAdmission(MemoryBudget.unbounded(), OF_A_SMALL_HEAP);
+    private final TransferAdmission admission = new TransferAdmission(MemoryBudget.unbounded(), SMALL_HEAP_LIMIT);
 
     @Test
     void largeDownloadsLeaveMemoryForManySmallOnes() {
@@ -38,7 +38,7 @@ class DownloadAdmissionTest {
     void neverExceedsTheLimit() {
         fill(0);
         fill(LARGE);
-        assertThat(admission.downloadBytes()).isPositive().isLessThanOrEqualTo(OF_A_SMALL_HEAP.bytes());
+        assertThat(admission.downloadBytes()).isPositive().isLessThanOrEqualTo(SMALL_HEAP_LIMIT.bytes());
     }
 
     @Test

@@ -48,16 +48,16 @@ class KeyRingTest {
                         directory.resolve(name),
                         Optional.of(directory.resolve(name + ".location")),
                         List.of(),
-                        new EncryptionKeys.Others() {
+                        new EncryptionKeys.Peers() {
                             @Override
-                            public CompletionStage<Optional<byte[]>> ask(String fingerprint) {
+                            public CompletionStage<Optional<byte[]>> fetch(String fingerprint) {
                                 return CompletableFuture.completedStage(reachable.stream()
                                         .flatMap(other -> other.fileKey(fingerprint).stream())
                                         .findFirst());
                             }
 
                             @Override
-                            public CompletionStage<Void> tell() {
+                            public CompletionStage<Void> announceNewKey() {
                                 told++;
                                 return CompletableFuture.completedStage(null);
                             }
@@ -66,11 +66,11 @@ class KeyRingTest {
     }
 
     private static WrappedKey wrapped(KeyRing ring) {
-        return await(ring.newKey(Encryption.BY_CLUSTER)).wrapped();
+        return await(ring.newKey(Encryption.SSE_S3)).wrapped();
     }
 
     private static String opened(KeyRing ring, WrappedKey key) {
-        return await(ring.opening(List.of(key), Optional.empty())).open(key).fingerprint();
+        return await(ring.unwrapper(List.of(key), Optional.empty())).unwrap(key).fingerprint();
     }
 
     @Test
@@ -79,7 +79,7 @@ class KeyRingTest {
         assertThat(await(ring.state()).keys()).isEmpty();
         assertThat(directory.resolve("a")).doesNotExist();
 
-        KeyRing.NewKey made = await(ring.newKey(Encryption.BY_CLUSTER));
+        KeyRing.NewKey made = await(ring.newKey(Encryption.SSE_S3));
         assertThat(told).isPositive();
         assertThat(opened(ring, made.wrapped())).isEqualTo(made.key().fingerprint());
         assertThat(opened(process("a"), made.wrapped()))
@@ -104,9 +104,9 @@ class KeyRingTest {
         WrappedKey key = wrapped(first);
         KeyRing alone = process("b");
 
-        assertThat(fault(alone.opening(List.of(key), Optional.empty()).thenApply(opening -> opening.open(key))))
+        assertThat(fault(alone.unwrapper(List.of(key), Optional.empty()).thenApply(opening -> opening.unwrap(key))))
                 .isEqualTo(Fault.UNAVAILABLE);
-        assertThat(fault(alone.newKey(Encryption.BY_CLUSTER))).isEqualTo(Fault.UNAVAILABLE);
+        assertThat(fault(alone.newKey(Encryption.SSE_S3))).isEqualTo(Fault.UNAVAILABLE);
         assertThat(fault(alone.rotate(false))).isEqualTo(Fault.UNAVAILABLE);
         assertThat(await(alone.state()).missing()).hasSize(1);
         assertThat(directory.resolve("b")).doesNotExist();
@@ -162,7 +162,7 @@ class KeyRingTest {
         await(after.rotate(true));
         WrappedKey anew = wrapped(after);
         assertThat(opened(process("a"), anew)).isEqualTo(opened(after, anew));
-        assertThat(fault(after.opening(List.of(lost), Optional.empty()).thenApply(opening -> opening.open(lost))))
+        assertThat(fault(after.unwrapper(List.of(lost), Optional.empty()).thenApply(opening -> opening.unwrap(lost))))
                 .isEqualTo(Fault.UNAVAILABLE);
     }
 
@@ -177,7 +177,7 @@ class KeyRingTest {
 
         Files.writeString(file, older);
         assertThat(await(ring.state()).memoryOnly()).hasSize(1);
-        assertThat(fault(ring.newKey(Encryption.BY_CLUSTER))).isEqualTo(Fault.UNAVAILABLE);
+        assertThat(fault(ring.newKey(Encryption.SSE_S3))).isEqualTo(Fault.UNAVAILABLE);
         assertThat(fault(ring.rotate(false))).isEqualTo(Fault.CONFLICT);
         assertThat(fault(ring.rotate(true))).isEqualTo(Fault.CONFLICT);
         assertThat(file).hasContent(older);
@@ -197,7 +197,7 @@ class KeyRingTest {
         Files.writeString(file, "damaged");
         ring.checkFile();
         assertThat(ring.known().fileProblem().orElseThrow()).contains("line 1");
-        assertThat(fault(ring.newKey(Encryption.BY_CLUSTER))).isEqualTo(Fault.UNAVAILABLE);
+        assertThat(fault(ring.newKey(Encryption.SSE_S3))).isEqualTo(Fault.UNAVAILABLE);
         assertThat(opened(ring, key)).isEqualTo(fingerprint);
         assertThatThrownBy(ring::restoreFile).hasMessageContaining("Move a damaged file");
         assertThat(file).hasContent("damaged");
@@ -223,7 +223,7 @@ class KeyRingTest {
         for (KeyRing ring : List.of(second, restarted)) {
             assertThat(await(ring.state()).memoryOnly()).hasSize(1);
             assertThat(opened(ring, key)).isEqualTo(fingerprint);
-            assertThat(fault(ring.newKey(Encryption.BY_CLUSTER))).isEqualTo(Fault.UNAVAILABLE);
+            assertThat(fault(ring.newKey(Encryption.SSE_S3))).isEqualTo(Fault.UNAVAILABLE);
         }
         assertThat(directory.resolve("b")).doesNotExist();
         second.restoreFile();
@@ -236,8 +236,8 @@ class KeyRingTest {
         KeyRing first = process("a");
         KeyRing second = process("b");
         reachable.addAll(List.of(first, second));
-        CompletionStage<KeyRing.NewKey> one = first.newKey(Encryption.BY_CLUSTER);
-        CompletionStage<KeyRing.NewKey> other = second.newKey(Encryption.BY_CLUSTER);
+        CompletionStage<KeyRing.NewKey> one = first.newKey(Encryption.SSE_S3);
+        CompletionStage<KeyRing.NewKey> other = second.newKey(Encryption.SSE_S3);
 
         assertThat(await(one).wrapped().masterKey())
                 .isEqualTo(await(other).wrapped().masterKey());
@@ -248,7 +248,7 @@ class KeyRingTest {
         KeyRing ring = process("a", new InMemoryMetadata(SETTINGS, System::currentTimeMillis, 3));
         CustomerKey own = CustomerKey.of(new byte[CustomerKey.BYTES]);
 
-        assertThat(fault(ring.newKey(Encryption.BY_CLUSTER))).isEqualTo(Fault.NOT_IMPLEMENTED);
+        assertThat(fault(ring.newKey(Encryption.SSE_S3))).isEqualTo(Fault.NOT_IMPLEMENTED);
         assertThat(fault(ring.newKey(new Encryption(Optional.of(own))))).isEqualTo(Fault.NOT_IMPLEMENTED);
     }
 }

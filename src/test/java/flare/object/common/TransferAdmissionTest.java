@@ -16,14 +16,14 @@ import org.junit.jupiter.api.Test;
 class TransferAdmissionTest {
 
     /** Three quarters of the usable heap with -Xmx1g, minus the server's own use. */
-    private static final ByteSize OF_THE_DEFAULT_HEAP = ByteSize.mebibytes(634);
+    private static final ByteSize DEFAULT_HEAP_BUDGET = ByteSize.mebibytes(634);
 
     private static final long LARGE_UPLOAD_MEMORY = 1024 * 1024;
     private static final Optional<Long> LARGE = Optional.of(1L << 30);
     private static final long BUSY_CONNECTION = 48 * 1024;
     private static final Optional<Long> SMALL = Optional.of(16 * 1024L);
 
-    private final MemoryBudget heap = new MemoryBudget(OF_THE_DEFAULT_HEAP);
+    private final MemoryBudget heap = new MemoryBudget(DEFAULT_HEAP_BUDGET);
     private final TransferAdmission admission = new TransferAdmission(heap, ByteSize.mebibytes(568));
 
     @Test

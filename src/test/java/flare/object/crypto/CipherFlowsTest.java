@@ -31,7 +31,7 @@ class CipherFlowsTest {
     private static ActorSystem system;
 
     private final Random random = new Random(1);
-    private final FrameCipher cipher = KEY.pieces(Salt.random(random));
+    private final FrameCipher cipher = KEY.frameCipher(Salt.random(random));
 
     @BeforeAll
     static void start() {
@@ -53,17 +53,17 @@ class CipherFlowsTest {
     @ValueSource(ints = {1, 15, 16, PIECE - 1, PIECE, PIECE + 1, 2 * PIECE, 3 * PIECE + 17})
     void decryptsEveryRange(int length) {
         byte[] plain = bytes(length);
-        ByteString sealed = CipherFlows.seal(cipher, ByteString.fromArray(plain));
+        ByteString sealed = CipherFlows.encrypt(cipher, ByteString.fromArray(plain));
 
         assertThat(sealed.size()).isEqualTo((int) CiphertextSize.of(length));
         for (int i = 0; i < 50; i++) {
             int offset = i == 0 ? 0 : random.nextInt(length);
             int wanted = i == 0 ? length : 1 + random.nextInt(length - offset);
             EncryptedRange run = new EncryptedRange(cipher, length, new ByteRange(offset, wanted));
-            ByteRange pieces = run.pieces();
+            ByteRange pieces = run.frames();
             ByteString read = sealed.slice((int) pieces.offset(), (int) pieces.end());
 
-            assertThat(CipherFlows.open(List.of(run), read).toArray())
+            assertThat(CipherFlows.decrypt(List.of(run), read).toArray())
                     .isEqualTo(Arrays.copyOfRange(plain, offset, offset + wanted));
         }
     }
@@ -86,11 +86,11 @@ class CipherFlowsTest {
         for (int round = 0; round < 20; round++) {
             byte[] first = bytes(1 + random.nextInt(4 * PIECE));
             byte[] second = bytes(1 + random.nextInt(2 * PIECE));
-            FrameCipher other = KEY.pieces(Salt.random(random));
+            FrameCipher other = KEY.frameCipher(Salt.random(random));
             int begin = random.nextInt(3) * PIECE;
-            ByteString whole = CipherFlows.seal(cipher, ByteString.fromArray(first));
+            ByteString whole = CipherFlows.encrypt(cipher, ByteString.fromArray(first));
             ByteString streamed = run(cut(first))
-                    .via(CipherFlows.sealing(cipher, 0))
+                    .via(CipherFlows.encrypting(cipher, 0))
                     .runFold(ByteString.emptyByteString(), ByteString::concat, system)
                     .toCompletableFuture()
                     .get(10, TimeUnit.SECONDS);
@@ -100,10 +100,10 @@ class CipherFlowsTest {
             List<EncryptedRange> runs = List.of(
                     new EncryptedRange(cipher, first.length, new ByteRange(offset, first.length - offset)),
                     new EncryptedRange(other, second.length, new ByteRange(0, second.length)));
-            ByteString pieces = whole.drop((int) runs.get(0).pieces().offset())
-                    .concat(CipherFlows.seal(other, ByteString.fromArray(second)));
+            ByteString pieces = whole.drop((int) runs.get(0).frames().offset())
+                    .concat(CipherFlows.encrypt(other, ByteString.fromArray(second)));
             ByteString opened = run(cut(pieces.toArray()))
-                    .via(CipherFlows.opening(runs))
+                    .via(CipherFlows.decrypting(runs))
                     .runFold(ByteString.emptyByteString(), ByteString::concat, system)
                     .toCompletableFuture()
                     .get(10, TimeUnit.SECONDS);
@@ -130,10 +130,10 @@ class CipherFlowsTest {
     @Test
     void encryptsFromAnyFrame() {
         byte[] plain = bytes(5 * PIECE + 3);
-        ByteString whole = CipherFlows.seal(cipher, ByteString.fromArray(plain));
+        ByteString whole = CipherFlows.encrypt(cipher, ByteString.fromArray(plain));
         Encryptor behind = new Encryptor(cipher, 2);
         ByteString rest =
-                behind.seal(ByteString.fromArray(plain).drop(2 * PIECE)).concat(behind.finish());
+                behind.encrypt(ByteString.fromArray(plain).drop(2 * PIECE)).concat(behind.finish());
 
         assertThat(rest).isEqualTo(whole.drop(2 * CiphertextSize.FRAME_BYTES));
     }
@@ -142,7 +142,7 @@ class CipherFlowsTest {
     void rejectsAnyFlippedBit() {
         int length = 2 * PIECE + 100;
         byte[] sealed =
-                CipherFlows.seal(cipher, ByteString.fromArray(bytes(length))).toArray();
+                CipherFlows.encrypt(cipher, ByteString.fromArray(bytes(length))).toArray();
         for (int i = 0; i < 200; i++) {
             byte[] flipped = sealed.clone();
             flipped[random.nextInt(flipped.length)] ^= (byte) (1 << random.nextInt(Byte.SIZE));
@@ -153,7 +153,7 @@ class CipherFlowsTest {
     @Test
     void rejectsTruncatedData() {
         int length = 3 * PIECE;
-        ByteString sealed = CipherFlows.seal(cipher, ByteString.fromArray(bytes(length)));
+        ByteString sealed = CipherFlows.encrypt(cipher, ByteString.fromArray(bytes(length)));
 
         assertDamaged(length, sealed.dropRight(1));
         assertDamaged(length, sealed.dropRight(CiphertextSize.TAG_BYTES));
@@ -165,7 +165,7 @@ class CipherFlowsTest {
     @Test
     void rejectsReorderedFrames() {
         int length = 3 * PIECE;
-        ByteString sealed = CipherFlows.seal(cipher, ByteString.fromArray(bytes(length)));
+        ByteString sealed = CipherFlows.encrypt(cipher, ByteString.fromArray(bytes(length)));
         ByteString first = sealed.take(CiphertextSize.FRAME_BYTES);
         ByteString second = sealed.slice(CiphertextSize.FRAME_BYTES, 2 * CiphertextSize.FRAME_BYTES);
         ByteString third = sealed.drop(2 * CiphertextSize.FRAME_BYTES);
@@ -176,19 +176,19 @@ class CipherFlowsTest {
 
     @Test
     void rejectsWrongKeyOrSalt() {
-        ByteString sealed = CipherFlows.seal(cipher, ByteString.fromArray(bytes(100)));
+        ByteString sealed = CipherFlows.encrypt(cipher, ByteString.fromArray(bytes(100)));
         ByteRange all = new ByteRange(0, 100);
         SecretKey256 other = SecretKey256.random(new java.security.SecureRandom());
 
-        for (FrameCipher wrong : List.of(other.pieces(new Salt(1, 1)), KEY.pieces(new Salt(1, 1)))) {
-            assertThatThrownBy(() -> CipherFlows.open(List.of(new EncryptedRange(wrong, 100, all)), sealed))
+        for (FrameCipher wrong : List.of(other.frameCipher(new Salt(1, 1)), KEY.frameCipher(new Salt(1, 1)))) {
+            assertThatThrownBy(() -> CipherFlows.decrypt(List.of(new EncryptedRange(wrong, 100, all)), sealed))
                     .isInstanceOf(FlareException.class);
         }
     }
 
     private void assertDamaged(int length, ByteString sealed) {
         EncryptedRange all = new EncryptedRange(cipher, length, new ByteRange(0, length));
-        assertThatThrownBy(() -> CipherFlows.open(List.of(all), sealed))
+        assertThatThrownBy(() -> CipherFlows.decrypt(List.of(all), sealed))
                 .isInstanceOfSatisfying(
                         FlareException.class,
                         refusal -> assertThat(refusal.fault()).isEqualTo(Fault.DATA_DAMAGED));

@@ -39,8 +39,8 @@ class SecretKey256Test {
     void derivesDifferentKeyForEachPurpose() {
         ByteString plain = ByteString.fromString("the same bytes");
 
-        assertThat(CipherFlows.seal(key.pieces(new Salt(1, 2)), plain))
-                .isNotEqualTo(CipherFlows.seal(key.pieces(new Salt(2, 1)), plain));
+        assertThat(CipherFlows.encrypt(key.frameCipher(new Salt(1, 2)), plain))
+                .isNotEqualTo(CipherFlows.encrypt(key.frameCipher(new Salt(2, 1)), plain));
         assertThat(key.fingerprint())
                 .hasSize(16)
                 .isEqualTo(SecretKey256.of(key.bytes()).fingerprint());

@@ -83,8 +83,8 @@ class ChunkPagesTest {
         ChunkPages.Position at = ChunkPages.start();
         while (!pages.isEnd(at)) {
             ChunkPages.Page page = pages.page(at).toCompletableFuture().join();
-            assertThat(page.parts()).isNotEmpty();
-            parts.addAll(page.parts());
+            assertThat(page.ranges()).isNotEmpty();
+            parts.addAll(page.ranges());
             at = page.next();
         }
         return parts;

@@ -55,7 +55,7 @@ class EncryptedObjectsTest {
 
     private static final BucketId ID = new BucketId(1);
     private static final ActorSystem system = ActorSystem.create("encrypted");
-    private static final Optional<Encryption> CLUSTER = Optional.of(Encryption.BY_CLUSTER);
+    private static final Optional<Encryption> CLUSTER = Optional.of(Encryption.SSE_S3);
     private static final CustomerKey KEY = key(1);
 
     private final ObjectFixture flare = ObjectFixture.of(system, 3, 2);
@@ -176,7 +176,7 @@ class EncryptedObjectsTest {
 
     private CopyRequest copying(String from, Optional<CustomerKey> key, String to, Optional<Encryption> encryption) {
         return new CopyRequest(
-                new CopySource(ID, ObjectKey.of(from), Optional.empty(), seen -> {}, key),
+                new CopySource(ID, ObjectKey.of(from), Optional.empty(), sourceInfo -> {}, key),
                 BucketRef.named(BUCKET),
                 ObjectKey.of(to),
                 UnaryOperator.identity(),
@@ -286,8 +286,8 @@ class EncryptedObjectsTest {
         return await(uploads.copyPart(new MultipartService.CopyPartRequest(
                         upload,
                         number,
-                        new CopySource(ID, ObjectKey.of(from), Optional.empty(), seen -> {}, ofSource),
-                        seen -> Optional.of(range),
+                        new CopySource(ID, ObjectKey.of(from), Optional.empty(), sourceInfo -> {}, ofSource),
+                        sourceInfo -> Optional.of(range),
                         key)))
                 .part();
     }
@@ -439,7 +439,7 @@ class EncryptedObjectsTest {
         put("located", randomBytes(1, 3 * CHUNK_BYTES + 7), CLUSTER);
         ObjectLocator.Page page = await(((StreamingObjectService) flare.service)
                 .locator()
-                .page(new ObjectLocator.Question(BUCKET, ObjectKey.of("located"), Optional.empty(), 0, 10, true)));
+                .page(new ObjectLocator.Request(BUCKET, ObjectKey.of("located"), Optional.empty(), 0, 10, true)));
 
         long end = 0;
         for (ObjectLocator.Piece piece : page.pieces()) {

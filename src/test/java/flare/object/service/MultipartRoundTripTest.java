@@ -137,12 +137,12 @@ class MultipartRoundTripTest {
         await(uploads.complete(
                 complete(first, parts(put(first, 1, large, BodyChecks.NONE), put(first, 2, small, BodyChecks.NONE)))));
         ByteString expected = ByteString.fromArray(large).concat(ByteString.fromArray(small));
-        CopySource itself = new CopySource(ID, KEY, Optional.empty(), seen -> {});
+        CopySource itself = new CopySource(ID, KEY, Optional.empty(), sourceInfo -> {});
         for (int doubled = 0; doubled < 12; doubled++) {
             UploadRef upload = begin(Optional.empty(), Checksum.Type.FULL_OBJECT);
             List<PartInfo> halves = Stream.of(1, 2)
                     .map(number -> await(uploads.copyPart(new MultipartService.CopyPartRequest(
-                                    upload, number, itself, seen -> Optional.empty())))
+                                    upload, number, itself, sourceInfo -> Optional.empty())))
                             .part())
                     .toList();
             await(uploads.complete(complete(upload, parts(halves.toArray(PartInfo[]::new)))));
@@ -166,13 +166,13 @@ class MultipartRoundTripTest {
                         ObjectExtras.NONE,
                         Optional.empty(),
                         Checksum.Type.COMPOSITE))));
-        CopySource from = new CopySource(ID, KEY, Optional.empty(), seen -> {});
+        CopySource from = new CopySource(ID, KEY, Optional.empty(), sourceInfo -> {});
         ByteRange range = new ByteRange(CHUNK_BYTES - 3, CHUNK_BYTES);
         PartInfo one = await(uploads.copyPart(
-                        new MultipartService.CopyPartRequest(upload, 1, from, seen -> Optional.of(range))))
+                        new MultipartService.CopyPartRequest(upload, 1, from, sourceInfo -> Optional.of(range))))
                 .part();
         PartInfo two = await(uploads.copyPart(
-                        new MultipartService.CopyPartRequest(upload, 2, from, seen -> Optional.empty())))
+                        new MultipartService.CopyPartRequest(upload, 2, from, sourceInfo -> Optional.empty())))
                 .part();
         assertThat(one.etag()).hasSize(34).endsWith("-1");
         assertThat(two.etag()).isEqualTo(await(flare.service.head(BUCKET, KEY)).etag());
@@ -183,7 +183,7 @@ class MultipartRoundTripTest {
         await(flare.service.delete(BUCKET, KEY, WriteCondition.NONE));
         ObjectKey third = ObjectKey.of("third");
         ObjectService.Copied copied = await(flare.service.copy(new CopyRequest(
-                new CopySource(ID, other, Optional.of(VersionId.NULL), seen -> {}),
+                new CopySource(ID, other, Optional.of(VersionId.NULL), sourceInfo -> {}),
                 BucketRef.named(BUCKET),
                 third,
                 own -> own,
@@ -312,9 +312,9 @@ class MultipartRoundTripTest {
 
     /** Runs an action once, before the next command or query of this type. */
     private void before(Class<?> step, Runnable others) {
-        flare.metadata.meanwhile = asked -> {
+        flare.metadata.beforeEachCall = asked -> {
             if (step.isInstance(asked)) {
-                flare.metadata.meanwhile = any -> {};
+                flare.metadata.beforeEachCall = any -> {};
                 others.run();
             }
         };

@@ -23,7 +23,7 @@ import flare.object.ObjectFixture;
 import flare.object.common.Buckets;
 import flare.object.service.ObjectLocator.Page;
 import flare.object.service.ObjectLocator.Piece;
-import flare.object.service.ObjectLocator.Question;
+import flare.object.service.ObjectLocator.Request;
 import flare.object.service.ObjectLocator.Verdict;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -50,8 +50,8 @@ class ObjectLocatorTest {
         system.terminate();
     }
 
-    private static Question question(long from, int limit, boolean verify) {
-        return new Question(BUCKET, KEY, Optional.empty(), from, limit, verify);
+    private static Request question(long from, int limit, boolean verify) {
+        return new Request(BUCKET, KEY, Optional.empty(), from, limit, verify);
     }
 
     private static Page page(ObjectFixture flare, long from, int limit, boolean verify) {
@@ -114,7 +114,7 @@ class ObjectLocatorTest {
                 for (Piece piece : pieces) {
                     assertThat(piece.copies())
                             .allSatisfy(copy -> {
-                                assertThat(copy.standing()).isEqualTo(CopyStatus.LOCATED);
+                                assertThat(copy.status()).isEqualTo(CopyStatus.LOCATED);
                                 assertThat(copy.check()).isEmpty();
                             })
                             .extracting(copy -> copy.node().id())
@@ -142,7 +142,7 @@ class ObjectLocatorTest {
                     .filteredOn(copy -> copy.node().id().equals(third))
                     .singleElement()
                     .satisfies(copy -> {
-                        assertThat(copy.standing()).isEqualTo(CopyStatus.PENDING);
+                        assertThat(copy.status()).isEqualTo(CopyStatus.PENDING);
                         assertThat(copy.check()).isEmpty();
                     });
         }
@@ -207,12 +207,12 @@ class ObjectLocatorTest {
         try (ObjectFixture flare = ObjectFixture.of(system, 1, 1)) {
             ObjectLocator locator = locator(flare);
             assertThat(fault(locator.page(question(0, 1, false)))).isEqualTo(Fault.NO_SUCH_KEY);
-            assertThat(fault(locator.page(new Question(new BucketName("nowhere"), KEY, Optional.empty(), 0, 1, false))))
+            assertThat(fault(locator.page(new Request(new BucketName("nowhere"), KEY, Optional.empty(), 0, 1, false))))
                     .isEqualTo(Fault.NO_SUCH_BUCKET);
             flare.put(randomBytes(1, CHUNK_BYTES));
             assertThat(fault(locator.page(question(CHUNK_BYTES, 1, false)))).isEqualTo(Fault.INVALID_ARGUMENT);
             assertThat(fault(locator.page(
-                            new Question(BUCKET, ObjectKey.of("x"), Optional.of(VersionId.NULL), 0, 1, false))))
+                            new Request(BUCKET, ObjectKey.of("x"), Optional.of(VersionId.NULL), 0, 1, false))))
                     .isEqualTo(Fault.NO_SUCH_VERSION);
             assertThatThrownBy(() -> question(0, ObjectLocator.MAX_PAGE + 1, false))
                     .isInstanceOf(FlareException.class);

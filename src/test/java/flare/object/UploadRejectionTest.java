@@ -30,7 +30,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
 /** Tests which uploads are rejected, at which point, and that they leave nothing behind. */
-class UploadRefusalsTest {
+class UploadRejectionTest {
 
     private static final byte[] BYTES = randomBytes(1, 2 * CHUNK_BYTES + 99_999);
     private static ActorSystem system;
@@ -145,10 +145,10 @@ class UploadRefusalsTest {
                 running.add(flare.service.put(request(-1), Source.completionStage(rest)));
             }
             assertRefusedUnread(flare, request(5), Fault.SLOW_DOWN);
-            assertThat(flare.service.isCrowded()).isTrue();
+            assertThat(flare.service.isUnderPressure()).isTrue();
             rest.complete(ByteString.fromArray(BYTES));
             running.forEach(ObjectFixture::await);
-            assertThat(flare.service.isCrowded()).isFalse();
+            assertThat(flare.service.isUnderPressure()).isFalse();
             flare.put(BYTES);
         }
     }

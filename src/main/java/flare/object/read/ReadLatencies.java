@@ -6,11 +6,11 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 /** Recent read latencies of each data node. Thread-safe. */
-final class ReadWaits {
+final class ReadLatencies {
 
     private static final int WINDOW = 64;
     private static final int SORT_EVERY = 16;
-    private static final double HIGH = 0.95;
+    private static final double PERCENTILE = 0.95;
 
     private final Map<NodeId, Window> windows = new ConcurrentHashMap<>();
 
@@ -24,7 +24,7 @@ final class ReadWaits {
             if (count % SORT_EVERY == 0) {
                 long[] sorted = Arrays.copyOf(latest, Math.min(count, WINDOW));
                 Arrays.sort(sorted);
-                high = sorted[(int) Math.ceil(sorted.length * HIGH) - 1];
+                high = sorted[(int) Math.ceil(sorted.length * PERCENTILE) - 1];
                 // Keep the counter from overflowing, but at or above WINDOW, which marks the window as full.
                 count = count >= 2 * WINDOW ? count - WINDOW : count;
             }
@@ -36,7 +36,7 @@ final class ReadWaits {
     }
 
     /** Returns the 95th percentile of the node's latency, or 0 if there are too few samples. */
-    long highNanos(NodeId node) {
+    long percentileNanos(NodeId node) {
         Window window = windows.get(node);
         return window == null ? 0 : window.high;
     }
