@@ -61,7 +61,7 @@ public interface MultipartService {
      *
      * @param algorithm the algorithm of the object's checksum, if any
      * @param encryption the encryption of all parts, or empty for none
-     * @param condition checked now to avoid uploading parts in vain; {@link CompleteRequest} has the final condition
+     * @param condition checked now so that the upload fails early; {@link CompleteRequest} has the final condition
      */
     record CreateRequest(
             BucketId bucket,

@@ -19,7 +19,7 @@ import java.util.stream.Collectors;
 final class LeastChosen {
 
     private final PlacementMap map;
-    /** How many times each node was chosen, divided by its weight. */
+    /** The number of times that each node was chosen, divided by its weight. */
     private final Map<NodeId, Double> chosen = new HashMap<>();
 
     LeastChosen(PlacementMap map) {

@@ -3,6 +3,8 @@ package flare.object.common;
 import flare.data.DataNodeException;
 import flare.model.Fault;
 import flare.model.FlareException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /** Converts failures of stages and streams into the {@link FlareException}s that the services promise. */
@@ -19,6 +21,11 @@ public final class Failures {
             return new FlareException(Fault.UNAVAILABLE, String.valueOf(bare.getMessage()), bare);
         }
         return new FlareException(Fault.INTERNAL, bare.toString(), bare);
+    }
+
+    /** Returns a stage with the same result, whose failure is always a {@link FlareException}. */
+    public static <T> CompletionStage<T> converting(CompletionStage<T> stage) {
+        return stage.exceptionallyCompose(failure -> CompletableFuture.failedFuture(named(failure)));
     }
 
     public static boolean is(Fault fault, @Nullable Throwable failure) {

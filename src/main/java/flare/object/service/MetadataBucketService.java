@@ -41,12 +41,12 @@ public final class MetadataBucketService implements BucketService {
 
     @Override
     public CompletionStage<Optional<BucketInfo>> find(BucketName name) {
-        return named(environment.metadata().read(new Query.GetBucket(name)));
+        return Failures.converting(environment.metadata().read(new Query.GetBucket(name)));
     }
 
     @Override
     public CompletionStage<BucketPage> list(Set<String> owners, String prefix, String after, int limit) {
-        return named(environment.metadata().read(new Query.ListBuckets(owners, prefix, after, limit)))
+        return Failures.converting(environment.metadata().read(new Query.ListBuckets(owners, prefix, after, limit)))
                 .thenApply(page -> new BucketPage(page.buckets(), page.next()));
     }
 
@@ -73,7 +73,7 @@ public final class MetadataBucketService implements BucketService {
 
     @Override
     public CompletionStage<Optional<LifecycleRules>> lifecycle(BucketId bucket) {
-        return named(environment.metadata().read(new Query.GetLifecycle(bucket)))
+        return Failures.converting(environment.metadata().read(new Query.GetLifecycle(bucket)))
                 .thenApply(found -> found.map(Query.NumberedRules::rules));
     }
 
@@ -128,11 +128,7 @@ public final class MetadataBucketService implements BucketService {
     }
 
     private <T> CompletionStage<T> submit(Command<T> command) {
-        return named(CommitLimit.submit(
+        return Failures.converting(CommitLimit.submit(
                 environment.metadata(), environment.settings().commitTimeout(), command));
-    }
-
-    private static <T> CompletionStage<T> named(CompletionStage<T> stage) {
-        return stage.exceptionallyCompose(failure -> CompletableFuture.failedFuture(Failures.named(failure)));
     }
 }

@@ -102,14 +102,11 @@ public final class MetadataUserService implements UserService {
     }
 
     private CompletionStage<Void> done(Command<Command.Done> command) {
-        return named(CommitLimit.submit(metadata, commitTimeout, command)).thenAccept(done -> {});
+        return Failures.converting(CommitLimit.submit(metadata, commitTimeout, command))
+                .thenAccept(done -> {});
     }
 
     private <T> CompletionStage<T> read(Query<T> query) {
-        return named(metadata.read(query));
-    }
-
-    private static <T> CompletionStage<T> named(CompletionStage<T> stage) {
-        return stage.exceptionallyCompose(failure -> CompletableFuture.failedFuture(Failures.named(failure)));
+        return Failures.converting(metadata.read(query));
     }
 }

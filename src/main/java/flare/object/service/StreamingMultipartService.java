@@ -45,7 +45,7 @@ final class StreamingMultipartService implements MultipartService {
 
     @Override
     public CompletionStage<UploadId> create(CreateRequest request) {
-        return named(writes.precheck(request.bucket(), request.key(), request.condition()))
+        return Failures.converting(writes.precheck(request.bucket(), request.key(), request.condition()))
                 .thenCompose(bucket -> withDataKey(request)
                         .thenCompose(extras -> submit(new Command.CreateUpload(
                                 bucket,
@@ -60,7 +60,7 @@ final class StreamingMultipartService implements MultipartService {
     private CompletionStage<ObjectExtras> withDataKey(CreateRequest request) {
         return request.encryption().isEmpty()
                 ? CompletableFuture.completedStage(request.extras())
-                : named(keys.newKey(request.encryption().get()))
+                : Failures.converting(keys.newKey(request.encryption().get()))
                         .thenApply(key -> request.extras().withEncryption(Optional.of(key.wrapped())));
     }
 
@@ -80,7 +80,7 @@ final class StreamingMultipartService implements MultipartService {
 
     @Override
     public CompletionStage<CopiedPart> copyPart(CopyPartRequest request) {
-        return named(find(request.upload()).thenCompose(upload -> copier.copyPart(request, upload)));
+        return Failures.converting(find(request.upload()).thenCompose(upload -> copier.copyPart(request, upload)));
     }
 
     @Override
@@ -148,15 +148,11 @@ final class StreamingMultipartService implements MultipartService {
     }
 
     private <T> CompletionStage<T> read(Query<T> query) {
-        return named(environment.metadata().read(query));
+        return Failures.converting(environment.metadata().read(query));
     }
 
     private <T> CompletionStage<T> submit(Command<T> command) {
-        return named(CommitLimit.submit(
+        return Failures.converting(CommitLimit.submit(
                 environment.metadata(), environment.settings().commitTimeout(), command));
-    }
-
-    private static <T> CompletionStage<T> named(CompletionStage<T> stage) {
-        return stage.exceptionallyCompose(failure -> CompletableFuture.failedFuture(Failures.named(failure)));
     }
 }

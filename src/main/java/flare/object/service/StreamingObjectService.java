@@ -29,7 +29,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Consumer;
@@ -96,14 +95,14 @@ public final class StreamingObjectService implements ObjectService {
 
     @Override
     public CompletionStage<ObjectInfo> head(VersionRef object) {
-        return named(buckets.with(
+        return Failures.converting(buckets.with(
                 object.bucket(),
                 id -> environment.metadata().read(new Query.StatObject(id, object.key(), object.version()))));
     }
 
     @Override
     public CompletionStage<PartsPage> parts(VersionRef object, int after, int limit) {
-        return named(buckets.with(
+        return Failures.converting(buckets.with(
                         object.bucket(),
                         id -> environment
                                 .metadata()
@@ -119,7 +118,7 @@ public final class StreamingObjectService implements ObjectService {
 
     @Override
     public CompletionStage<Copied> copy(CopyRequest request) {
-        return named(copier().copy(request));
+        return Failures.converting(copier().copy(request));
     }
 
     @Override
@@ -152,7 +151,7 @@ public final class StreamingObjectService implements ObjectService {
     public CompletionStage<VersionListing> listVersions(VersionsRequest request) {
         Query.VersionsMarker after = new Query.VersionsMarker(request.keyMarker(), request.versionMarker());
         int limit = Math.max(1, request.limit());
-        return named(buckets.with(
+        return Failures.converting(buckets.with(
                         request.bucket(),
                         id -> environment
                                 .metadata()
@@ -190,7 +189,7 @@ public final class StreamingObjectService implements ObjectService {
     private <T> CompletionStage<T> submit(BucketRef bucket, Function<BucketId, Command<T>> command) {
         CommitLimit limit =
                 CommitLimit.begin(environment.metadata(), environment.settings().commitTimeout());
-        return named(limit.withTimeout(buckets.with(bucket, id -> limit.submit(command.apply(id)))));
+        return Failures.converting(limit.withTimeout(buckets.with(bucket, id -> limit.submit(command.apply(id)))));
     }
 
     @Override
@@ -200,16 +199,12 @@ public final class StreamingObjectService implements ObjectService {
             return list(new ListRequest(request.bucket(), request.prefix(), request.delimiter(), request.after(), 1))
                     .thenApply(page -> new Listing(List.of(), List.of(), Optional.empty()));
         }
-        return named(buckets.with(
+        return Failures.converting(buckets.with(
                         request.bucket(),
                         id -> environment
                                 .metadata()
                                 .read(new Query.ListObjects(
                                         id, request.prefix(), request.delimiter(), request.after(), request.limit()))))
                 .thenApply(page -> new Listing(page.objects(), page.commonPrefixes(), page.next()));
-    }
-
-    private static <T> CompletionStage<T> named(CompletionStage<T> stage) {
-        return stage.exceptionallyCompose(failure -> CompletableFuture.failedFuture(Failures.named(failure)));
     }
 }
