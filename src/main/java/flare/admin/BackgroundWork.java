@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
-/** Controls the background workers. Pauses and other requests are stored in the metadata and survive a leader change. */
+/** Controls the background workers. A pause is stored in the metadata and survives a leader change. */
 public interface BackgroundWork {
     /** A worker that is served at {@code /admin/{name}}. All three operations return the worker's status record. */
     record Pausable(

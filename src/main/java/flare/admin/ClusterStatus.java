@@ -1,5 +1,6 @@
 package flare.admin;
 
+import flare.admin.doctor.SingleVoterRisk;
 import flare.admin.json.CertificateStatus;
 import flare.admin.json.NodeStatus;
 import flare.admin.json.Status;
@@ -16,7 +17,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /** The readiness and status of an API process, from the metadata and from this process's probes of the data nodes. */
 public final class ClusterStatus implements ProcessStatus {
@@ -110,7 +113,24 @@ public final class ClusterStatus implements ProcessStatus {
                 certificate.get().orElse(null),
                 cluster.isPresent() ? null : NOT_INITIALIZED,
                 notReadyReasons(clusterProblem(cluster)),
-                Warnings.of(metadata, cluster, nodes, keys));
+                warnings(copies, nodes));
+    }
+
+    /** Returns risks and partial outages, each with its remedy. */
+    private List<String> warnings(int copies, List<NodeStatus> nodes) {
+        List<URI> urls = nodes.stream()
+                .filter(node -> !node.wasRemoved())
+                .map(node -> URI.create(node.url()))
+                .toList();
+        Optional<String> singleVoter = SingleVoterRisk.risk(
+                        metadata.status().voters().size(), copies, urls)
+                .map(risk -> risk + ". " + SingleVoterRisk.REMEDY);
+        Optional<String> shortage = metadata.shortage()
+                .map(reason -> "this process rejects new data, but still serves reads and deletes: " + reason);
+        Optional<String> diskLoss = DiskLossRisk.warning(copies, nodes);
+        return Stream.of(singleVoter.stream(), shortage.stream(), keys.warnings().stream(), diskLoss.stream())
+                .flatMap(Function.identity())
+                .toList();
     }
 
     /** Counts the copies on lost nodes, whose chunks enter the repair queue only when healing reaches them. */

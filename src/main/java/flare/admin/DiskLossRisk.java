@@ -4,7 +4,7 @@ import flare.admin.json.NodeStatus;
 import java.util.List;
 import java.util.Optional;
 
-/** Detects that the failure of a single disk would lose data. Several healthy data nodes can look redundant when they are not. */
+/** Detects that one disk failure would lose data. Several data nodes on one disk only look redundant. */
 public final class DiskLossRisk {
 
     private static final String ADVICE =

@@ -98,7 +98,7 @@ public final class KeyAdministration {
                 }
                 return call(calls, sessions.get(0), path)
                         .thenApply(response -> decrypt(secret, response))
-                        .exceptionally(unanswered -> Optional.empty())
+                        .exceptionally(unreachable -> Optional.empty())
                         .thenCompose(found -> found.isPresent()
                                 ? CompletableFuture.completedStage(found)
                                 : ask(sessions.subList(1, sessions.size()), path));

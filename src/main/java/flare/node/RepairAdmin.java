@@ -2,7 +2,6 @@ package flare.node;
 
 import flare.admin.BackgroundWork;
 import flare.admin.DiskCheckLines;
-import flare.admin.ScrubStatuses;
 import flare.admin.json.DiskComparison;
 import flare.admin.json.LifecycleStatus;
 import flare.admin.json.RebalanceStatus;
@@ -15,10 +14,13 @@ import flare.metadata.Command.WorkerAction;
 import flare.model.NodeId;
 import flare.repair.Repair;
 import flare.repair.RepairControl;
+import flare.repair.check.ScrubReport;
+import flare.repair.copies.ScrubPass;
 import flare.repair.heal.RebalanceReport;
 import flare.worker.Progress;
 import java.net.URI;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Locale;
@@ -44,7 +46,7 @@ record RepairAdmin(Repair repair, ActorSystem<?> system) implements BackgroundWo
                         () -> repair.control().resume(false).thenApply(this::toJson)),
                 new Pausable(
                         "scrub",
-                        () -> repair.scrub().report().thenApply(ScrubStatuses::of),
+                        () -> repair.scrub().report().thenApply(RepairAdmin::toJson),
                         () -> controlScrub(WorkerAction.PAUSE),
                         () -> controlScrub(WorkerAction.RESUME)),
                 new Pausable(
@@ -120,7 +122,34 @@ record RepairAdmin(Repair repair, ActorSystem<?> system) implements BackgroundWo
     }
 
     private CompletionStage<ScrubStatus> controlScrub(WorkerAction action) {
-        return repair.scrub().control(action).thenApply(ScrubStatuses::of);
+        return repair.scrub().control(action).thenApply(RepairAdmin::toJson);
+    }
+
+    private static ScrubStatus toJson(ScrubReport report) {
+        return new ScrubStatus(
+                report.state().name().toLowerCase(Locale.ROOT),
+                report.byHand(),
+                report.pass().map(RepairAdmin::toJson).orElse(null),
+                report.last().map(RepairAdmin::toJson).orElse(null),
+                report.heldCopies(),
+                report.heldBytes(),
+                report.bytesPerSecond(),
+                report.next().map(Instant::toString).orElse(null));
+    }
+
+    private static ScrubStatus.Pass toJson(ScrubPass pass) {
+        return new ScrubStatus.Pass(
+                Instant.ofEpochMilli(pass.startedMillis()).toString(),
+                pass.endedMillis() == 0
+                        ? null
+                        : Instant.ofEpochMilli(pass.endedMillis()).toString(),
+                pass.copies(),
+                pass.bytes(),
+                pass.corrupt(),
+                pass.missing(),
+                pass.kept(),
+                pass.damaged(),
+                pass.unanswered());
     }
 
     private static LifecycleStatus toJson(LifecycleReport report) {

@@ -86,7 +86,7 @@ public final class RequiredFilesCheck implements Check {
                     NAME,
                     subject,
                     "the next start could not use this file: " + e.getMessage(),
-                    "Before the next start, " + file.remedy());
+                    "To fix this, " + file.remedy());
         }
     }
 

@@ -64,7 +64,7 @@ public final class AdminBody {
         return bytes.join().toArray();
     }
 
-    /** Parses the raw bytes. Pekko's Jackson unmarshaller would silently replace invalid UTF-8, even in a secret key. */
+    /** Parses the raw bytes, because Pekko's unmarshaller would replace invalid UTF-8 in a secret key. */
     <T> T parse(Class<T> type) {
         if (!contentType.startsWith("application/json")) {
             throw new FlareException(

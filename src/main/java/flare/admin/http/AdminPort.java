@@ -9,6 +9,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.function.Function;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.apache.pekko.http.javadsl.model.AttributeKey;
@@ -35,14 +37,23 @@ public final class AdminPort extends AllDirectives {
     private final org.apache.pekko.japi.function.Function<HttpRequest, CompletionStage<HttpResponse>> handler;
 
     /** Creates the admin API of a running API process. */
-    public AdminPort(ActorSystem<?> system, AdminAccess access, ApiProcess api, Doctor doctor, MetricsExporter scrape) {
-        this(system, access, new ProcessRoutes(api.status(), doctor, scrape), clusterRoutes(api, system));
+    public AdminPort(
+            ActorSystem<?> system, AdminAccess access, ApiProcess api, Doctor doctor, MetricsExporter metrics) {
+        this(
+                system,
+                access,
+                new ProcessRoutes(api.status(), doctor, metrics, blocking(system)),
+                clusterRoutes(api, system));
     }
 
     /** Creates the admin API of a process without metadata, which rejects every request about the cluster. */
     public AdminPort(
-            ActorSystem<?> system, AdminAccess access, LocalProcess local, Doctor doctor, MetricsExporter scrape) {
-        this(system, access, new ProcessRoutes(local, doctor, scrape), List.of(new NoMetadataRoute(local)));
+            ActorSystem<?> system, AdminAccess access, LocalProcess local, Doctor doctor, MetricsExporter metrics) {
+        this(
+                system,
+                access,
+                new ProcessRoutes(local, doctor, metrics, blocking(system)),
+                List.of(new NoMetadataRoute(local)));
     }
 
     private AdminPort(ActorSystem<?> system, AdminAccess access, ProcessRoutes process, List<AdminRoutes> cluster) {
@@ -51,7 +62,7 @@ public final class AdminPort extends AllDirectives {
         this.health = new HealthRoutes(process.status(), request -> verdict(request) == Verdict.GRANTED);
         Route subjects = cluster.stream().map(this::mount).reduce(mount(process), Route::orElse);
         Route all = concat(
-                extractRequest(this::rejectIfGuardObjects),
+                extractRequest(this::applyGuardHeaders),
                 mount(health),
                 extractRequest(request -> checkAccess(request, subjects)),
                 complete(ErrorResponses.notFound()));
@@ -70,7 +81,11 @@ public final class AdminPort extends AllDirectives {
                 new BucketRoutes(api.buckets(), api.space()),
                 new ObjectRoutes(api.locations(), api.uploads()),
                 new UserRoutes(api.users()),
-                new EncryptionRoutes(api.keys(), system.dispatchers().lookup(DispatcherSelector.blocking())));
+                new EncryptionRoutes(api.keys(), blocking(system)));
+    }
+
+    private static Executor blocking(ActorSystem<?> system) {
+        return system.dispatchers().lookup(DispatcherSelector.blocking());
     }
 
     /** Reports the process as not ready from now on, so that load balancers avoid it while its transfers finish. */
@@ -80,19 +95,20 @@ public final class AdminPort extends AllDirectives {
 
     /** Handles a request and consumes its entity. The result never fails. */
     public CompletionStage<HttpResponse> handle(HttpRequest request) {
-        return handle(request, access.check(request));
+        return handle(request, access::check);
     }
 
     /** Handles a request that the console or {@link flare.admin.PeerCalls} has already authorized. */
     public CompletionStage<HttpResponse> handleAuthorized(HttpRequest request) {
-        return handle(request, Verdict.GRANTED);
+        return handle(request, authorized -> Verdict.GRANTED);
     }
 
-    private CompletionStage<HttpResponse> handle(HttpRequest request, Verdict verdict) {
+    private CompletionStage<HttpResponse> handle(HttpRequest request, Function<HttpRequest, Verdict> check) {
         try {
             // Every response has a fixed media type, so Accept must not lead to content negotiation and a 406.
-            return handler.apply(
-                    AdminBody.attach(request, system).removeHeader("Accept").addAttribute(ACCESS, verdict));
+            return handler.apply(AdminBody.attach(request, system)
+                    .removeHeader("Accept")
+                    .addAttribute(ACCESS, check.apply(request)));
         } catch (Exception e) {
             return CompletableFuture.completedStage(
                     ErrorResponses.of(request.getUri().path(), e));
@@ -105,7 +121,8 @@ public final class AdminPort extends AllDirectives {
         return handleRejections(ErrorResponses.REJECTIONS, () -> route);
     }
 
-    private Route rejectIfGuardObjects(HttpRequest request) {
+    /** Fails a request that the server's guard has marked as malformed or as exceeding a limit. */
+    private Route applyGuardHeaders(HttpRequest request) {
         Optional<HttpHeader> violation = request.getHeader(GuardHeaders.VIOLATION);
         if (violation.isPresent()) {
             return complete(
@@ -133,10 +150,11 @@ public final class AdminPort extends AllDirectives {
                         "Only /health is available, because the admin port listens on a non-loopback address and"
                                 + " flare.admin.token is not set"));
             case WEB_PAGE ->
-                complete(ErrorResponses.of(
-                        StatusCodes.FORBIDDEN,
-                        "Without a token, the admin API accepts only requests to 127.0.0.1 or localhost that do not come"
-                                + " from a web page. For other requests, set flare.admin.token and send the token"));
+                complete(
+                        ErrorResponses.of(
+                                StatusCodes.FORBIDDEN,
+                                "Without a token, the admin API accepts only requests to 127.0.0.1 or localhost that do not"
+                                        + " come from a web page. For other requests, set flare.admin.token and send the token"));
         };
     }
 

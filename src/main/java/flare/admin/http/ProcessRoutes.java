@@ -2,12 +2,14 @@ package flare.admin.http;
 
 import flare.admin.ProcessStatus;
 import flare.admin.doctor.Doctor;
+import flare.admin.doctor.DoctorReport;
 import flare.telemetry.Metrics;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import org.apache.pekko.http.javadsl.model.ContentType;
 import org.apache.pekko.http.javadsl.model.ContentTypes;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
@@ -17,12 +19,14 @@ import org.apache.pekko.http.javadsl.server.Route;
 final class ProcessRoutes extends AdminRoutes {
     private final ProcessStatus process;
     private final Doctor doctor;
-    private final MetricsExporter scrape;
+    private final MetricsExporter exporter;
+    private final Executor blocking;
 
-    ProcessRoutes(ProcessStatus process, Doctor doctor, MetricsExporter scrape) {
+    ProcessRoutes(ProcessStatus process, Doctor doctor, MetricsExporter exporter, Executor blocking) {
         this.process = process;
         this.doctor = doctor;
-        this.scrape = scrape;
+        this.exporter = exporter;
+        this.blocking = blocking;
     }
 
     ProcessStatus status() {
@@ -34,19 +38,24 @@ final class ProcessRoutes extends AdminRoutes {
         return concat(
                 at("/metrics", () -> getOrHead(this::metrics)),
                 getJson("/admin/status", process::status),
-                getJson("/admin/doctor", doctor::run),
+                getJson("/admin/doctor", this::runDoctor),
                 getJson("/admin/figures", this::history));
     }
 
     private Route metrics() {
         ContentType type = ContentTypes.parse(Metrics.CONTENT_TYPE);
         return onSuccess(
-                scrape.collect(process),
+                exporter.collect(process),
                 text -> complete(HttpResponse.create().withEntity(type, text.getBytes(StandardCharsets.UTF_8))));
+    }
+
+    /** Some checks read files as soon as they start. */
+    private CompletionStage<DoctorReport> runDoctor() {
+        return CompletableFuture.supplyAsync(doctor::run, blocking).thenCompose(report -> report);
     }
 
     private CompletionStage<?> history(QueryParameters query) {
         Optional<Instant> since = query.parse("since", Instant::parse, "a time such as 2026-01-31T12:00:00Z");
-        return CompletableFuture.completedFuture(scrape.history().since(since.orElse(Instant.MIN)));
+        return CompletableFuture.completedFuture(exporter.history().since(since.orElse(Instant.MIN)));
     }
 }

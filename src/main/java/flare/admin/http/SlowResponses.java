@@ -17,7 +17,7 @@ import org.apache.pekko.util.ByteString;
 
 /**
  * Keeps the connection alive during a call that may exceed the idle timeout. After one interval it sends status 200,
- * then an empty line per interval, and finally the JSON, which is a {@link ErrorBody} if the call failed.
+ * then an empty line per interval, and finally the JSON, which is an {@link ErrorBody} if the call failed.
  */
 final class SlowResponses {
 

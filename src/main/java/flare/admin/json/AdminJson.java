@@ -75,7 +75,7 @@ public final class AdminJson {
         return value;
     }
 
-    /** Reads a request body. Throws {@link IOException} for unknown or repeated fields, wrong types and trailing content. */
+    /** Reads a request body. Rejects unknown or repeated fields, wrong types and trailing content. */
     public static <T> T readStrictly(byte[] json, Class<T> type) throws IOException {
         T value = STRICT.readValue(json, type);
         if (value == null) {

@@ -13,7 +13,7 @@ public record Readiness(boolean ready, List<String> reasons) {
         return new Readiness(reasons.isEmpty(), reasons);
     }
 
-    /** Returns the form for callers who are not administrators: the details of a reason may quote paths and addresses. */
+    /** Returns the form for non-administrators, because the details may contain paths and addresses. */
     public Readiness withoutDetails() {
         return new Readiness(ready, reasons.stream().map(Readiness::headline).toList());
     }

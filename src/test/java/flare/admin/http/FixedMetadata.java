@@ -48,7 +48,7 @@ final class FixedMetadata implements Metadata {
     boolean hanging;
     boolean sessionLive = true;
     boolean counted = true;
-    /** Whether deletion is suspended, as it is after a restore. */
+    /** True if deletion is suspended, as it is after a restore. */
     boolean restored;
 
     Set<String> voters = Set.of("api-1", "api-2", "api-3");
