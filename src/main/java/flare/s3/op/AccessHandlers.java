@@ -193,12 +193,10 @@ public final class AccessHandlers {
                 bucket -> services.objects().head(object.in(bucket)).thenCompose(info -> {
                     request.permissions().versionCheck().accept(info);
                     BucketAccess access = BucketAccess.of(bucket);
-                    ObjectAccess objectAccess = ObjectAccess.of(info);
-                    return (access.hasAcls()
-                                    ? aclResponse(
-                                            objectAccess.owner(),
-                                            objectAccess.acl().grants(objectAccess.owner(), access.owner()))
-                                    : aclResponse(access.owner(), Acl.DEFAULT.grants(access.owner(), access.owner())))
+                    ObjectAccess stored = ObjectAccess.of(info);
+                    String owner = access.hasAcls() ? stored.owner() : access.owner();
+                    Acl acl = access.hasAcls() ? stored.acl() : Acl.DEFAULT;
+                    return aclResponse(owner, acl.grants(owner, access.owner()))
                             .thenApply(response -> response.addHeaders(ObjectHeaders.version(info)));
                 }));
     }

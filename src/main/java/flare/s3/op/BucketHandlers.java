@@ -138,17 +138,17 @@ public final class BucketHandlers {
     private CompletionStage<Map<String, String>> readConfiguration(BucketRef name, AuthorizedRequest request) {
         return virtualHostCheck
                 .otherBucket(name.name(), request.head())
-                .thenCompose(other -> CompletableFuture.completedFuture(other)
-                        .thenCompose(same -> bodies.read(request))
-                        .thenApply(document -> document.length == 0 && other.isEmpty()
+                .thenCompose(other -> CompletableFuture.completedFuture(request)
+                        .thenCompose(bodies::read)
+                        .thenApply(body -> body.length == 0 && other.isEmpty()
                                 ? Map.<String, String>of()
-                                : parseConfiguration(document))
-                        .exceptionallyCompose(failure -> CompletableFuture.failedFuture(
-                                other.isPresent()
-                                                && NOT_A_CONFIGURATION.contains(
-                                                        S3Errors.of(failure).fault())
-                                        ? VirtualHostCheck.error(other.get(), request.head())
-                                        : failure)));
+                                : parseConfiguration(body))
+                        .exceptionallyCompose(failure -> {
+                            Fault fault = S3Errors.of(failure).fault();
+                            boolean misrouted = other.isPresent() && NOT_A_CONFIGURATION.contains(fault);
+                            return CompletableFuture.failedFuture(
+                                    misrouted ? VirtualHostCheck.error(other.get(), request.head()) : failure);
+                        }));
     }
 
     private static HttpHeader arn(BucketRef bucket) {

@@ -5,6 +5,7 @@ import flare.model.ByteRange;
 import flare.model.Fault;
 import flare.model.FlareException;
 import flare.s3.route.HeaderList;
+import flare.s3.wire.S3Errors;
 import java.util.Optional;
 
 /** The value of {@code x-amz-copy-source-range}. Both ends are required and must lie within the source. */
@@ -13,10 +14,7 @@ record CopyRange(long first, long last) {
     static CopyRange parse(String text) {
         Optional<RangeHeader> range = RangeHeader.parse(text);
         if (range.isEmpty() || range.get().first() < 0 || range.get().last() == Long.MAX_VALUE) {
-            throw FlareException.ofArgument(
-                    HeaderList.COPY_RANGE,
-                    text,
-                    HeaderList.COPY_RANGE + " must have the form bytes=first-last, but is '" + text + "'");
+            throw S3Errors.invalid(HeaderList.COPY_RANGE, text, "in the form bytes=first-last");
         }
         return new CopyRange(range.get().first(), range.get().last());
     }

@@ -17,6 +17,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
 import org.apache.pekko.http.javadsl.model.HttpHeader;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.javadsl.model.headers.RawHeader;
@@ -123,12 +124,9 @@ public final class Cors {
     }
 
     private static List<String> requestedHeaders(Headers headers) {
-        List<String> requested = new ArrayList<>();
-        for (String name : headers.joined(HEADERS).orElse("").split(",", -1)) {
-            if (!name.isBlank()) {
-                requested.add(name.strip().toLowerCase(Locale.ROOT));
-            }
-        }
-        return requested;
+        return Stream.of(headers.joined(HEADERS).orElse("").split(",", -1))
+                .filter(name -> !name.isBlank())
+                .map(name -> name.strip().toLowerCase(Locale.ROOT))
+                .toList();
     }
 }

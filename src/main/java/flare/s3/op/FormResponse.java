@@ -2,7 +2,6 @@ package flare.s3.op;
 
 import flare.http.Headers;
 import flare.model.BucketName;
-import flare.model.FlareException;
 import flare.model.ObjectInfo;
 import flare.model.PercentCode;
 import flare.s3.wire.ChecksumHeaders;
@@ -49,13 +48,9 @@ record FormResponse(int status, Optional<URI> redirect) {
                 return address;
             }
         } catch (URISyntaxException e) {
-            throw invalidRedirect(text);
+            // Reported below, like any other invalid URL.
         }
-        throw invalidRedirect(text);
-    }
-
-    private static FlareException invalidRedirect(String text) {
-        return S3Errors.invalid("success_action_redirect", text, "an absolute HTTP or HTTPS URL");
+        throw S3Errors.invalid("success_action_redirect", text, "an absolute HTTP or HTTPS URL");
     }
 
     HttpResponse render(BucketName bucket, ObjectInfo stored, String location) {

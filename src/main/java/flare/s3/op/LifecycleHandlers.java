@@ -45,13 +45,12 @@ public final class LifecycleHandlers {
     }
 
     public CompletionStage<HttpResponse> get(BucketRef name) {
-        return buckets.withBucket(
-                name,
-                bucket -> service.lifecycle(bucket.id()).thenApply(found -> {
+        return buckets.withBucket(name, bucket -> service.lifecycle(bucket.id()))
+                .thenApply(found -> {
                     LifecycleRules rules = found.orElseThrow(
                             () -> S3Errors.notConfigured(Fault.NO_LIFECYCLE, name, "lifecycle configuration"));
                     return Responses.xml(200, LifecycleXml.write(rules)).addHeader(minimumSize(rules));
-                }));
+                });
     }
 
     public CompletionStage<HttpResponse> put(BucketRef name, AuthorizedRequest request) {
@@ -64,17 +63,14 @@ public final class LifecycleHandlers {
         }
         return bodies.read(request).thenCompose(document -> {
             LifecycleRules rules = LifecycleXml.parse(document, minimumSize);
-            return buckets.withBucket(
-                    name,
-                    bucket -> service.setLifecycle(bucket.id(), Optional.of(rules))
-                            .thenApply(done -> Responses.empty(200).addHeader(minimumSize(rules))));
+            return buckets.withBucket(name, bucket -> service.setLifecycle(bucket.id(), Optional.of(rules)))
+                    .thenApply(done -> Responses.empty(200).addHeader(minimumSize(rules)));
         });
     }
 
     public CompletionStage<HttpResponse> delete(BucketRef name) {
-        return buckets.withBucket(
-                name,
-                bucket -> service.setLifecycle(bucket.id(), Optional.empty()).thenApply(done -> Responses.empty(204)));
+        return buckets.withBucket(name, bucket -> service.setLifecycle(bucket.id(), Optional.empty()))
+                .thenApply(done -> Responses.empty(204));
     }
 
     /** Terraform polls until this header has the value that it set. */

@@ -1,6 +1,5 @@
 package flare.s3.op;
 
-import flare.model.Checksum;
 import flare.model.ObjectInfo;
 import flare.object.ObjectService.Listing;
 import flare.object.ObjectService.VersionListing;
@@ -81,11 +80,10 @@ final class ListXml {
     }
 
     private static void checksum(XmlWriter out, ObjectInfo object) {
-        Optional<Checksum> checksum = object.extras().checksum();
-        if (checksum.isPresent()) {
-            out.element("ChecksumAlgorithm", checksum.get().algorithm().name());
-            out.element("ChecksumType", checksum.get().type().name());
-        }
+        object.extras().checksum().ifPresent(checksum -> {
+            out.element("ChecksumAlgorithm", checksum.algorithm().name());
+            out.element("ChecksumType", checksum.type().name());
+        });
     }
 
     static byte[] versions(VersionsQuery query, VersionListing listing, Owners.Resolver owners) {

@@ -193,14 +193,13 @@ public final class MultipartHandlers {
 
     /** Parses the list of parts. Throws INVALID_REQUEST if the list is empty or missing. */
     private static List<CompletedPart> parseParts(byte[] document) {
-        if (document.length == 0) {
-            throw noParts();
-        }
-        XmlElement root = XmlElement.parse(document, "CompleteMultipartUpload", PARTS_ELEMENTS)
-                .allowOnly("Part");
-        List<XmlElement> listed = root.all("Part");
+        List<XmlElement> listed = document.length == 0
+                ? List.of()
+                : XmlElement.parse(document, "CompleteMultipartUpload", PARTS_ELEMENTS)
+                        .allowOnly("Part")
+                        .all("Part");
         if (listed.isEmpty()) {
-            throw noParts();
+            throw new FlareException(Fault.INVALID_REQUEST, "CompleteMultipartUpload must name at least one part");
         }
         if (listed.size() > PartInfo.MAX_NUMBER) {
             throw new FlareException(
@@ -214,10 +213,6 @@ public final class MultipartHandlers {
                         part.value("ETag").replace("\"", ""),
                         UploadChecksums.ofPart(part)))
                 .toList();
-    }
-
-    private static FlareException noParts() {
-        return new FlareException(Fault.INVALID_REQUEST, "CompleteMultipartUpload must name at least one part");
     }
 
     public CompletionStage<HttpResponse> abort(BucketRef bucket, ObjectKey key, AuthorizedRequest request) {

@@ -174,17 +174,14 @@ public final class ObjectLockHandler {
             VersionRef object, Function<VersionLock, Optional<byte[]>> document) {
         return buckets.withBucket(object.bucket(), bucket -> {
             if (bucket.lock().isEmpty()) {
-                throw new FlareException(
-                        Fault.INVALID_REQUEST, "Bucket " + bucket.name() + " has no Object Lock configuration");
+                throw S3Errors.notConfigured(Fault.INVALID_REQUEST, object.bucket(), "Object Lock configuration");
             }
-            return objects.head(object.in(bucket))
-                    .thenApply(info -> Responses.xml(
-                                    200,
-                                    document.apply(info.extras().lock())
-                                            .orElseThrow(() -> new FlareException(
-                                                    Fault.NO_VERSION_LOCK,
-                                                    "Object " + object.key() + " has no Object Lock configuration")))
-                            .addHeaders(ObjectHeaders.version(info)));
+            return objects.head(object.in(bucket)).thenApply(info -> {
+                byte[] xml = document.apply(info.extras().lock())
+                        .orElseThrow(() -> new FlareException(
+                                Fault.NO_VERSION_LOCK, "Object " + object.key() + " has no Object Lock configuration"));
+                return Responses.xml(200, xml).addHeaders(ObjectHeaders.version(info));
+            });
         });
     }
 

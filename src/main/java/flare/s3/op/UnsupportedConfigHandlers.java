@@ -10,6 +10,7 @@ import flare.s3.wire.S3Errors;
 import flare.s3.wire.XmlElement;
 import flare.s3.wire.XmlWriter;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
@@ -76,11 +77,7 @@ public final class UnsupportedConfigHandlers {
     }
 
     private static String root(BucketRoute route) {
-        String root = EMPTY.get(route);
-        if (root == null) {
-            throw new IllegalStateException("No empty document is defined for " + route);
-        }
-        return root;
+        return Objects.requireNonNull(EMPTY.get(route), () -> "No empty document is defined for " + route);
     }
 
     /** Accepts only an empty configuration, which changes nothing. */

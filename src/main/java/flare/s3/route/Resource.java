@@ -1,7 +1,7 @@
 package flare.s3.route;
 
-import java.util.Set;
-import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** The resource types that S3 error documents name, each with the HTTP methods that it allows. */
 public enum Resource {
@@ -18,13 +18,11 @@ public enum Resource {
     private final String methods;
 
     Resource(S3Route[] routes, S3Route... more) {
-        Set<String> names = new TreeSet<>();
-        for (S3Route[] some : new S3Route[][] {routes, more}) {
-            for (S3Route route : some) {
-                names.add(route.rule().method());
-            }
-        }
-        this.methods = String.join(", ", names);
+        this.methods = Stream.concat(Stream.of(routes), Stream.of(more))
+                .map(route -> route.rule().method())
+                .distinct()
+                .sorted()
+                .collect(Collectors.joining(", "));
     }
 
     public static Resource of(S3Route route) {

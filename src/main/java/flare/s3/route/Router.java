@@ -10,6 +10,7 @@ import flare.model.PercentCode;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -91,12 +92,7 @@ public final class Router {
     }
 
     private static boolean isMethodUnknown(S3Route[] routes, String method) {
-        for (S3Route route : routes) {
-            if (route.rule().method().equals(method)) {
-                return false;
-            }
-        }
-        return true;
+        return Stream.of(routes).noneMatch(route -> route.rule().method().equals(method));
     }
 
     private static <R extends S3Route> R requireKnownParameters(R route, RawTarget target) {

@@ -91,13 +91,10 @@ public final class ChecksumHeaders {
 
     /** Returns the requested checksum type. Throws INVALID_REQUEST if it is unknown. */
     public static Optional<Checksum.Type> type(Headers headers) {
-        return headers.first(TYPE).map(text -> {
-            for (Checksum.Type type : Checksum.Type.values()) {
-                if (type.name().equals(text)) {
-                    return type;
-                }
-            }
-            throw invalid(TYPE + " must be FULL_OBJECT or COMPOSITE, but is '" + text + "'");
+        return headers.first(TYPE).map(text -> switch (text) {
+            case "FULL_OBJECT" -> Checksum.Type.FULL_OBJECT;
+            case "COMPOSITE" -> Checksum.Type.COMPOSITE;
+            default -> throw invalid(TYPE + " must be FULL_OBJECT or COMPOSITE, but is '" + text + "'");
         });
     }
 

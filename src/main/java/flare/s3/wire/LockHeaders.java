@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.apache.pekko.http.javadsl.model.HttpHeader;
 import org.apache.pekko.http.javadsl.model.headers.RawHeader;
 
@@ -54,12 +55,9 @@ public final class LockHeaders {
     }
 
     public static Optional<Mode> parseMode(String text) {
-        for (Mode mode : Mode.values()) {
-            if (mode.name().equals(text.strip())) {
-                return Optional.of(mode);
-            }
-        }
-        return Optional.empty();
+        return Stream.of(Mode.values())
+                .filter(mode -> mode.name().equals(text.strip()))
+                .findFirst();
     }
 
     /** Parses an ISO 8601 timestamp, with or without fractional seconds. */
