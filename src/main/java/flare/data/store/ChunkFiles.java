@@ -30,7 +30,7 @@ final class ChunkFiles {
     private final StoreLayout layout;
     private final StoreDirectory directory;
     private final Supplier<String> uniqueNames;
-    private final AtomicLong setAside = new AtomicLong();
+    private final AtomicLong quarantined = new AtomicLong();
 
     ChunkFiles(FailStopDisk disk, StoreLayout layout, StoreDirectory directory, Supplier<String> uniqueNames) {
         this.disk = disk;
@@ -56,7 +56,7 @@ final class ChunkFiles {
             reader.verify();
         } catch (CorruptChunkException e) {
             try {
-                setAside(chunk, e);
+                quarantine(chunk, e);
             } catch (DataNodeException failed) {
                 LOG.warn("Cannot quarantine the corrupt copy of chunk {}: {}", chunk, failed.getMessage());
             }
@@ -97,14 +97,14 @@ final class ChunkFiles {
                     disk.syncDirectory(fanOut(chunk));
                     return true;
                 }
-                case DIFFERS -> setAside(chunk, incoming.difference());
+                case DIFFERS -> quarantine(chunk, incoming.difference());
                 case REPLACED -> {
                     // The caller replaces the file.
                 }
             }
             return false;
         } catch (CorruptChunkException e) {
-            setAside(chunk, e);
+            quarantine(chunk, e);
             return false;
         } catch (IOException e) {
             throw new DataNodeException(Kind.REFUSED, chunk + ": " + e.getMessage(), e);
@@ -123,7 +123,7 @@ final class ChunkFiles {
                 return false;
             }
         } catch (CorruptChunkException e) {
-            setAside(chunk, e);
+            quarantine(chunk, e);
             return true;
         } catch (IOException e) {
             throw new DataNodeException(Kind.REFUSED, chunk + ": " + e.getMessage(), e);
@@ -140,10 +140,10 @@ final class ChunkFiles {
     }
 
     /** Quarantines the file instead of deleting it, because it may be all that remains of the chunk. */
-    private void setAside(ChunkId chunk, Exception reason) {
+    private void quarantine(ChunkId chunk, Exception reason) {
         Path target = quarantinePath(chunk, reason);
         disk.rename(layout.file(chunk), target);
-        setAside.incrementAndGet();
+        quarantined.incrementAndGet();
         disk.syncDirectory(fanOut(chunk));
     }
 
@@ -168,7 +168,7 @@ final class ChunkFiles {
             file.sync();
         }
         disk.rename(temporary, quarantinePath(chunk, reason));
-        setAside.incrementAndGet();
+        quarantined.incrementAndGet();
         disk.syncDirectory(fanOut(chunk));
     }
 
@@ -180,12 +180,12 @@ final class ChunkFiles {
     }
 
     /** Returns the number of quarantined files: those found by the last directory scan plus those added since. */
-    long setAside() {
-        return setAside.get();
+    long quarantinedCount() {
+        return quarantined.get();
     }
 
     void setQuarantinedCount(long files) {
-        setAside.set(files);
+        quarantined.set(files);
     }
 
     private Path fanOut(ChunkId chunk) {

@@ -322,7 +322,7 @@ public final class FileChunkStore implements ChunkStore {
                     capacity.usable(),
                     state,
                     clock.millis(),
-                    files.setAside(),
+                    files.quarantinedCount(),
                     space.reserveBytes(),
                     trash.usage().bytes() + copies.packs().map(Packs::deadBytes).orElse(0L),
                     volume,
@@ -349,7 +349,7 @@ public final class FileChunkStore implements ChunkStore {
 
     @Override
     public long quarantinedCount() {
-        return files.setAside();
+        return files.quarantinedCount();
     }
 
     private void countQuarantined() {

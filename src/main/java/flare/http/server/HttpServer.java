@@ -349,6 +349,10 @@ public final class HttpServer {
         return port.open().count();
     }
 
+    boolean isDraining() {
+        return port.drain().hasBegun();
+    }
+
     /**
      * Stops accepting connections, closes each one after its current response, and aborts those that remain after
      * {@code limit}. Completes when all connections are closed.

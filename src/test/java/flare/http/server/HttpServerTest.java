@@ -2,7 +2,7 @@ package flare.http.server;
 
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -18,19 +18,28 @@ import java.net.Socket;
 import java.net.SocketException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.apache.pekko.http.javadsl.model.ContentTypes;
 import org.apache.pekko.http.javadsl.model.HttpEntities;
+import org.apache.pekko.http.javadsl.model.HttpEntity;
 import org.apache.pekko.http.javadsl.model.HttpHeader;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
+import org.apache.pekko.http.scaladsl.model.ContentType;
+import org.apache.pekko.http.scaladsl.model.EntityStreamException;
+import org.apache.pekko.http.scaladsl.model.HttpEntity.ChunkStreamPart;
+import org.apache.pekko.http.scaladsl.model.HttpEntity.Chunked;
 import org.apache.pekko.stream.javadsl.Sink;
 import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
@@ -48,8 +57,10 @@ final class HttpServerTest {
     /** Small enough to fit into the socket buffers before the client reads. */
     private static final int BUFFERED_BODY = 1024 * 1024;
 
-    private final CompletableFuture<Done> mayAnswer = new CompletableFuture<>();
-    private final CountDownLatch asked = new CountDownLatch(1);
+    private final CompletableFuture<Done> mayRespond = new CompletableFuture<>();
+    private final CountDownLatch requestReceived = new CountDownLatch(1);
+    private final CountDownLatch bodyHeld = new CountDownLatch(1);
+    private volatile BooleanSupplier outputEnded = () -> false;
     private final AtomicInteger requests = new AtomicInteger();
     private final CompletableFuture<Throwable> bodyFailed = new CompletableFuture<>();
 
@@ -75,13 +86,14 @@ final class HttpServerTest {
                                 HttpServer.configured(KIT.system()),
                                 Optional.empty()),
                         timeouts,
-                        this::answer)
+                        this::respond)
                 .toCompletableFuture()
                 .join();
     }
 
-    private CompletionStage<HttpResponse> answer(HttpRequest request) {
-        asked.countDown();
+    private CompletionStage<HttpResponse> respond(HttpRequest request) {
+        outputEnded = request.getAttribute(HttpServer.CLIENT_LEFT).orElseThrow();
+        requestReceived.countDown();
         requests.incrementAndGet();
         Optional<HttpHeader> overload = request.getHeader(GuardHeaders.OVERLOAD);
         if (overload.isPresent()) {
@@ -92,17 +104,20 @@ final class HttpServerTest {
             case "/held" ->
                 request.entity()
                         .getDataBytes()
-                        .mapAsync(1, piece -> mayAnswer.thenApply(now -> piece))
+                        .mapAsync(1, piece -> {
+                            bodyHeld.countDown();
+                            return mayRespond.thenApply(now -> piece);
+                        })
                         .runWith(Sink.ignore(), KIT.system())
                         .handle((whole, failure) -> {
                             bodyFailed.complete(failure);
                             return HttpResponse.create();
                         });
-            case "/buffered" -> mayAnswer.thenApply(now -> bytes(BUFFERED_BODY));
+            case "/buffered" -> mayRespond.thenApply(now -> bytes(BUFFERED_BODY));
             default ->
                 request.toStrict(LIMIT.toMillis(), KIT.system())
                         .thenCombine(
-                                mayAnswer,
+                                mayRespond,
                                 (strict, now) -> HttpResponse.create().withEntity("done"));
         };
     }
@@ -127,14 +142,24 @@ final class HttpServerTest {
         return new String(in.readAllBytes(), StandardCharsets.ISO_8859_1);
     }
 
+    /** Waits until the shutdown has begun, and checks that it does not finish while the client is inactive. */
+    private static void assertStopIsWaiting(HttpServer server, CompletableFuture<Done> stopped) {
+        await().until(server::isDraining);
+        assertThrows(TimeoutException.class, () -> stopped.get(300, TimeUnit.MILLISECONDS));
+    }
+
+    /** Waits until the server has written its last byte to the socket. */
+    private void awaitEndOfOutput() {
+        await().until(() -> outputEnded.getAsBoolean());
+    }
+
     @Test
     void stopWaitsForALongResponse() throws Exception {
         HttpServer server = server();
         try (Socket socket = connect(server, "GET /long HTTP/1.1\r\nHost: x\r\n\r\n")) {
-            asked.await();
+            requestReceived.await();
             CompletableFuture<Done> stopped = server.stop(LIMIT).toCompletableFuture();
-            Thread.sleep(300);
-            assertFalse(stopped.isDone(), "ended with the answer on its way");
+            assertStopIsWaiting(server, stopped);
             assertTrue(socket.getInputStream().readAllBytes().length > LONG_BODY);
             socket.close();
             stopped.get(5, TimeUnit.SECONDS);
@@ -148,10 +173,9 @@ final class HttpServerTest {
         String get = "GET /long HTTP/1.1\r\nHost: x\r\n";
         try (Socket socket = connect(server, get + "\r\n" + get + "Connection: close\r\n\r\n")) {
             InputStream in = socket.getInputStream();
-            in.readNBytes(1024 * 1024);
-            Thread.sleep(300);
+            in.skipNBytes(LONG_BODY / 4);
             assertEquals(1, requests.get());
-            assertTrue(in.readAllBytes().length > 2L * LONG_BODY - 1024 * 1024);
+            assertTrue(in.readAllBytes().length > 2L * LONG_BODY - LONG_BODY / 4);
             assertEquals(2, requests.get());
         }
         server.stop(LIMIT).toCompletableFuture().get(20, TimeUnit.SECONDS);
@@ -163,30 +187,51 @@ final class HttpServerTest {
         HttpServer server = server();
         Socket socket =
                 connect(server, "PUT /held HTTP/1.1\r\nHost: x\r\nTransfer-Encoding: chunked\r\n\r\n1\r\na\r\n");
-        asked.await();
+        bodyHeld.await();
         for (int i = 0; i < 5; i++) {
-            Thread.sleep(50);
             socket.getOutputStream().write("1\r\nb\r\n".getBytes(StandardCharsets.ISO_8859_1));
         }
         socket.setSoLinger(true, 0);
         socket.close();
-        Thread.sleep(300);
-        mayAnswer.complete(Done.getInstance());
+        mayRespond.complete(Done.getInstance());
         assertNotNull(bodyFailed.get(10, TimeUnit.SECONDS));
         server.stop(LIMIT).toCompletableFuture().get(20, TimeUnit.SECONDS);
+    }
+
+    @Test
+    void failsAChunkedBodyThatCompletesWithoutItsFinalChunk() {
+        HttpEntity.ChunkStreamPart data = HttpEntity.ChunkStreamPart.create(ByteString.fromString("a"));
+        assertEquals("a", readChunked(List.of(data, HttpEntity.ChunkStreamPart.LAST)));
+        CompletionException failure = assertThrows(CompletionException.class, () -> readChunked(List.of(data)));
+        assertInstanceOf(EntityStreamException.class, failure.getCause());
+    }
+
+    private static String readChunked(List<HttpEntity.ChunkStreamPart> parts) {
+        Chunked entity = new Chunked(
+                (ContentType) ContentTypes.APPLICATION_OCTET_STREAM,
+                Source.from(parts)
+                        .map(ChunkStreamPart.class::cast)
+                        .mapMaterializedValue(Object.class::cast)
+                        .asScala());
+        return LastChunk.required(HttpRequest.PUT("/").withEntity(entity))
+                .entity()
+                .toStrict(LIMIT.toMillis(), KIT.system())
+                .toCompletableFuture()
+                .join()
+                .getData()
+                .utf8String();
     }
 
     @Test
     void finishesAnUploadDuringStopAndClosesTheConnection() throws Exception {
         HttpServer server = server();
         try (Socket socket = connect(server, "PUT /a HTTP/1.1\r\nHost: x\r\nContent-Length: 4\r\n\r\nab")) {
-            asked.await();
+            requestReceived.await();
             CompletableFuture<Done> stopped = server.stop(LIMIT).toCompletableFuture();
             socket.getOutputStream().write('c');
             socket.getOutputStream().write('d');
-            Thread.sleep(200);
-            assertFalse(stopped.isDone(), "ended without an answer");
-            mayAnswer.complete(Done.getInstance());
+            assertStopIsWaiting(server, stopped);
+            mayRespond.complete(Done.getInstance());
             String response = ascii(socket.getInputStream());
             assertTrue(response.startsWith("HTTP/1.1 200"), response);
             assertTrue(response.contains("Connection: close"), response);
@@ -201,9 +246,9 @@ final class HttpServerTest {
         HttpServer server = server(new HttpServer.Limits(100, LIMIT).within(heap), HttpServer.PortTimeouts.DEFAULT);
         String request = "GET /a HTTP/1.1\r\nHost: x\r\n\r\n";
         try (Socket first = connect(server, request)) {
-            asked.await();
+            requestReceived.await();
             assertEquals(Admission.IDLE_BYTES + Admission.BUSY_BYTES, heap.reserved());
-            mayAnswer.complete(Done.getInstance());
+            mayRespond.complete(Done.getInstance());
             assertEquals("HTTP/1.1 200", status(first));
             assertEquals(Admission.IDLE_BYTES, heap.reserved());
             try (Socket second = connect(server, request)) {
@@ -238,8 +283,11 @@ final class HttpServerTest {
     void resetsRemainingConnectionsAfterTheStopTimeout() throws Exception {
         HttpServer server = server();
         try (Socket socket = connect(server, "GET /long HTTP/1.1\r\nHost: x\r\n\r\n")) {
-            asked.await();
+            requestReceived.await();
             server.stop(Duration.ofMillis(200)).toCompletableFuture().get(5, TimeUnit.SECONDS);
+            SocketException reset = assertThrows(
+                    SocketException.class, () -> socket.getInputStream().readAllBytes());
+            assertEquals("Connection reset", reset.getMessage());
         }
     }
 
@@ -247,12 +295,11 @@ final class HttpServerTest {
     void stopWaitsForASlowClientToReadABufferedResponse() throws Exception {
         HttpServer server = server(LIMIT, Duration.ofMillis(50), 100);
         try (Socket socket = connect(server, "GET /buffered HTTP/1.1\r\nHost: x\r\nConnection: close\r\n\r\n")) {
-            asked.await();
-            mayAnswer.complete(Done.getInstance());
-            Thread.sleep(100);
+            requestReceived.await();
+            mayRespond.complete(Done.getInstance());
+            awaitEndOfOutput();
             CompletableFuture<Done> stopped = server.stop(LIMIT).toCompletableFuture();
-            Thread.sleep(300);
-            assertFalse(stopped.isDone(), "ended with the answer in buffers");
+            assertStopIsWaiting(server, stopped);
             assertTrue(socket.getInputStream().readAllBytes().length > BUFFERED_BODY);
             socket.close();
             stopped.get(5, TimeUnit.SECONDS);
@@ -264,10 +311,9 @@ final class HttpServerTest {
         HttpServer server = server();
         try (Socket socket = connect(server, "GET /long HTTP/1.1\r\nHost: x\r\n\r\n")) {
             socket.shutdownOutput();
-            asked.await();
+            requestReceived.await();
             CompletableFuture<Done> stopped = server.stop(Duration.ofSeconds(3)).toCompletableFuture();
-            Thread.sleep(300);
-            assertFalse(stopped.isDone(), "ended with the answer on its way");
+            assertStopIsWaiting(server, stopped);
             assertTrue(socket.getInputStream().readAllBytes().length > LONG_BODY);
             stopped.get(5, TimeUnit.SECONDS);
         }
@@ -278,13 +324,11 @@ final class HttpServerTest {
         HttpServer server = server();
         try (Socket socket = connect(server, "GET /buffered HTTP/1.1\r\nHost: x\r\n\r\n")) {
             socket.shutdownOutput();
-            asked.await();
-            Thread.sleep(100);
-            mayAnswer.complete(Done.getInstance());
-            Thread.sleep(200);
-            CompletableFuture<Done> stopped = server.stop(Duration.ofSeconds(1)).toCompletableFuture();
-            Thread.sleep(300);
-            assertFalse(stopped.isDone(), "ended with the answer in buffers");
+            requestReceived.await();
+            mayRespond.complete(Done.getInstance());
+            awaitEndOfOutput();
+            CompletableFuture<Done> stopped = server.stop(Duration.ofSeconds(3)).toCompletableFuture();
+            assertStopIsWaiting(server, stopped);
             assertTrue(socket.getInputStream().readAllBytes().length > BUFFERED_BODY);
             stopped.get(5, TimeUnit.SECONDS);
         }
@@ -295,7 +339,7 @@ final class HttpServerTest {
         HttpServer server = server();
         try (Socket socket = connect(server, "GET /long HTTP/1.1\r\nHost: x\r\n\r\n")) {
             socket.shutdownOutput();
-            asked.await();
+            requestReceived.await();
             server.stop(Duration.ofMillis(200)).toCompletableFuture().get(5, TimeUnit.SECONDS);
             assertThrows(IOException.class, () -> socket.getInputStream().readAllBytes());
         }
@@ -304,7 +348,7 @@ final class HttpServerTest {
     @Test
     void rejectsTheFirstRequestOfAConnectionOverTheLimit() throws Exception {
         HttpServer server = server(LIMIT, LIMIT, 1);
-        mayAnswer.complete(Done.getInstance());
+        mayRespond.complete(Done.getInstance());
         String request = "GET /a HTTP/1.1\r\nHost: x\r\nConnection: close\r\n\r\n";
         try (Socket first = connect(server, "")) {
             try (Socket second = connect(server, request)) {
@@ -322,10 +366,10 @@ final class HttpServerTest {
     void rejectsAHeadThatTakesTooLong() throws Exception {
         HttpServer server = server(Duration.ofMillis(300), LIMIT, 100);
         try (Socket socket = connect(server, "GET /a HTTP/1.1\r\nHo")) {
-            mayAnswer.complete(Done.getInstance());
+            mayRespond.complete(Done.getInstance());
             String response = ascii(socket.getInputStream());
             assertTrue(response.contains("Connection: close"), response);
-            assertEquals(0, asked.getCount(), "the refusal is a request that says why");
+            assertEquals(0, requestReceived.getCount(), "the handler receives a request that carries the error");
         } finally {
             server.stop(LIMIT).toCompletableFuture().get(5, TimeUnit.SECONDS);
         }
@@ -335,7 +379,7 @@ final class HttpServerTest {
     void firstByteTimeoutClosesOnlySilentConnections() throws Exception {
         Duration silence = Duration.ofMillis(300);
         HttpServer server = server(new HttpServer.Limits(100, LIMIT, silence), HttpServer.PortTimeouts.DEFAULT);
-        mayAnswer.complete(Done.getInstance());
+        mayRespond.complete(Done.getInstance());
         String request = "GET /a HTTP/1.1\r\nHost: x\r\n";
         try (Socket silent = connect(server, "");
                 Socket served = connect(server, request + "\r\n")) {
@@ -353,7 +397,7 @@ final class HttpServerTest {
     @Test
     void headTimeoutDoesNotRunDuringABodyOrBetweenRequests() throws Exception {
         HttpServer server = server(Duration.ofMillis(200), LIMIT, 100);
-        mayAnswer.complete(Done.getInstance());
+        mayRespond.complete(Done.getInstance());
         try (Socket socket = connect(server, "PUT /a HTTP/1.1\r\nHost: x\r\nContent-Length: 2\r\n\r\na")) {
             Thread.sleep(500);
             socket.getOutputStream().write('b');
