@@ -19,10 +19,7 @@ record EntityTags(List<Tag> tags) {
         tags = List.copyOf(tags);
     }
 
-    /**
-     * Throws {@link FlareException} with INVALID_ARGUMENT for an invalid value, because a condition must not be
-     * ignored.
-     */
+    /** Rejects an invalid value with INVALID_ARGUMENT, because a condition must never be ignored. */
     static EntityTags parse(String header) {
         List<Tag> tags = new ArrayList<>();
         int at = 0;

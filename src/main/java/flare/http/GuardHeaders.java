@@ -31,10 +31,7 @@ public final class GuardHeaders {
      */
     public static final String RAW_TARGET = "raw-request-uri";
 
-    /**
-     * The headers that handlers trust. The guard removes them from incoming requests, so that clients cannot forge
-     * them.
-     */
+    /** The headers that handlers trust. The guard removes them from incoming requests to prevent forgery. */
     public static final Set<String> OWN_HEADERS =
             Set.of(VIOLATION, UNIMPLEMENTED, OVERLOAD, NO_LENGTH, CONTENT_TYPE, HOST, CONTENT_ENCODING, RAW_TARGET);
 

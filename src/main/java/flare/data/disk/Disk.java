@@ -70,6 +70,12 @@ public interface Disk {
         /** Appends bytes from the buffer and returns their number, which may be less than the buffer holds. */
         int write(ByteBuffer bytes) throws IOException;
 
+        default void writeFully(ByteBuffer bytes) throws IOException {
+            while (bytes.hasRemaining()) {
+                write(bytes);
+            }
+        }
+
         /** Overwrites existing bytes with the whole buffer. The change is durable after the next sync. */
         void overwrite(ByteBuffer bytes, long position) throws IOException;
 

@@ -46,7 +46,7 @@ final class OpenPack {
         PackFile format = folder.format(number);
         Disk.DiskFile file = disk.create(folder.path(number));
         try {
-            write(file, format.header());
+            file.writeFully(format.header());
             return new OpenPack(disk, folder, reserve, format, file);
         } catch (IOException | RuntimeException e) {
             file.close();
@@ -121,14 +121,8 @@ final class OpenPack {
     }
 
     private void drain(ByteBuffer buffer) throws IOException {
-        write(file, buffer.flip());
+        file.writeFully(buffer.flip());
         buffer.clear();
-    }
-
-    private static void write(Disk.DiskFile file, ByteBuffer bytes) throws IOException {
-        while (bytes.hasRemaining()) {
-            file.write(bytes);
-        }
     }
 
     /**
@@ -175,7 +169,7 @@ final class OpenPack {
     /** Appends the table of contents and closes the pack. Returns false on failure, which leaves the pack valid. */
     boolean finish() {
         try (file) {
-            write(file, format.encodeContents(contents, end));
+            file.writeFully(format.encodeContents(contents, end));
             file.sync();
             return true;
         } catch (IOException | DataNodeException e) {

@@ -44,10 +44,7 @@ final class ReserveFile {
             byte[] piece = new byte[PIECE_BYTES];
             for (int left = bytes; left > 0; left -= PIECE_BYTES) {
                 random.nextBytes(piece);
-                ByteBuffer next = ByteBuffer.wrap(piece, 0, Math.min(left, PIECE_BYTES));
-                while (next.hasRemaining()) {
-                    reserve.write(next);
-                }
+                reserve.writeFully(ByteBuffer.wrap(piece, 0, Math.min(left, PIECE_BYTES)));
             }
             reserve.sync();
         } catch (IOException | DataNodeException e) {

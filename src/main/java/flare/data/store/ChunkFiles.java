@@ -47,10 +47,7 @@ final class ChunkFiles {
         return disk.exists(layout.file(chunk));
     }
 
-    /**
-     * Verifies the file again first, because the reader that found it corrupt held no lock and it may have been
-     * replaced.
-     */
+    /** Verifies the file again first, because it may have been replaced since a reader found it corrupt. */
     void quarantineIfStillCorrupt(ChunkId chunk) {
         try (ChunkReader reader = open(chunk)) {
             reader.verify();
@@ -161,9 +158,7 @@ final class ChunkFiles {
         ByteBuffer footer = new ChunkFile.Footer(length, crc32c, ChunkFile.crc32c(table), header.crc()).encode();
         try (Disk.DiskFile file = disk.create(temporary)) {
             for (ByteBuffer part : new ByteBuffer[] {header.encode(), content.slice(0, length), table, footer}) {
-                while (part.hasRemaining()) {
-                    file.write(part);
-                }
+                file.writeFully(part);
             }
             file.sync();
         }

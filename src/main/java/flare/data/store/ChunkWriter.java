@@ -290,10 +290,7 @@ final class ChunkWriter {
     }
 
     private static void drain(Disk.DiskFile out, ByteBuffer buffer) throws IOException {
-        buffer.flip();
-        while (buffer.hasRemaining()) {
-            out.write(buffer);
-        }
+        out.writeFully(buffer.flip());
         buffer.clear();
     }
 

@@ -43,7 +43,7 @@ final class StoreDirectory implements Closeable {
                 }
                 StoreIdentity found = StoreIdentity.read(disk, layout);
                 expected.check(found, layout.root());
-                removeTemporaries(disk, layout);
+                empty(layout.temporary(), disk);
                 StoreIdentity now = found.nextIncarnation();
                 writeIdentity(now, disk, layout);
                 return new StoreDirectory(disk, layout, lock, now);
@@ -113,14 +113,7 @@ final class StoreDirectory implements Closeable {
         }
     }
 
-    private static void removeTemporaries(FailStopDisk disk, StoreLayout layout) throws IOException {
-        empty(layout.temporary(), disk);
-    }
-
-    /**
-     * Writes the identity, emptying the trash if necessary. A node must start on a full disk to serve reads and
-     * deletes.
-     */
+    /** Empties the trash if necessary, because a node must start on a full disk to serve reads and deletes. */
     private static void writeIdentity(StoreIdentity identity, FailStopDisk disk, StoreLayout layout)
             throws IOException {
         try {

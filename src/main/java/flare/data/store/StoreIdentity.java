@@ -60,9 +60,7 @@ public record StoreIdentity(UUID node, Optional<UUID> cluster, long incarnation,
         }
         ByteBuffer bytes = ByteBuffer.wrap(encode().getBytes(US_ASCII));
         try (Disk.DiskFile file = disk.create(temporary)) {
-            while (bytes.hasRemaining()) {
-                file.write(bytes);
-            }
+            file.writeFully(bytes);
             file.sync();
         }
         disk.rename(temporary, layout.identity());

@@ -103,10 +103,7 @@ final class Trash {
         removeUnlessBusy(since -> true, afterEach);
     }
 
-    /**
-     * Removes all current files on the executor, or on the thread that is already removing. Returns the remaining
-     * usage.
-     */
+    /** Empties the trash on the executor, or on a thread that is already removing files, and returns its usage. */
     CompletionStage<TrashUsage> empty(Executor thread) {
         CompletableFuture<TrashUsage> request = new CompletableFuture<>();
         CompletableFuture<TrashUsage> pending = pendingEmpty.compareAndExchange(null, request);

@@ -81,10 +81,7 @@ public final class DataNodeServer {
      * sender times out first and can report the reason.
      */
     private static final int BODY_STALLS = 2;
-    /**
-     * The most that is read of a rejected request's body so that the sender gets the error. Beyond it, the connection
-     * closes.
-     */
+    /** The limit for discarding a rejected request's body. A longer body closes the connection. */
     private static final long DISCARDED_BYTES = 64 * 1024;
 
     /**

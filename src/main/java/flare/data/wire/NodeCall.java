@@ -6,10 +6,7 @@ import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 
-/**
- * A request to a data node. Each type defines its HTTP method and request target, and {@link NodeCallParser} parses
- * them.
- */
+/** A request to a data node, with its HTTP method and request target. */
 sealed interface NodeCall {
 
     /** The maximum number of chunk ids in one inventory page. */

@@ -4,16 +4,13 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
-import java.security.KeyStoreException;
 import java.security.PrivateKey;
-import java.security.cert.Certificate;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.List;
 import java.util.Set;
 import javax.net.ssl.KeyManager;
-import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
@@ -73,7 +70,7 @@ record NodeKeys(
         try {
             X509ExtendedTrustManager trust = trust(authorities);
             checkIssued(files, chain, trust);
-            X509ExtendedKeyManager keys = keys(files, chain, key);
+            X509ExtendedKeyManager keys = ServerCertificate.keyManager(files.chain(), chain, key);
             SSLContext context = SSLContext.getInstance("TLS");
             context.init(
                     new KeyManager[] {keys},
@@ -137,23 +134,5 @@ record NodeKeys(
         TrustManagerFactory factory = TrustManagerFactory.getInstance("PKIX");
         factory.init(store);
         return (X509ExtendedTrustManager) factory.getTrustManagers()[0];
-    }
-
-    private static X509ExtendedKeyManager keys(Files files, List<X509Certificate> chain, PrivateKey key)
-            throws GeneralSecurityException, IOException {
-        try {
-            KeyStore store = KeyStore.getInstance("PKCS12");
-            store.load(null, NONE);
-            store.setKeyEntry("node", key, NONE, chain.toArray(new Certificate[0]));
-            KeyManagerFactory factory = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
-            factory.init(store, NONE);
-            return (X509ExtendedKeyManager) factory.getKeyManagers()[0];
-        } catch (KeyStoreException e) {
-            throw new CertificateRefusedException(
-                    files.chain(),
-                    "invalid certificate chain: the node's certificate must come first, and each "
-                            + "certificate must be followed by its issuer",
-                    e);
-        }
     }
 }

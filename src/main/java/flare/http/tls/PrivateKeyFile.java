@@ -36,7 +36,7 @@ final class PrivateKeyFile {
         try {
             byte[] encoded = pkcs8(file, publicKey);
             PrivateKey key =
-                    KeyFactory.getInstance(algorithm(publicKey)).generatePrivate(new PKCS8EncodedKeySpec(encoded));
+                    KeyFactory.getInstance(publicKey.getAlgorithm()).generatePrivate(new PKCS8EncodedKeySpec(encoded));
             if (!isKeyPair(key, publicKey)) {
                 throw new CertificateRefusedException(file.path(), "the key does not match the certificate", null);
             }
@@ -44,7 +44,7 @@ final class PrivateKeyFile {
         } catch (GeneralSecurityException e) {
             throw new CertificateRefusedException(
                     file.path(),
-                    "the key is corrupt or does not match the certificate's " + algorithm(publicKey) + " key",
+                    "the key is corrupt or does not match the certificate's " + publicKey.getAlgorithm() + " key",
                     e);
         }
     }
@@ -66,17 +66,13 @@ final class PrivateKeyFile {
                 null);
     }
 
-    private static String algorithm(PublicKey key) {
-        return key.getAlgorithm();
-    }
-
     private static boolean isKeyPair(PrivateKey key, PublicKey certified) throws GeneralSecurityException {
         Signature signature = Signature.getInstance(
-                switch (algorithm(certified)) {
+                switch (certified.getAlgorithm()) {
                     case "RSA" -> "SHA256withRSA";
                     case "RSASSA-PSS" -> "RSASSA-PSS";
                     case "EC" -> "SHA256withECDSA";
-                    default -> algorithm(certified);
+                    default -> certified.getAlgorithm();
                 });
         signature.initSign(key);
         signature.update(PROBE);

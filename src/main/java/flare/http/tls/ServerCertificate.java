@@ -18,10 +18,12 @@ import java.util.Arrays;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
+import javax.net.ssl.KeyManager;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLParameters;
+import javax.net.ssl.X509ExtendedKeyManager;
 
 /** A certificate chain with its key, ready to be served over TLS 1.3 and 1.2. */
 final class ServerCertificate implements ReloadingCertificate.Loaded {
@@ -72,24 +74,31 @@ final class ServerCertificate implements ReloadingCertificate.Loaded {
     }
 
     private static SSLContext context(Path chainFile, List<X509Certificate> chain, PrivateKey key) {
-        char[] none = {};
+        try {
+            SSLContext context = SSLContext.getInstance("TLS");
+            context.init(new KeyManager[] {keyManager(chainFile, chain, key)}, null, null);
+            return context;
+        } catch (GeneralSecurityException | IOException e) {
+            throw new CertificateRefusedException(chainFile, "cannot use the certificate: " + e.getMessage(), e);
+        }
+    }
+
+    static X509ExtendedKeyManager keyManager(Path chainFile, List<X509Certificate> chain, PrivateKey key)
+            throws GeneralSecurityException, IOException {
+        char[] noPassword = {};
         try {
             KeyStore store = KeyStore.getInstance("PKCS12");
-            store.load(null, none);
-            store.setKeyEntry("served", key, none, chain.toArray(new Certificate[0]));
-            KeyManagerFactory keys = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
-            keys.init(store, none);
-            SSLContext context = SSLContext.getInstance("TLS");
-            context.init(keys.getKeyManagers(), null, null);
-            return context;
+            store.load(null, noPassword);
+            store.setKeyEntry("key", key, noPassword, chain.toArray(new Certificate[0]));
+            KeyManagerFactory factory = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
+            factory.init(store, noPassword);
+            return (X509ExtendedKeyManager) factory.getKeyManagers()[0];
         } catch (KeyStoreException e) {
             throw new CertificateRefusedException(
                     chainFile,
-                    "invalid certificate chain: the server's certificate must come first, and each "
-                            + "certificate must be followed by its issuer",
+                    "invalid certificate chain: the server's certificate must come first, and each certificate must be"
+                            + " followed by its issuer",
                     e);
-        } catch (GeneralSecurityException | IOException e) {
-            throw new CertificateRefusedException(chainFile, "cannot use the certificate: " + e.getMessage(), e);
         }
     }
 

@@ -212,7 +212,7 @@ class FileChunkStoreTest {
         store.measureSpace();
         assertThat(kind(() -> fixture.put(store, chunk(3), content))).isEqualTo(Kind.FULL);
         assertThat(await(store.health()).disk())
-                .as("what is refused a write is to be placed elsewhere")
+                .as("a node that rejects a write reports that it is full")
                 .isEqualTo(DiskState.FULL);
         disk.setCapacity(602_000);
         store.measureSpace();
@@ -223,7 +223,7 @@ class FileChunkStoreTest {
         // The rejected write fits once the trash is emptied. That happens in the background to keep health checks fast.
         disk.setCapacity(640_000);
         Awaitility.await().until(() -> await(store.health()).disk() == DiskState.OK);
-        assertThat(store.trash()).as("given up when space is short").isEqualTo(new TrashUsage(0, 0));
+        assertThat(store.trash()).as("released when space is low").isEqualTo(new TrashUsage(0, 0));
         fixture.put(store, chunk(3), new byte[1]);
     }
 

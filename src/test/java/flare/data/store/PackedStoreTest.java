@@ -141,7 +141,7 @@ class PackedStoreTest {
                 .startsWith("flare data node 1\n");
         store.openPacks();
         assertThat(new String(disk.bytes(LAYOUT.identity()), StandardCharsets.US_ASCII))
-                .as("what older versions take for damaged")
+                .as("older versions reject this format")
                 .startsWith("flare data node 2\n");
         disk.crash();
         restart();

@@ -51,7 +51,7 @@ class ListenerTest {
     private static final ExecutorService CLIENTS = Executors.newCachedThreadPool();
 
     private final BlockingQueue<SocketConnection> accepted = new LinkedBlockingQueue<>();
-    private Duration patience = Duration.ofMinutes(1);
+    private Duration writeTimeout = Duration.ofMinutes(1);
     private Listener listener;
 
     @BeforeEach
@@ -62,7 +62,7 @@ class ListenerTest {
     private Listener bind(int port) throws IOException {
         return Listener.bind(
                 new InetSocketAddress(LOOPBACK, port),
-                new Listener.Rules(16, open -> open < MAX_OPEN, patience, List.of()),
+                new Listener.Rules(16, open -> open < MAX_OPEN, writeTimeout, List.of()),
                 accepted::add);
     }
 
@@ -125,7 +125,7 @@ class ListenerTest {
     @Test
     void freesTheSlotOfAClientThatStopsReading() throws Exception {
         listener.close();
-        patience = Duration.ofMillis(300);
+        writeTimeout = Duration.ofMillis(300);
         listener = bind(0);
         List<Socket> sockets = new ArrayList<>();
         try {

@@ -115,7 +115,7 @@ class NodeCertificateTest {
         clock.move(Duration.ofSeconds(10));
         certificate.refresh();
         assertThat(certificate.state().problem())
-                .as("told once, since it is the same sentence")
+                .as("the message is unchanged, so it is logged once")
                 .isEqualTo(problem);
         clock.wrongBy(Duration.ZERO);
         certificate.refresh();
