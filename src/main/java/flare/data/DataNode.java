@@ -73,7 +73,7 @@ public interface DataNode {
     record CopyReceipt(long length, int crc32c) {
 
         /** Returns true if the length and checksum match the chunk's metadata record. */
-        public boolean isOf(ChunkRecord chunk) {
+        public boolean matches(ChunkRecord chunk) {
             return length == chunk.length() && crc32c == chunk.crc32c();
         }
     }
@@ -84,16 +84,16 @@ public interface DataNode {
      * @param chunkLength the length of the whole chunk, as stored with the copy
      * @param crcs the stored checksums of all blocks; the caller must verify them against the chunk's record
      * @param bytes the requested blocks; the caller must run or cancel this source
-     * @param atHand the same bytes if they are already in memory, in which case {@code bytes} need not be run
+     * @param buffered the same bytes if they are already in memory, in which case {@code bytes} need not be run
      */
     record CopyContent(
-            long chunkLength, BlockCrcs crcs, Source<ByteString, NotUsed> bytes, Optional<ByteString> atHand) {
+            long chunkLength, BlockCrcs crcs, Source<ByteString, NotUsed> bytes, Optional<ByteString> buffered) {
 
         public CopyContent(long chunkLength, BlockCrcs crcs, Source<ByteString, NotUsed> bytes) {
             this(chunkLength, crcs, bytes, Optional.empty());
         }
 
-        public static CopyContent atHand(long chunkLength, BlockCrcs crcs, ByteString bytes) {
+        public static CopyContent buffered(long chunkLength, BlockCrcs crcs, ByteString bytes) {
             return new CopyContent(
                     chunkLength, crcs, bytes.isEmpty() ? Source.empty() : Source.single(bytes), Optional.of(bytes));
         }

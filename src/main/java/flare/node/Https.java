@@ -3,7 +3,7 @@ package flare.node;
 import flare.admin.json.CertificateStatus;
 import flare.config.Settings;
 import flare.config.TlsSettings;
-import flare.http.tls.CertificateRefusedException;
+import flare.http.tls.InvalidCertificateException;
 import flare.http.tls.ServedCertificate;
 import flare.telemetry.Metrics;
 import java.time.Clock;
@@ -47,7 +47,7 @@ final class Https {
     private static Optional<ServedCertificate> load(TlsSettings tls) {
         try {
             return ServedCertificate.of(tls, Clock.systemUTC());
-        } catch (CertificateRefusedException e) {
+        } catch (InvalidCertificateException e) {
             throw Secrets.certificateError("Cannot load flare.http.tls.certificate and its key", e);
         }
     }

@@ -2,7 +2,7 @@ package flare.node;
 
 import flare.config.NodeTlsSettings;
 import flare.config.Settings;
-import flare.http.tls.CertificateRefusedException;
+import flare.http.tls.InvalidCertificateException;
 import flare.http.tls.NodeCertificate;
 import flare.metadata.group.RaftTransport;
 import flare.telemetry.Metrics;
@@ -47,7 +47,7 @@ record NodesTls(Optional<NodeCertificate> certificate) {
     private static Optional<NodeCertificate> load(NodeTlsSettings settings) {
         try {
             return NodeCertificate.of(settings, Clock.systemUTC());
-        } catch (CertificateRefusedException e) {
+        } catch (InvalidCertificateException e) {
             throw Secrets.certificateError("Cannot load the flare.nodes-tls files", e);
         }
     }

@@ -4,7 +4,7 @@ import flare.StartFailedException;
 import flare.config.NodeSettings;
 import flare.config.S3Settings;
 import flare.config.Settings;
-import flare.http.tls.CertificateRefusedException;
+import flare.http.tls.InvalidCertificateException;
 import flare.http.token.ClusterSecret;
 import flare.http.token.ClusterSecretFile;
 import flare.iam.RootAccount;
@@ -172,7 +172,7 @@ final class Secrets {
     }
 
     /** Converts a certificate error into a failed start. A supervisor may retry, since the clock may not be set yet. */
-    static StartFailedException certificateError(String setting, CertificateRefusedException error) {
+    static StartFailedException certificateError(String setting, InvalidCertificateException error) {
         if (error.getCause() instanceof FileSystemException failure && failure.getFile() != null) {
             return unreadable(setting, Path.of(failure.getFile()), failure);
         }

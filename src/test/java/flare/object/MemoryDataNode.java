@@ -188,7 +188,7 @@ public final class MemoryDataNode implements DataNode {
         }
         if (returnsBuffered) {
             return CompletableFuture.completedFuture(
-                    CopyContent.atHand(copy.length, table(copy), ByteString.fromArray(sent)));
+                    CopyContent.buffered(copy.length, table(copy), ByteString.fromArray(sent)));
         }
         int pieces = (sent.length + READ_PIECE_BYTES - 1) / READ_PIECE_BYTES;
         Source<ByteString, NotUsed> bytes = Source.range(0, pieces - 1)

@@ -233,7 +233,7 @@ public final class FileChunkStore implements ChunkStore {
     private static CopyContent content(PackedCopy copy, int firstBlock, int blocks) {
         int from = Math.min(firstBlock, copy.crcs().size());
         int to = (int) Math.min((long) from + blocks, copy.crcs().size());
-        return CopyContent.atHand(copy.length(), copy.crcs(), copy.bytes(from, to));
+        return CopyContent.buffered(copy.length(), copy.crcs(), copy.bytes(from, to));
     }
 
     /** Reads a short range immediately. For a longer range, returns a source that reopens the file when it is run. */
@@ -244,7 +244,7 @@ public final class FileChunkStore implements ChunkStore {
         int to = (int) Math.min((long) from + blocks, reader.crcs().size());
         if (to - from <= ChunkReader.PIECE_BLOCKS) {
             byte[] bytes = from == to ? new byte[0] : reader.read(from, to - from);
-            return CopyContent.atHand(length, reader.crcs(), ByteString.fromArrayUnsafe(bytes));
+            return CopyContent.buffered(length, reader.crcs(), ByteString.fromArrayUnsafe(bytes));
         }
         return new CopyContent(
                 length, reader.crcs(), Source.fromGraph(new ChunkSource(() -> new OpenFile(chunk), from, to, threads)));

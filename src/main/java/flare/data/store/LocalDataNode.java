@@ -102,7 +102,7 @@ public final class LocalDataNode implements DataNode, AutoCloseable {
                     Kind.CHECKSUM_MISMATCH, chunk + " on node " + request.sourceUuid() + ": " + difference.get());
         }
         WriteSpec write = new WriteSpec(request.length(), OptionalInt.of(request.crc32c()), request.generation());
-        return content.atHand()
+        return content.buffered()
                 .map(whole -> store.write(chunk, write, whole))
                 .orElseGet(() -> content.bytes().runWith(store.write(chunk, write), materializer));
     }

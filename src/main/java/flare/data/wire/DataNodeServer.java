@@ -306,7 +306,7 @@ public final class DataNodeServer {
                         RawHeader.create(NodeWire.BLOCK_CRCS, content.crcs().toBase64()),
                         RawHeader.create(
                                 "Content-Range", "bytes " + from + "-" + (to - 1) + "/" + content.chunkLength())));
-        return response.withEntity(content.atHand()
+        return response.withEntity(content.buffered()
                 .<ResponseEntity>map(bytes -> HttpEntities.create(ContentTypes.APPLICATION_OCTET_STREAM, bytes))
                 .orElseGet(() -> HttpEntities.create(
                         ContentTypes.APPLICATION_OCTET_STREAM, to - from, cancelIfUnused(content.bytes()))));

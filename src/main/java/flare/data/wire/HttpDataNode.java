@@ -172,7 +172,7 @@ final class HttpDataNode implements DataNode {
                                 + " checksums");
             }
             if (response.entity() instanceof HttpEntity.Strict strict) {
-                return CopyContent.atHand(chunkLength, crcs, strict.getData());
+                return CopyContent.buffered(chunkLength, crcs, strict.getData());
             }
             Source<ByteString, NotUsed> bytes = response.entity()
                     .getDataBytes()

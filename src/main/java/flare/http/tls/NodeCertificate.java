@@ -41,12 +41,12 @@ public final class NodeCertificate implements PortTls {
                 List.of(files.chain(), files.key(), files.ca()), () -> NodeKeys.load(files, clock.instant()), clock);
     }
 
-    /** Loads the configured certificate, if there is one. Throws {@link CertificateRefusedException}. */
+    /** Loads the configured certificate, if there is one. Throws {@link InvalidCertificateException}. */
     public static Optional<NodeCertificate> of(NodeTlsSettings settings, Clock clock) {
         return settings.isOn() ? Optional.of(new NodeCertificate(files(settings), clock)) : Optional.empty();
     }
 
-    /** Validates the files. Throws {@link CertificateRefusedException} if a start would reject them. */
+    /** Validates the files. Throws {@link InvalidCertificateException} if a start would reject them. */
     public static void check(NodeTlsSettings settings, Clock clock) {
         NodeKeys.load(files(settings), clock.instant());
     }

@@ -44,7 +44,7 @@ record NodeKeys(
     record Files(Path ca, Path chain, Path key) {}
 
     /**
-     * Loads the files. Throws {@link CertificateRefusedException} if they are invalid or other nodes would reject them.
+     * Loads the files. Throws {@link InvalidCertificateException} if they are invalid or other nodes would reject them.
      */
     static NodeKeys load(Files files, Instant now) {
         List<X509Certificate> authorities = ServerCertificate.chain(PemFile.read(files.ca()));
@@ -53,7 +53,7 @@ record NodeKeys(
                 PrivateKeyFile.read(PemFile.read(files.key()), chain.get(0).getPublicKey());
         for (X509Certificate authority : authorities) {
             if (authority.getBasicConstraints() < 0) {
-                throw new CertificateRefusedException(
+                throw new InvalidCertificateException(
                         files.ca(),
                         "the certificate of " + authority.getSubjectX500Principal() + " is not a CA certificate",
                         null);
@@ -62,7 +62,7 @@ record NodeKeys(
         checkTime(files.chain(), chain, now);
         String algorithm = chain.get(0).getPublicKey().getAlgorithm();
         if (!ALGORITHMS.contains(algorithm)) {
-            throw new CertificateRefusedException(
+            throw new InvalidCertificateException(
                     files.chain(),
                     "the key algorithm is " + algorithm + ", but the metadata log supports only RSA and EC keys",
                     null);
@@ -78,7 +78,7 @@ record NodeKeys(
                     null);
             return new NodeKeys(chain.get(0), ServerCertificate.notAfter(chain), keys, trust, context);
         } catch (GeneralSecurityException | IOException e) {
-            throw new CertificateRefusedException(files.chain(), "cannot use the certificate: " + e.getMessage(), e);
+            throw new InvalidCertificateException(files.chain(), "cannot use the certificate: " + e.getMessage(), e);
         }
     }
 
@@ -92,13 +92,13 @@ record NodeKeys(
             Instant from = certificate.getNotBefore().toInstant();
             Instant to = certificate.getNotAfter().toInstant();
             if (now.isAfter(to)) {
-                throw new CertificateRefusedException(
+                throw new InvalidCertificateException(
                         file,
                         "the certificate of " + certificate.getSubjectX500Principal() + " expired on " + to,
                         null);
             }
             if (now.isBefore(from)) {
-                throw new CertificateRefusedException(
+                throw new InvalidCertificateException(
                         file,
                         "the certificate of " + certificate.getSubjectX500Principal() + " is not valid until " + from
                                 + "; check this machine's clock",
@@ -113,7 +113,7 @@ record NodeKeys(
             trust.checkServerTrusted(certificates, TLS_13);
             trust.checkClientTrusted(certificates, TLS_13);
         } catch (CertificateException e) {
-            throw new CertificateRefusedException(
+            throw new InvalidCertificateException(
                     files.chain(),
                     "other nodes would reject the certificate of "
                             + chain.get(0).getSubjectX500Principal() + ", issued by "

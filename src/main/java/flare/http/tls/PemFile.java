@@ -27,11 +27,11 @@ record PemFile(Path path, List<Block> blocks) {
     @SuppressWarnings("ArrayRecordComponent") // never compared
     record Block(String label, byte[] der) {}
 
-    /** Throws {@link CertificateRefusedException} if the file is unreadable or is not valid PEM. */
+    /** Throws {@link InvalidCertificateException} if the file is unreadable or is not valid PEM. */
     static PemFile read(Path path) {
         String text = text(path);
         if (text.contains("Proc-Type: 4,ENCRYPTED")) {
-            throw new CertificateRefusedException(path, "the key is encrypted and must be decrypted first", null);
+            throw new InvalidCertificateException(path, "the key is encrypted and must be decrypted first", null);
         }
         List<Block> blocks = new ArrayList<>();
         Matcher matcher = BLOCK.matcher(text);
@@ -39,7 +39,7 @@ record PemFile(Path path, List<Block> blocks) {
             try {
                 blocks.add(new Block(matcher.group(1), Base64.getMimeDecoder().decode(matcher.group(2))));
             } catch (IllegalArgumentException e) {
-                throw new CertificateRefusedException(
+                throw new InvalidCertificateException(
                         path,
                         "the '" + matcher.group(1)
                                 + "' block is not valid Base64; an encrypted key must be decrypted first",
@@ -47,11 +47,11 @@ record PemFile(Path path, List<Block> blocks) {
             }
         }
         if (blocks.isEmpty()) {
-            throw new CertificateRefusedException(
+            throw new InvalidCertificateException(
                     path, "no PEM data found (-----BEGIN …-----); convert DER and PKCS#12 files to PEM", null);
         }
         if (BEGIN.matcher(text).results().count() != blocks.size()) {
-            throw new CertificateRefusedException(path, "a PEM block has no end line (-----END …-----)", null);
+            throw new InvalidCertificateException(path, "a PEM block has no end line (-----END …-----)", null);
         }
         return new PemFile(path, blocks);
     }
@@ -60,9 +60,9 @@ record PemFile(Path path, List<Block> blocks) {
         try {
             return SecretFile.readLeniently(path);
         } catch (NoSuchFileException e) {
-            throw new CertificateRefusedException(path, "no such file", e);
+            throw new InvalidCertificateException(path, "no such file", e);
         } catch (IOException e) {
-            throw new CertificateRefusedException(path, "cannot read the file: " + IoReason.of(e), e);
+            throw new InvalidCertificateException(path, "cannot read the file: " + IoReason.of(e), e);
         }
     }
 

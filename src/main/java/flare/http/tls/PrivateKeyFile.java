@@ -27,10 +27,10 @@ final class PrivateKeyFile {
 
     private PrivateKeyFile() {}
 
-    /** Throws {@link CertificateRefusedException} if the key is invalid or does not match the certificate. */
+    /** Throws {@link InvalidCertificateException} if the key is invalid or does not match the certificate. */
     static PrivateKey read(PemFile file, PublicKey publicKey) {
         if (!file.all(ENCRYPTED).isEmpty()) {
-            throw new CertificateRefusedException(
+            throw new InvalidCertificateException(
                     file.path(), "the key is encrypted; decrypt it with 'openssl pkey -in FILE -out OTHER'", null);
         }
         try {
@@ -38,11 +38,11 @@ final class PrivateKeyFile {
             PrivateKey key =
                     KeyFactory.getInstance(publicKey.getAlgorithm()).generatePrivate(new PKCS8EncodedKeySpec(encoded));
             if (!isKeyPair(key, publicKey)) {
-                throw new CertificateRefusedException(file.path(), "the key does not match the certificate", null);
+                throw new InvalidCertificateException(file.path(), "the key does not match the certificate", null);
             }
             return key;
         } catch (GeneralSecurityException e) {
-            throw new CertificateRefusedException(
+            throw new InvalidCertificateException(
                     file.path(),
                     "the key is corrupt or does not match the certificate's " + publicKey.getAlgorithm() + " key",
                     e);
@@ -60,7 +60,7 @@ final class PrivateKeyFile {
                 return der(SEQUENCE, VERSION_0, algorithmIdentifier(publicKey.getEncoded()), der(OCTETS, older.get(0)));
             }
         }
-        throw new CertificateRefusedException(
+        throw new InvalidCertificateException(
                 file.path(),
                 "no private key found (-----BEGIN PRIVATE KEY-----, RSA PRIVATE KEY or EC PRIVATE KEY)",
                 null);

@@ -36,7 +36,7 @@ final class ReloadingCertificate<T extends ReloadingCertificate.Loaded> {
 
     /**
      * @param files the files to watch, starting with the certificate chain
-     * @param load reads the files, or throws {@link CertificateRefusedException}
+     * @param load reads the files, or throws {@link InvalidCertificateException}
      */
     ReloadingCertificate(List<Path> files, Supplier<T> load, Clock clock) {
         this.chainFile = files.get(0);
@@ -66,7 +66,7 @@ final class ReloadingCertificate<T extends ReloadingCertificate.Loaded> {
             nextWarning = Instant.MIN;
             LOG.info("Reloaded the certificate {}, valid until {}", chainFile, current.notAfter());
             return Optional.empty();
-        } catch (CertificateRefusedException e) {
+        } catch (InvalidCertificateException e) {
             return Optional.of(String.valueOf(e.getMessage()));
         }
     }

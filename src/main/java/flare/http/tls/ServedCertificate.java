@@ -20,19 +20,19 @@ public final class ServedCertificate implements PortTls {
         }
     }
 
-    /** Throws {@link CertificateRefusedException} if the files are invalid. */
+    /** Throws {@link InvalidCertificateException} if the files are invalid. */
     public ServedCertificate(Path chainFile, Path keyFile, Clock clock) {
         certificate = new ReloadingCertificate<>(
                 List.of(chainFile, keyFile), () -> ServerCertificate.load(chainFile, keyFile), clock);
     }
 
-    /** Loads the configured certificate, if there is one. Throws {@link CertificateRefusedException}. */
+    /** Loads the configured certificate, if there is one. Throws {@link InvalidCertificateException}. */
     public static Optional<ServedCertificate> of(TlsSettings settings, Clock clock) {
         return settings.certificate()
                 .map(chain -> new ServedCertificate(chain, settings.key().orElseThrow(), clock));
     }
 
-    /** Validates the files. Throws {@link CertificateRefusedException} if a start would reject them. */
+    /** Validates the files. Throws {@link InvalidCertificateException} if a start would reject them. */
     public static void check(TlsSettings settings) {
         ServerCertificate.load(
                 settings.certificate().orElseThrow(), settings.key().orElseThrow());

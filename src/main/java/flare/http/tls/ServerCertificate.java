@@ -47,7 +47,7 @@ final class ServerCertificate implements ReloadingCertificate.Loaded {
     }
 
     /**
-     * Loads the files, or throws {@link CertificateRefusedException}. Checking the validity period is left to clients.
+     * Loads the files, or throws {@link InvalidCertificateException}. Checking the validity period is left to clients.
      */
     static ServerCertificate load(Path chainFile, Path keyFile) {
         List<X509Certificate> chain = chain(PemFile.read(chainFile));
@@ -62,12 +62,12 @@ final class ServerCertificate implements ReloadingCertificate.Loaded {
                 chain.add((X509Certificate)
                         CertificateFactory.getInstance("X.509").generateCertificate(new ByteArrayInputStream(der)));
             } catch (CertificateException e) {
-                throw new CertificateRefusedException(
+                throw new InvalidCertificateException(
                         file.path(), "certificate " + (chain.size() + 1) + " is corrupt: " + e.getMessage(), e);
             }
         }
         if (chain.isEmpty()) {
-            throw new CertificateRefusedException(
+            throw new InvalidCertificateException(
                     file.path(), "no certificate found (-----BEGIN CERTIFICATE-----)", null);
         }
         return chain;
@@ -79,7 +79,7 @@ final class ServerCertificate implements ReloadingCertificate.Loaded {
             context.init(new KeyManager[] {keyManager(chainFile, chain, key)}, null, null);
             return context;
         } catch (GeneralSecurityException | IOException e) {
-            throw new CertificateRefusedException(chainFile, "cannot use the certificate: " + e.getMessage(), e);
+            throw new InvalidCertificateException(chainFile, "cannot use the certificate: " + e.getMessage(), e);
         }
     }
 
@@ -94,7 +94,7 @@ final class ServerCertificate implements ReloadingCertificate.Loaded {
             factory.init(store, noPassword);
             return (X509ExtendedKeyManager) factory.getKeyManagers()[0];
         } catch (KeyStoreException e) {
-            throw new CertificateRefusedException(
+            throw new InvalidCertificateException(
                     chainFile,
                     "invalid certificate chain: the server's certificate must come first, and each certificate must be"
                             + " followed by its issuer",

@@ -131,7 +131,7 @@ final class CopyReader {
                         "expected " + chunk.length() + " bytes, found " + content.chunkLength());
             }
             BlockVerifier verifier = BlockVerifier.of(content.crcs(), chunk.length(), chunk.crc32c(), wanted);
-            Optional<ByteString> checked = content.atHand().map(verifier::verify);
+            Optional<ByteString> checked = content.buffered().map(verifier::verify);
             return new OpenCopy(
                     id,
                     checked.map(Source::single).orElseGet(() -> content.bytes().via(verifier)),
@@ -145,7 +145,7 @@ final class CopyReader {
     }
 
     private static void discard(CopyContent content, Materializer materializer) {
-        if (content.atHand().isPresent()) {
+        if (content.buffered().isPresent()) {
             return;
         }
         content.bytes().runWith(Sink.cancelled(), materializer);

@@ -389,7 +389,7 @@ public final class ObjectLocator {
             };
             return new Check(verdict, String.valueOf(cause.getMessage()));
         }
-        return receipt.isOf(chunk)
+        return receipt.matches(chunk)
                 ? new Check(Verdict.SOUND, "")
                 : new Check(
                         Verdict.CORRUPT,

@@ -118,7 +118,7 @@ public final class CopyVerifier {
 
     private static Verdict verdict(ChunkRecord chunk, @Nullable CopyReceipt receipt, @Nullable Throwable failure) {
         if (receipt != null) {
-            return receipt.isOf(chunk) ? Verdict.GOOD : Verdict.CORRUPT;
+            return receipt.matches(chunk) ? Verdict.GOOD : Verdict.CORRUPT;
         }
         Throwable cause = failure == null ? null : FlareException.unwrap(failure);
         if (cause instanceof DataNodeException error) {

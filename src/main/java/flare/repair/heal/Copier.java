@@ -354,7 +354,7 @@ public final class Copier {
             return Verdict.NO_RESPONSE;
         }
         try {
-            return metadata.await(node.get().verify(chunk.id())).isOf(chunk) ? Verdict.GOOD : Verdict.CORRUPT;
+            return metadata.await(node.get().verify(chunk.id())).matches(chunk) ? Verdict.GOOD : Verdict.CORRUPT;
         } catch (DataNodeException e) {
             LOG.info("Cannot verify the copy of chunk {} on node {}: {}", chunk.id(), id, e.getMessage());
             return Verdict.of(e);
@@ -383,7 +383,7 @@ public final class Copier {
     private boolean isGood(Verification verifications) {
         try {
             return verifications.receipt.isPresent()
-                    && metadata.await(verifications.receipt.get()).isOf(verifications.chunk);
+                    && metadata.await(verifications.receipt.get()).matches(verifications.chunk);
         } catch (DataNodeException | FlareException e) {
             LOG.warn(
                     "Cannot verify the copy of chunk {} on node {}: {}",

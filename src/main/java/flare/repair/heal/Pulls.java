@@ -85,7 +85,7 @@ final class Pulls {
         failedToo.add(source);
         return targets.withTimeout(plan.target, pullFrom(plan, nodes.get(source)))
                 .<CompletionStage<Pulled>>handle((receipt, failure) -> {
-                    if (failure == null && receipt.isOf(plan.chunk)) {
+                    if (failure == null && receipt.matches(plan.chunk)) {
                         return CompletableFuture.completedStage(new Pulled(failed));
                     }
                     LOG.warn(

@@ -52,7 +52,7 @@ class NodeCertificateTest {
             })
     void rejectsFilesThatOtherNodesWouldReject(String ca, String chain, String key, String message) {
         assertThatThrownBy(() -> load(ca, chain, key))
-                .isInstanceOf(CertificateRefusedException.class)
+                .isInstanceOf(InvalidCertificateException.class)
                 .hasMessageContaining(message);
     }
 

@@ -61,7 +61,7 @@ class ServedCertificateTest {
             })
     void rejectsInvalidFilesWithAMessageThatNamesTheFile(String chain, String key, String message) {
         assertThatThrownBy(() -> ServerCertificate.load(TlsFiles.path(chain), TlsFiles.path(key)))
-                .isInstanceOf(CertificateRefusedException.class)
+                .isInstanceOf(InvalidCertificateException.class)
                 .hasMessageEndingWith("/" + message);
     }
 

@@ -4,9 +4,9 @@ import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
 /** Thrown if a certificate or key cannot be used. The message names the file and the problem. */
-public final class CertificateRefusedException extends RuntimeException {
+public final class InvalidCertificateException extends RuntimeException {
 
-    CertificateRefusedException(Path file, String reason, @Nullable Throwable cause) {
+    InvalidCertificateException(Path file, String reason, @Nullable Throwable cause) {
         super(file + ": " + reason, cause);
     }
 }
