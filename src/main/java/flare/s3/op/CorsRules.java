@@ -9,12 +9,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
-/**
- * The CORS rules of a bucket, in order. The first matching rule applies.
- *
- * @see <a href="https://docs.aws.amazon.com/AmazonS3/latest/userguide/ManageCorsUsing.html">Elements of a CORS
- *     configuration</a>
- */
+/** The CORS rules of a bucket, in order. The first matching rule applies. */
 record CorsRules(List<Rule> rules) {
 
     static final String ANY = "*";

@@ -29,11 +29,7 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.regex.Pattern;
 
-/**
- * Parses and renders lifecycle configurations. Invalid documents get the same error codes as in S3.
- *
- * @see <a href="https://docs.aws.amazon.com/AmazonS3/latest/API/API_PutBucketLifecycleConfiguration.html">S3</a>
- */
+/** Parses and renders lifecycle configurations. Invalid documents get the same error codes as in S3. */
 final class LifecycleXml {
 
     private static final String ROOT = "LifecycleConfiguration";

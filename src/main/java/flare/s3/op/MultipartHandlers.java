@@ -44,11 +44,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 
-/**
- * Handlers for multipart uploads.
- *
- * @see <a href="https://docs.aws.amazon.com/AmazonS3/latest/userguide/mpuoverview.html">Multipart upload</a>
- */
+/** Handlers for multipart uploads. */
 public final class MultipartHandlers {
 
     /** The element limit for CompleteMultipartUpload. Each part has a number, an ETag and an optional checksum. */

@@ -22,12 +22,7 @@ import java.util.stream.Stream;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.javadsl.model.headers.RawHeader;
 
-/**
- * Parses checksums from headers, form fields and trailers, and adds them to responses.
- *
- * @see <a href="https://docs.aws.amazon.com/AmazonS3/latest/userguide/checking-object-integrity.html">Checking
- *     integrity</a>
- */
+/** Parses checksums from headers, form fields and trailers, and adds them to responses. */
 public final class ChecksumHeaders {
 
     private static final String PREFIX = HeaderList.CHECKSUM_PREFIX;

@@ -49,7 +49,7 @@ final class ErrorDetails {
                 case BUCKET -> all.add("BucketName", all.bucket());
                 case KEY -> all.add("Key", all.key());
                 case VERSION -> all.add("VersionId", all.version());
-                case UPLOAD -> all.add("UploadId", all.parameter("uploadId"));
+                case UPLOAD -> all.add("UploadId", all.query().parameter("uploadId"));
                 case METHOD -> all.method(error);
                 case CONDITION -> all.add("Condition", all.condition());
                 case RANGE -> object.ifPresent(all::range);
@@ -81,7 +81,7 @@ final class ErrorDetails {
     private Optional<String> version() {
         return source().isPresent()
                 ? source().flatMap(CopySource::version).map(Object::toString)
-                : parameter("versionId");
+                : query().parameter("versionId");
     }
 
     private Optional<CopySource> source() {
@@ -125,10 +125,6 @@ final class ErrorDetails {
                         .filter(parameter -> parameter.name().equalsIgnoreCase(name))
                         .map(RawTarget.Parameter::value)
                         .findFirst());
-    }
-
-    private Optional<String> parameter(String name) {
-        return query().parameter(name);
     }
 
     /** Returns the parsed target. It is known to be valid only if the request was routed. */

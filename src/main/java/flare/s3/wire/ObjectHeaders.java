@@ -167,7 +167,7 @@ public final class ObjectHeaders {
         List<HttpHeader> headers = new ArrayList<>();
         headers.add(etag(info.etag()));
         headers.add(RawHeader.create("Last-Modified", HttpDate.format(info.lastModified())));
-        info.attributes().headers().forEach((name, value) -> headers.add(header(name, value)));
+        info.attributes().headers().forEach((name, value) -> headers.add(RawHeader.create(name, asLatin1(value))));
         return headers;
     }
 
@@ -178,10 +178,6 @@ public final class ObjectHeaders {
     /** Maps each UTF-8 byte to one char. Pekko renders each char as one byte, so the client gets the original bytes. */
     public static String asLatin1(String value) {
         return new String(value.getBytes(StandardCharsets.UTF_8), StandardCharsets.ISO_8859_1);
-    }
-
-    private static HttpHeader header(String name, String value) {
-        return RawHeader.create(name, asLatin1(value));
     }
 
     /** Removes aws-chunked, which describes the transfer and not the object. Returns null if nothing remains. */

@@ -103,7 +103,8 @@ public final class Responses {
             return response.addHeader(DELETE_MARKER).addHeaders(ObjectHeaders.version(error.deleteMarker()));
         }
         return error.fault() == Fault.RANGE_NOT_SATISFIABLE && object.isPresent()
-                ? response.addHeader(unsatisfied(object.get()))
+                ? response.addHeader(RawHeader.create(
+                        "Content-Range", "bytes */" + object.get().size()))
                 : response;
     }
 
@@ -111,9 +112,5 @@ public final class Responses {
     public static HttpResponse error(
             int status, String code, String message, Map<String, String> details, RequestInfo requested) {
         return xml(status, S3Xml.error(code, message, details, requested)).addAttribute(CODE, () -> code);
-    }
-
-    private static HttpHeader unsatisfied(ObjectInfo object) {
-        return RawHeader.create("Content-Range", "bytes */" + object.size());
     }
 }

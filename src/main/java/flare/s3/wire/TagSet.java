@@ -11,11 +11,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.TreeMap;
 
-/**
- * Parses tags from a header or an XML document.
- *
- * @see <a href="https://docs.aws.amazon.com/AmazonS3/latest/userguide/object-tagging.html">Object tagging</a>
- */
+/** Parses tags from a header or an XML document. */
 public final class TagSet {
 
     public static final String HEADER = "x-amz-tagging";
