@@ -1,6 +1,5 @@
 package flare.iam;
 
-import flare.object.UserService;
 import flare.sigv4.AccessKeyId;
 import flare.sigv4.SecretKey;
 import java.nio.charset.StandardCharsets;

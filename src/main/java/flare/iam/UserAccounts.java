@@ -1,7 +1,6 @@
 package flare.iam;
 
-import flare.object.UserService;
-import flare.object.UserService.KeyHolder;
+import flare.iam.UserService.KeyHolder;
 import flare.sigv4.AccessKeyId;
 import flare.sigv4.SecretKey;
 import java.util.Optional;

@@ -1,4 +1,4 @@
-/** Identity: the principal behind a request, its condition keys, credential lookup and console logins. */
+/** Identity: the principal behind a request, its condition keys, users, credential lookup and console logins. */
 @NullMarked
 package flare.iam;
 

@@ -1,5 +1,6 @@
 package flare.object.service;
 
+import flare.iam.UserService;
 import flare.metadata.Command;
 import flare.metadata.CommitLimit;
 import flare.metadata.Metadata;
@@ -11,7 +12,6 @@ import flare.model.user.PolicyName;
 import flare.model.user.UserInfo;
 import flare.model.user.UserName;
 import flare.model.user.UserProfile;
-import flare.object.UserService;
 import flare.object.common.Failures;
 import java.time.Duration;
 import java.util.Map;

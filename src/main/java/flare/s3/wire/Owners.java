@@ -2,8 +2,8 @@ package flare.s3.wire;
 
 import flare.config.S3Settings;
 import flare.iam.Principal;
+import flare.iam.UserService;
 import flare.model.CanonicalId;
-import flare.object.UserService;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;

@@ -1,9 +1,9 @@
 package flare.s3.wire;
 
+import flare.iam.UserService;
 import flare.object.BucketService;
 import flare.object.MultipartService;
 import flare.object.ObjectService;
-import flare.object.UserService;
 
 /** The services that the S3 endpoint calls. */
 public record Services(ObjectService objects, BucketService buckets, MultipartService uploads, UserService users) {}

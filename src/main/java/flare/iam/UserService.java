@@ -1,4 +1,4 @@
-package flare.object;
+package flare.iam;
 
 import flare.model.CanonicalId;
 import flare.model.user.AccessCredentials;
