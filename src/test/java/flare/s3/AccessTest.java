@@ -1,8 +1,8 @@
 package flare.s3;
 
+import static flare.s3.UsersPort.assertError;
 import static flare.s3.UsersPort.id;
 import static flare.s3.UsersPort.policy;
-import static flare.s3.UsersPort.refused;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -35,26 +35,26 @@ class AccessTest {
         assertThat(ALICE.get(bucket + "/own-1")).isEqualTo(200);
         assertThat(ROOT.get(bucket + "/own-1")).isEqualTo(200);
         for (TestCaller other : new TestCaller[] {BOB, CAROL, NOBODY}) {
-            refused(other.send("GET", bucket + "/own-1", ""), 403, "AccessDenied");
-            refused(other.send("GET", bucket + "/not-there", ""), 403, "AccessDenied");
-            refused(other.send("GET", bucket, ""), 403, "AccessDenied");
-            refused(other.send("PUT", bucket + "/own-1", "x"), 403, "AccessDenied");
-            refused(other.send("DELETE", bucket + "/own-1", ""), 403, "AccessDenied");
-            refused(other.send("GET", bucket + "?policy", ""), 403, "AccessDenied");
-            refused(other.send("PUT", bucket + "?acl", "", "x-amz-acl", "public-read"), 403, "AccessDenied");
-            refused(other.send("DELETE", bucket, ""), 403, "AccessDenied");
+            assertError(other.send("GET", bucket + "/own-1", ""), 403, "AccessDenied");
+            assertError(other.send("GET", bucket + "/not-there", ""), 403, "AccessDenied");
+            assertError(other.send("GET", bucket, ""), 403, "AccessDenied");
+            assertError(other.send("PUT", bucket + "/own-1", "x"), 403, "AccessDenied");
+            assertError(other.send("DELETE", bucket + "/own-1", ""), 403, "AccessDenied");
+            assertError(other.send("GET", bucket + "?policy", ""), 403, "AccessDenied");
+            assertError(other.send("PUT", bucket + "?acl", "", "x-amz-acl", "public-read"), 403, "AccessDenied");
+            assertError(other.send("DELETE", bucket, ""), 403, "AccessDenied");
         }
-        refused(ALICE.send("GET", bucket + "/not-there", ""), 404, "NoSuchKey");
-        refused(CAROL.send("PUT", "/bucket-of-carol", ""), 403, "AccessDenied");
-        refused(NOBODY.send("GET", "/", ""), 403, "AccessDenied");
-        refused(BOB.send("GET", "/no-such-bucket", ""), 404, "NoSuchBucket");
+        assertError(ALICE.send("GET", bucket + "/not-there", ""), 404, "NoSuchKey");
+        assertError(CAROL.send("PUT", "/bucket-of-carol", ""), 403, "AccessDenied");
+        assertError(NOBODY.send("GET", "/", ""), 403, "AccessDenied");
+        assertError(BOB.send("GET", "/no-such-bucket", ""), 404, "NoSuchBucket");
     }
 
     @Test
     void bucketPolicyAllowsAndDenies() throws IOException {
         String bucket = users.bucketOf(ALICE);
         assertThat(ALICE.put(bucket + "/policy-1")).isEqualTo(200);
-        refused(ALICE.send("GET", bucket + "?policy", ""), 404, "NoSuchBucketPolicy");
+        assertError(ALICE.send("GET", bucket + "?policy", ""), 404, "NoSuchBucketPolicy");
         String forBob = policy(bucket, "Allow", "{'AWS': 'arn:aws:iam:::user/bob'}", "s3:GetObject", "");
         assertThat(ALICE.status("PUT", bucket + "?policy", forBob)).isEqualTo(204);
         assertThat(ALICE.send("GET", bucket + "?policy", "").body()).isEqualTo(forBob);
@@ -62,7 +62,7 @@ class AccessTest {
         assertThat(BOB.get(bucket + "/policy-1")).isEqualTo(200);
         assertThat(CAROL.get(bucket + "/policy-1")).isEqualTo(403);
         assertThat(NOBODY.get(bucket + "/policy-1")).isEqualTo(403);
-        refused(BOB.send("GET", bucket + "/policy-none", ""), 403, "AccessDenied");
+        assertError(BOB.send("GET", bucket + "/policy-none", ""), 403, "AccessDenied");
 
         assertThat(ALICE.status("PUT", bucket + "?policy", policy(bucket, "Allow", "'*'", "s3:GetObject", "")))
                 .isEqualTo(204);
@@ -93,9 +93,9 @@ class AccessTest {
             policy(bucket, "Allow", "{'AWS': 'arn:aws:iam:::user/" + "n".repeat(65) + "'}", "s3:GetObject", ""),
             policy(bucket, "Allow", "'*'", "s3:GetObject", ", 'Condition': {'StringSame': {'aws:Referer': 'x'}}"),
         }) {
-            refused(ALICE.send("PUT", bucket + "?policy", policy), 400, "MalformedPolicy");
+            assertError(ALICE.send("PUT", bucket + "?policy", policy), 400, "MalformedPolicy");
         }
-        refused(ALICE.send("GET", bucket + "?policy", ""), 404, "NoSuchBucketPolicy");
+        assertError(ALICE.send("GET", bucket + "?policy", ""), 404, "NoSuchBucketPolicy");
         for (String principal : new String[] {
             "{'AWS': '" + port.settings.s3().rootId() + "'}",
             "{'AWS': 'arn:aws:iam:::root'}",
@@ -131,8 +131,8 @@ class AccessTest {
         ALICE.send("PUT", bucket + "?policy", policy(bucket, "Allow", "'*'", "s3:GetObject", there));
         assertThat(NOBODY.get(bucket + "/tagged-2")).isEqualTo(403);
 
-        String asked = ", 'Condition': {'StringEquals': {'s3:RequestObjectTag/a': 'b'}}";
-        ALICE.send("PUT", bucket + "?policy", policy(bucket, "Allow", "'*'", "s3:PutObjectTagging", asked));
+        String requested = ", 'Condition': {'StringEquals': {'s3:RequestObjectTag/a': 'b'}}";
+        ALICE.send("PUT", bucket + "?policy", policy(bucket, "Allow", "'*'", "s3:PutObjectTagging", requested));
         String tags = "<Tagging><TagSet><Tag><Key>a</Key><Value>%s</Value></Tag></TagSet></Tagging>";
         assertThat(NOBODY.status("PUT", bucket + "/tagged-2?tagging", tags.formatted("c")))
                 .isEqualTo(403);
@@ -146,8 +146,10 @@ class AccessTest {
         String to = users.bucketOf(BOB);
         assertThat(ALICE.put(from + "/source-1")).isEqualTo(200);
         long before = port.objects.copyCalls.get();
-        refused(BOB.send("PUT", to + "/copied-1", "", "x-amz-copy-source", from + "/source-1"), 403, "AccessDenied");
-        refused(BOB.send("PUT", from + "/copied-1", "", "x-amz-copy-source", from + "/source-1"), 403, "AccessDenied");
+        assertError(
+                BOB.send("PUT", to + "/copied-1", "", "x-amz-copy-source", from + "/source-1"), 403, "AccessDenied");
+        assertError(
+                BOB.send("PUT", from + "/copied-1", "", "x-amz-copy-source", from + "/source-1"), 403, "AccessDenied");
         assertThat(port.objects.copyCalls.get()).isEqualTo(before);
         ALICE.send(
                 "PUT",
@@ -156,8 +158,9 @@ class AccessTest {
         assertThat(BOB.status("PUT", to + "/copied-1", "", "x-amz-copy-source", from + "/source-1"))
                 .isEqualTo(200);
         ALICE.put(from + "/source-2", "x-amz-tagging", "a=b");
-        refused(BOB.send("PUT", to + "/copied-2", "", "x-amz-copy-source", from + "/source-2"), 403, "AccessDenied");
-        refused(
+        assertError(
+                BOB.send("PUT", to + "/copied-2", "", "x-amz-copy-source", from + "/source-2"), 403, "AccessDenied");
+        assertError(
                 BOB.send(
                         "PUT",
                         to + "/copied-3",
@@ -199,20 +202,20 @@ class AccessTest {
     void publicAccessIsBlocked() throws IOException {
         String bucket = users.bucketOf(ALICE, "x-amz-object-ownership", "ObjectWriter", "x-amz-acl", "public-read");
         assertThat(NOBODY.get(bucket)).isEqualTo(200);
-        refused(ALICE.send("GET", bucket + "?publicAccessBlock", ""), 404, "NoSuchPublicAccessBlockConfiguration");
+        assertError(ALICE.send("GET", bucket + "?publicAccessBlock", ""), 404, "NoSuchPublicAccessBlockConfiguration");
         String block = "<PublicAccessBlockConfiguration><BlockPublicAcls>true</BlockPublicAcls><IgnorePublicAcls>true"
                 + "</IgnorePublicAcls><BlockPublicPolicy>true</BlockPublicPolicy></PublicAccessBlockConfiguration>";
         assertThat(ALICE.status("PUT", bucket + "?publicAccessBlock", block)).isEqualTo(200);
         assertThat(ALICE.send("GET", bucket + "?publicAccessBlock", "").body())
                 .contains("<BlockPublicAcls>true<", "<RestrictPublicBuckets>false<");
         assertThat(NOBODY.get(bucket)).isEqualTo(403);
-        refused(ALICE.send("PUT", bucket + "?acl", "", "x-amz-acl", "public-read"), 403, "AccessDenied");
-        refused(ALICE.send("PUT", bucket + "/b", "", "x-amz-acl", "authenticated-read"), 403, "AccessDenied");
-        refused(
+        assertError(ALICE.send("PUT", bucket + "?acl", "", "x-amz-acl", "public-read"), 403, "AccessDenied");
+        assertError(ALICE.send("PUT", bucket + "/b", "", "x-amz-acl", "authenticated-read"), 403, "AccessDenied");
+        assertError(
                 ALICE.send("PUT", bucket + "?policy", policy(bucket, "Allow", "'*'", "s3:GetObject", "")),
                 403,
                 "AccessDenied");
-        refused(
+        assertError(
                 ALICE.send("PUT", bucket + "?publicAccessBlock", block.replace(">true<", ">maybe<")),
                 400,
                 "MalformedXML");
@@ -223,7 +226,7 @@ class AccessTest {
     @Test
     void cannotRecreateAnotherUsersBucket() throws IOException {
         String bucket = users.bucketOf(ALICE);
-        refused(BOB.send("PUT", bucket, ""), 409, "BucketAlreadyExists");
+        assertError(BOB.send("PUT", bucket, ""), 409, "BucketAlreadyExists");
         assertThat(ALICE.status("PUT", bucket, "")).isEqualTo(200);
     }
 
@@ -233,7 +236,7 @@ class AccessTest {
         assertThat(ALICE.status("GET", bucket, "", "x-amz-expected-bucket-owner", id('a')))
                 .isEqualTo(200);
         for (TestCaller who : new TestCaller[] {ALICE, ROOT}) {
-            refused(who.send("GET", bucket, "", "x-amz-expected-bucket-owner", id('b')), 403, "AccessDenied");
+            assertError(who.send("GET", bucket, "", "x-amz-expected-bucket-owner", id('b')), 403, "AccessDenied");
         }
     }
 }

@@ -1,8 +1,8 @@
 package flare.s3;
 
+import static flare.s3.UsersPort.assertError;
 import static flare.s3.UsersPort.id;
 import static flare.s3.UsersPort.policy;
-import static flare.s3.UsersPort.refused;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import flare.access.BuiltinPolicy;
@@ -62,13 +62,13 @@ class AclTest {
                 .isEqualTo(200);
         assertThat(BOB.get(bucket + "/granted")).isEqualTo(200);
         assertThat(CAROL.get(bucket + "/granted")).isEqualTo(403);
-        refused(ALICE.send("PUT", bucket + "/x", "", "x-amz-grant-read", "id=" + id('d')), 400, "InvalidArgument");
-        refused(ALICE.send("PUT", bucket + "/x", "", "x-amz-grant-read", "id=_foo"), 400, "InvalidArgument");
-        refused(
+        assertError(ALICE.send("PUT", bucket + "/x", "", "x-amz-grant-read", "id=" + id('d')), 400, "InvalidArgument");
+        assertError(ALICE.send("PUT", bucket + "/x", "", "x-amz-grant-read", "id=_foo"), 400, "InvalidArgument");
+        assertError(
                 ALICE.send("PUT", bucket + "/x", "", "x-amz-grant-read", "emailAddress=a@b.c"),
                 400,
                 "UnresolvableGrantByEmailAddress");
-        refused(ALICE.send("PUT", bucket + "/x", "", "x-amz-acl", "aws-exec-read"), 400, "InvalidArgument");
+        assertError(ALICE.send("PUT", bucket + "/x", "", "x-amz-acl", "aws-exec-read"), 400, "InvalidArgument");
         String document = "<AccessControlPolicy><Owner><ID>" + id('a') + "</ID></Owner><AccessControlList><Grant>"
                 + "<Grantee xmlns:xsi=\"http://www.w3.org/2001/XMLSchema-instance\" xsi:type=\"CanonicalUser\"><ID>"
                 + id('c')
@@ -77,9 +77,10 @@ class AclTest {
         assertThat(BOB.get(bucket + "/granted")).isEqualTo(403);
         assertThat(CAROL.get(bucket + "/granted")).isEqualTo(200);
         assertThat(CAROL.send("GET", bucket + "/granted?acl", "").body()).contains(id('c'), "<DisplayName>carol<");
-        refused(ALICE.send("PUT", bucket + "?acl", "<AccessControlPolicy/>"), 400, "MalformedACLError");
-        refused(ALICE.send("PUT", bucket + "?acl", document.replace("FULL_CONTROL", "ALL")), 400, "MalformedACLError");
-        refused(ALICE.send("PUT", bucket + "?acl", document.replaceFirst(id('a'), id('b'))), 403, "AccessDenied");
+        assertError(ALICE.send("PUT", bucket + "?acl", "<AccessControlPolicy/>"), 400, "MalformedACLError");
+        assertError(
+                ALICE.send("PUT", bucket + "?acl", document.replace("FULL_CONTROL", "ALL")), 400, "MalformedACLError");
+        assertError(ALICE.send("PUT", bucket + "?acl", document.replaceFirst(id('a'), id('b'))), 403, "AccessDenied");
     }
 
     @Test
@@ -88,13 +89,14 @@ class AclTest {
         assertThat(ALICE.send("GET", bucket + "?ownershipControls", "").body())
                 .contains("<ObjectOwnership>BucketOwnerEnforced<");
         for (String acl : new String[] {"public-read", "authenticated-read"}) {
-            refused(ALICE.send("PUT", bucket + "/none", "", "x-amz-acl", acl), 400, "AccessControlListNotSupported");
-            refused(ALICE.send("PUT", bucket + "?acl", "", "x-amz-acl", acl), 400, "AccessControlListNotSupported");
-            refused(ROOT.send("PUT", bucket + "/none", "", "x-amz-acl", acl), 400, "AccessControlListNotSupported");
+            assertError(
+                    ALICE.send("PUT", bucket + "/none", "", "x-amz-acl", acl), 400, "AccessControlListNotSupported");
+            assertError(ALICE.send("PUT", bucket + "?acl", "", "x-amz-acl", acl), 400, "AccessControlListNotSupported");
+            assertError(ROOT.send("PUT", bucket + "/none", "", "x-amz-acl", acl), 400, "AccessControlListNotSupported");
         }
         assertThat(ALICE.put(bucket + "/enforced", "x-amz-acl", "bucket-owner-full-control"))
                 .isEqualTo(200);
-        refused(
+        assertError(
                 ALICE.send("PUT", "/bucket-public", "", "x-amz-acl", "public-read"),
                 400,
                 "InvalidBucketAclWithObjectOwnership");
@@ -104,13 +106,14 @@ class AclTest {
         assertThat(ALICE.status("PUT", bucket + "?ownershipControls", writer)).isEqualTo(200);
         assertThat(ALICE.status("PUT", bucket + "?acl", "", "x-amz-acl", "public-read"))
                 .isEqualTo(200);
-        refused(
+        assertError(
                 ALICE.send("PUT", bucket + "?ownershipControls", writer.replace("ObjectWriter", "BucketOwnerEnforced")),
                 400,
                 "InvalidBucketAclWithObjectOwnership");
-        refused(ALICE.send("PUT", bucket + "?ownershipControls", writer.replace("Writer", "W")), 400, "MalformedXML");
+        assertError(
+                ALICE.send("PUT", bucket + "?ownershipControls", writer.replace("Writer", "W")), 400, "MalformedXML");
         assertThat(ALICE.status("DELETE", bucket + "?ownershipControls", "")).isEqualTo(204);
-        refused(ALICE.send("GET", bucket + "?ownershipControls", ""), 404, "OwnershipControlsNotFoundError");
+        assertError(ALICE.send("GET", bucket + "?ownershipControls", ""), 404, "OwnershipControlsNotFoundError");
     }
 
     /** The rclone of Debian 12 sends the private ACL with every bucket and object that it creates. */
@@ -161,7 +164,7 @@ class AclTest {
     /** Otherwise a crash could leave a bucket with ACLs enabled, and a retry would report that it already exists. */
     @Test
     void createsBucketWithOwnershipAndAclAtomically() throws IOException {
-        port.objects.buckets.refusesDocuments = true;
+        port.objects.buckets.rejectsDocuments = true;
         try {
             assertThat(ALICE.send("GET", users.bucketOf(ALICE) + "?ownershipControls", "")
                             .body())
@@ -169,7 +172,7 @@ class AclTest {
             String open = users.bucketOf(ALICE, "x-amz-object-ownership", "ObjectWriter", "x-amz-acl", "public-read");
             assertThat(NOBODY.get(open)).isEqualTo(200);
         } finally {
-            port.objects.buckets.refusesDocuments = false;
+            port.objects.buckets.rejectsDocuments = false;
         }
     }
 
@@ -181,8 +184,8 @@ class AclTest {
         assertThat(BOB.put(bucket + "/written-1")).isEqualTo(200);
         assertThat(BOB.put(bucket + "/written-2", "x-amz-acl", "bucket-owner-full-control"))
                 .isEqualTo(200);
-        refused(BOB.send("PUT", bucket + "/written-3", "", "x-amz-acl", "public-read"), 403, "AccessDenied");
-        refused(BOB.send("PUT", bucket + "/written-3", "", "x-amz-tagging", "a=b"), 403, "AccessDenied");
+        assertError(BOB.send("PUT", bucket + "/written-3", "", "x-amz-acl", "public-read"), 403, "AccessDenied");
+        assertError(BOB.send("PUT", bucket + "/written-3", "", "x-amz-tagging", "a=b"), 403, "AccessDenied");
         assertThat(BOB.send("GET", bucket + "/written-1?acl", "").body()).contains("<Owner><ID>" + id('b'));
     }
 
@@ -195,16 +198,17 @@ class AclTest {
             String key = bucket + "/with-" + entry.getKey();
             TestCaller who = entry.getValue();
             assertThat(who.put(key)).isEqualTo(200);
-            refused(NOBODY.send("GET", key, ""), 403, "AccessDenied");
+            assertError(NOBODY.send("GET", key, ""), 403, "AccessDenied");
             assertThat(who.put(key, "x-amz-acl", "public-read", "x-amz-tagging", "a=b"))
                     .isEqualTo(200);
             assertThat(NOBODY.get(key)).isEqualTo(200);
         }
-        refused(NOBODY.send("PUT", bucket + "/with-n?acl", "", "x-amz-acl", "public-read-write"), 403, "AccessDenied");
+        assertError(
+                NOBODY.send("PUT", bucket + "/with-n?acl", "", "x-amz-acl", "public-read-write"), 403, "AccessDenied");
         String tags = "<Tagging><TagSet><Tag><Key>a</Key><Value>c</Value></Tag></TagSet></Tagging>";
-        refused(NOBODY.send("PUT", bucket + "/with-n?tagging", tags), 403, "AccessDenied");
+        assertError(NOBODY.send("PUT", bucket + "/with-n?tagging", tags), 403, "AccessDenied");
         ALICE.send("PUT", bucket + "?policy", policy(bucket, "Deny", "'*'", "s3:PutObjectAcl", ""));
-        refused(NOBODY.send("PUT", bucket + "/with-n", "x", "x-amz-acl", "public-read"), 403, "AccessDenied");
+        assertError(NOBODY.send("PUT", bucket + "/with-n", "x", "x-amz-acl", "public-read"), 403, "AccessDenied");
         assertThat(NOBODY.put(bucket + "/with-n")).isEqualTo(200);
     }
 }

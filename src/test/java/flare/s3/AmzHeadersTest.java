@@ -138,14 +138,14 @@ class AmzHeadersTest {
 
     @Test
     void acceptsItsOwnResponseHeaders() throws IOException {
-        List<String> told = new ArrayList<>();
+        List<String> headersToResend = new ArrayList<>();
         port.get("/object/there").headers().map().forEach((name, values) -> {
             if (name.startsWith("x-amz-")) {
-                told.addAll(List.of(name, values.get(0)));
+                headersToResend.addAll(List.of(name, values.get(0)));
             }
         });
-        assertThat(told).contains("x-amz-bucket-region", "x-amz-id-2", "x-amz-request-id");
-        assertThat(port.send("PUT", "/object/sent-back", "x", told.toArray(String[]::new))
+        assertThat(headersToResend).contains("x-amz-bucket-region", "x-amz-id-2", "x-amz-request-id");
+        assertThat(port.send("PUT", "/object/sent-back", "x", headersToResend.toArray(String[]::new))
                         .statusCode())
                 .isEqualTo(200);
     }

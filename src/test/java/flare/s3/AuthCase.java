@@ -56,7 +56,7 @@ record AuthCase(S3Route route, Carrier carrier, Payload payload, Verdict verdict
         /** The key was removed, but its user still has another key. */
         REMOVED_KEY,
         /** The user exists but has no permissions. */
-        NO_RIGHTS;
+        NO_PERMISSIONS;
 
         /** Returns a signer with the correct secret key, which all test users share. */
         Signer signer() {
@@ -77,7 +77,7 @@ record AuthCase(S3Route route, Carrier carrier, Payload payload, Verdict verdict
     record Expected(int status, String code) {}
 
     /** The request text, and the correct signatures, which the server must never reveal. */
-    record Sent(String text, boolean head, List<String> rightSignatures) {}
+    record Sent(String text, boolean head, List<String> correctSignatures) {}
 
     /** The payload modes. Empty stands for the SHA-256 of the body. */
     private static final List<Optional<Payload>> MODES = List.of(
@@ -121,7 +121,7 @@ record AuthCase(S3Route route, Carrier carrier, Payload payload, Verdict verdict
             case UNKNOWN_KEY, DISABLED_USER, DISABLED_KEY, REMOVED_KEY ->
                 Optional.of(new Expected(403, "InvalidAccessKeyId"));
             // DeleteObjects reports an error for each key.
-            case NO_RIGHTS ->
+            case NO_PERMISSIONS ->
                 Optional.of(new Expected(route == BucketRoute.DELETE_OBJECTS ? 200 : 403, "AccessDenied"));
             case EXPIRED ->
                 Optional.of(new Expected(403, carrier == Carrier.HEADER ? "RequestTimeTooSkewed" : "AccessDenied"));
@@ -207,7 +207,7 @@ record AuthCase(S3Route route, Carrier carrier, Payload payload, Verdict verdict
             case EXPIRED -> signed(plain, SignedClient.SIGNER, now.minus(Duration.ofMinutes(16)));
             case WRONG_REGION -> signed(plain, new Signer(SignedClient.KEY, SignedClient.SECRET, "eu-west-1"), now);
             case NAMED_ONLY -> unsigned(right);
-            case DISABLED_USER, DISABLED_KEY, REMOVED_KEY, NO_RIGHTS -> ofUser;
+            case DISABLED_USER, DISABLED_KEY, REMOVED_KEY, NO_PERMISSIONS -> ofUser;
         };
         String sentBody = verdict == Verdict.FORGED_BODY ? framed.replace("cont", "forg") : framed;
         List<String> secret =
@@ -378,7 +378,7 @@ record AuthCase(S3Route route, Carrier carrier, Payload payload, Verdict verdict
         return route.operation() + " " + carrier + " " + payload.mode() + " " + verdict;
     }
 
-    static final List<String> AUTH_REFUSALS = List.of(
+    static final List<String> AUTH_ERRORS = List.of(
             "SignatureDoesNotMatch",
             "InvalidAccessKeyId",
             "RequestTimeTooSkewed",

@@ -57,11 +57,13 @@ class AuthMatrixTest {
 
         @Override
         protected void append(ILoggingEvent event) {
-            String said = event.getFormattedMessage()
+            String logged = event.getFormattedMessage()
                     + event.getMDCPropertyMap()
                     + (event.getThrowableProxy() == null ? "" : ThrowableProxyUtil.asString(event.getThrowableProxy()));
             events.incrementAndGet();
-            secrets.stream().filter(said::contains).forEach(secret -> leaks.add(event.getLoggerName() + ": " + said));
+            secrets.stream()
+                    .filter(logged::contains)
+                    .forEach(secret -> leaks.add(event.getLoggerName() + ": " + logged));
         }
     }
 
@@ -111,7 +113,7 @@ class AuthMatrixTest {
                         "POST",
                         user + "/keys",
                         "{\"accessKey\": \"%s\", \"secretKey\": \"%s\"}".formatted(key, SignedClient.SECRET_TEXT));
-                if (verdict != Verdict.NO_RIGHTS) {
+                if (verdict != Verdict.NO_PERMISSIONS) {
                     order(store, "PUT", user + "/policies/everything", BuiltinPolicy.READWRITE.json());
                 }
                 switch (verdict) {
@@ -177,8 +179,10 @@ class AuthMatrixTest {
                 }
             }
             assertThat(wrong).as("wrong verdicts").isEmpty();
-            assertThat(state()).as("what is stored, after all refusals").isEqualTo(state);
-            int refused = cases;
+            assertThat(state())
+                    .as("what is stored, after all rejected requests")
+                    .isEqualTo(state);
+            int assertError = cases;
             for (S3Route route : ROUTES) {
                 for (AuthCase one : AuthCase.of(route)) {
                     if (one.expected().isEmpty()) {
@@ -192,7 +196,7 @@ class AuthMatrixTest {
             Results.of("Authentication matrix")
                     .with("routes", ROUTES.size())
                     .with("cases", cases)
-                    .with("refused", refused)
+                    .with("refused", assertError)
                     .with("log events searched for secrets", log.events.get())
                     .record();
         }
@@ -219,13 +223,13 @@ class AuthMatrixTest {
             cases++;
             Sent sent = one.sent(uploadId, Instant.now());
             requireRouted(one);
-            List<String> told = new ArrayList<>(List.of(SignedClient.SECRET_TEXT));
-            told.addAll(sent.rightSignatures());
-            log.secrets = List.copyOf(told);
-            RawClient.Response response = answer(sent);
+            List<String> forbidden = new ArrayList<>(List.of(SignedClient.SECRET_TEXT));
+            forbidden.addAll(sent.correctSignatures());
+            log.secrets = List.copyOf(forbidden);
+            RawClient.Response response = response(sent);
             String all = response.headers() + response.body();
-            if (told.stream().anyMatch(all::contains)) {
-                wrong.add(one + ": the answer tells a secret: " + all);
+            if (forbidden.stream().anyMatch(all::contains)) {
+                wrong.add(one + ": the response reveals a secret: " + all);
             }
             String verdict = verdict(one, response);
             if (!verdict.isEmpty()) {
@@ -249,10 +253,10 @@ class AuthMatrixTest {
         private static String verdict(AuthCase one, RawClient.Response response) {
             boolean head = one.route().rule().method().equals("HEAD");
             if (one.expected().isEmpty()) {
-                boolean refused = response.status() == 403
-                        || AuthCase.AUTH_REFUSALS.stream()
+                boolean assertError = response.status() == 403
+                        || AuthCase.AUTH_ERRORS.stream()
                                 .anyMatch(code -> response.body().contains(code));
-                return refused ? "expected to be let in" : "";
+                return assertError ? "expected to be let in" : "";
             }
             Expected expected = one.expected().get();
             boolean right = response.status() == expected.status()
@@ -261,7 +265,7 @@ class AuthMatrixTest {
         }
 
         /** Sends the request, reusing the previous connection if the server kept it open. */
-        private RawClient.Response answer(Sent sent) throws IOException {
+        private RawClient.Response response(Sent sent) throws IOException {
             RawClient.Response response = connection.send(sent.text()).response(sent.head());
             if (response.header("connection").equalsIgnoreCase("close")) {
                 connection.close();

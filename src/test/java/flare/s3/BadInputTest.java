@@ -29,7 +29,7 @@ class BadInputTest {
         port.close();
     }
 
-    private static void refused(HttpResponse<String> response, int status, String code) {
+    private static void assertError(HttpResponse<String> response, int status, String code) {
         assertThat(response.body()).contains("<Code>" + code + "</Code>");
         assertThat(response.statusCode()).isEqualTo(status);
         assertThat(response.body())
@@ -37,7 +37,7 @@ class BadInputTest {
                         + response.headers().firstValue("x-amz-request-id").orElseThrow() + "</RequestId>");
     }
 
-    private static void refused(RawClient.Response response, int status, String code) {
+    private static void assertError(RawClient.Response response, int status, String code) {
         assertThat(response.body()).contains("<Code>" + code + "</Code>");
         assertThat(response.status()).isEqualTo(status);
         assertThat(response.header("x-amz-request-id")).isNotEmpty();
@@ -46,17 +46,18 @@ class BadInputTest {
     @ParameterizedTest
     @ValueSource(strings = {"ab", "Aa", "a_b", "a..b", "-a-", "192.168.1.1", "object%2Fkey"})
     void row39RejectsInvalidBucketNames(String bucket) throws IOException {
-        refused(port.get("/" + bucket + "/key"), 400, "InvalidBucketName");
-        refused(port.get("/" + "b".repeat(64) + "/key"), 400, "InvalidBucketName");
+        assertError(port.get("/" + bucket + "/key"), 400, "InvalidBucketName");
+        assertError(port.get("/" + "b".repeat(64) + "/key"), 400, "InvalidBucketName");
     }
 
     @Test
     void row40RejectsKeysLongerThan1024Bytes() throws IOException {
         assertThat(port.send("PUT", "/object/" + "%C3%BC".repeat(512), "x").statusCode())
                 .isEqualTo(200);
-        refused(port.send("PUT", "/object/" + "k".repeat(1025), "x"), 400, "KeyTooLongError");
+        assertError(port.send("PUT", "/object/" + "k".repeat(1025), "x"), 400, "KeyTooLongError");
         String form = FormUploadTest.form("key", "k".repeat(1025));
-        refused(port.send("POST", "/object", form, "Content-Type", FormUploadTest.FORM_TYPE), 400, "KeyTooLongError");
+        assertError(
+                port.send("POST", "/object", form, "Content-Type", FormUploadTest.FORM_TYPE), 400, "KeyTooLongError");
     }
 
     @ParameterizedTest
@@ -69,7 +70,7 @@ class BadInputTest {
 
     @Test
     void row43RejectsLongTarget() throws IOException {
-        refused(port.send(RawClient.head("GET /object/" + "k".repeat(9000))), 414, "RequestURITooLong");
+        assertError(port.send(RawClient.head("GET /object/" + "k".repeat(9000))), 414, "RequestURITooLong");
     }
 
     @Test
@@ -90,9 +91,10 @@ class BadInputTest {
         String most = "v".repeat(2048 - "name".length());
         assertThat(port.send("PUT", "/object/m", "x", "x-amz-meta-name", most).statusCode())
                 .isEqualTo(200);
-        refused(port.send("PUT", "/object/m", "x", "x-amz-meta-name", most + "v"), 400, "MetadataTooLarge");
+        assertError(port.send("PUT", "/object/m", "x", "x-amz-meta-name", most + "v"), 400, "MetadataTooLarge");
         String form = FormUploadTest.form("key", "m", "x-amz-meta-name", most + "v");
-        refused(port.send("POST", "/object", form, "Content-Type", FormUploadTest.FORM_TYPE), 400, "MetadataTooLarge");
+        assertError(
+                port.send("POST", "/object", form, "Content-Type", FormUploadTest.FORM_TYPE), 400, "MetadataTooLarge");
     }
 
     @Test
@@ -101,7 +103,8 @@ class BadInputTest {
                 RawClient.head("PUT /object/injected", "Content-Length: 1", "x-amz-meta-a: b\rSet-Cookie: c") + "x");
         assertThat(put.status()).isEqualTo(400);
         String form = FormUploadTest.form("key", "injected", "x-amz-meta-a", "b\r\nSet-Cookie: c");
-        refused(port.send("POST", "/object", form, "Content-Type", FormUploadTest.FORM_TYPE), 400, "InvalidArgument");
+        assertError(
+                port.send("POST", "/object", form, "Content-Type", FormUploadTest.FORM_TYPE), 400, "InvalidArgument");
         assertThat(port.objects.keys()).doesNotContain("injected");
     }
 
@@ -113,15 +116,15 @@ class BadInputTest {
                 "GET http://other/object/k HTTP/1.1\r\nHost: a\r\n\r\n"
             })
     void row47RejectsInvalidHosts(String request) throws IOException {
-        refused(port.send(request), 400, "InvalidRequest");
+        assertError(port.send(request), 400, "InvalidRequest");
     }
 
     @Test
     void row48RejectsOtherMethods() throws IOException {
-        refused(port.send(RawClient.head("PATCH /object/k", "Content-Length: 0")), 405, "MethodNotAllowed");
-        refused(port.send(RawClient.head("TRACE /object/k")), 405, "MethodNotAllowed");
-        refused(port.send(RawClient.head("POST /object/k", "Content-Length: 0")), 405, "MethodNotAllowed");
-        refused(port.send(RawClient.head("FOO /object/k")), 501, "NotImplemented");
+        assertError(port.send(RawClient.head("PATCH /object/k", "Content-Length: 0")), 405, "MethodNotAllowed");
+        assertError(port.send(RawClient.head("TRACE /object/k")), 405, "MethodNotAllowed");
+        assertError(port.send(RawClient.head("POST /object/k", "Content-Length: 0")), 405, "MethodNotAllowed");
+        assertError(port.send(RawClient.head("FOO /object/k")), 501, "NotImplemented");
     }
 
     @Test
@@ -140,7 +143,7 @@ class BadInputTest {
     @ParameterizedTest
     @ValueSource(strings = {"?torrent", "?lifecycle", "?versions", "?uploads", "?encryption=", "?list-type=2&acl"})
     void row49NeverServesObjectOrListingForSubresource(String query) throws IOException {
-        refused(port.get("/object/key" + query), 501, "NotImplemented");
+        assertError(port.get("/object/key" + query), 501, "NotImplemented");
         HttpResponse<String> ofBucket = port.get("/object" + query);
         assertThat(ofBucket.body()).contains("<Code>");
         assertThat(ofBucket.statusCode()).isIn(404, 501);
@@ -148,9 +151,9 @@ class BadInputTest {
 
     @Test
     void row59ChecksContentMd5() throws IOException {
-        refused(port.send("PUT", "/object/md5", "x", "Content-MD5", "not base64!"), 400, "InvalidDigest");
-        refused(port.send("PUT", "/object/md5", "x", "Content-MD5", "AAAA"), 400, "InvalidDigest");
-        refused(port.send("PUT", "/object/md5", "x", "Content-MD5", "AAAAAAAAAAAAAAAAAAAAAA=="), 400, "BadDigest");
+        assertError(port.send("PUT", "/object/md5", "x", "Content-MD5", "not base64!"), 400, "InvalidDigest");
+        assertError(port.send("PUT", "/object/md5", "x", "Content-MD5", "AAAA"), 400, "InvalidDigest");
+        assertError(port.send("PUT", "/object/md5", "x", "Content-MD5", "AAAAAAAAAAAAAAAAAAAAAA=="), 400, "BadDigest");
         assertThat(port.objects.keys()).doesNotContain("md5");
     }
 
@@ -166,10 +169,10 @@ class BadInputTest {
                             .statusCode())
                     .as(header)
                     .isEqualTo(200);
-            refused(port.send("PUT", "/object/wrong", "12345678", header, good.get(i + 1)), 400, "BadDigest");
-            refused(port.send("PUT", "/object/wrong", "12345678", header, "AAA"), 400, "BadDigest");
+            assertError(port.send("PUT", "/object/wrong", "12345678", header, good.get(i + 1)), 400, "BadDigest");
+            assertError(port.send("PUT", "/object/wrong", "12345678", header, "AAA"), 400, "BadDigest");
         }
-        refused(
+        assertError(
                 port.send(
                         "PUT",
                         "/object/wrong",
@@ -180,7 +183,7 @@ class BadInputTest {
                         sha256),
                 400,
                 "InvalidRequest");
-        refused(port.send("PUT", "/object/wrong", "x", "x-amz-checksum-md9", "AAAA"), 400, "InvalidRequest");
+        assertError(port.send("PUT", "/object/wrong", "x", "x-amz-checksum-md9", "AAAA"), 400, "InvalidRequest");
         assertThat(port.objects.keys()).doesNotContain("wrong");
     }
 
@@ -201,11 +204,11 @@ class BadInputTest {
                         .body())
                 .isEqualTo("0123456789");
         HttpResponse<String> beyond = port.get("/object/ranges", "Range", "bytes=10-");
-        refused(beyond, 416, "InvalidRange");
+        assertError(beyond, 416, "InvalidRange");
         assertThat(beyond.headers().firstValue("content-range")).contains("bytes */10");
         assertThat(beyond.body())
                 .contains("<RangeRequested>bytes=10-</RangeRequested><ActualObjectSize>10</ActualObjectSize>");
-        refused(port.get("/object/ranges", "Range", "bytes=9223372036854775808-"), 416, "InvalidRange");
+        assertError(port.get("/object/ranges", "Range", "bytes=9223372036854775808-"), 416, "InvalidRange");
     }
 
     /** AWS CRT clients start with a range request, and recognize an empty object only by the details of this error. */
@@ -213,7 +216,7 @@ class BadInputTest {
     void rangeErrorReportsThatObjectIsEmpty() throws IOException {
         port.send("PUT", "/object/empty", "");
         HttpResponse<String> empty = port.get("/object/empty", "Range", "bytes=0-8388607");
-        refused(empty, 416, "InvalidRange");
+        assertError(empty, 416, "InvalidRange");
         assertThat(empty.headers().firstValue("content-type")).contains("application/xml");
         assertThat(empty.body())
                 .contains("<RangeRequested>bytes=0-8388607</RangeRequested><ActualObjectSize>0</ActualObjectSize>");
@@ -223,19 +226,19 @@ class BadInputTest {
     void row64EvaluatesConditionalWrites() throws IOException {
         assertThat(port.send("PUT", "/object/new", "x", "If-None-Match", "*").statusCode())
                 .isEqualTo(200);
-        refused(port.send("PUT", "/object/new", "y", "If-None-Match", "*"), 412, "PreconditionFailed");
-        refused(port.send("PUT", "/object/new", "y", "If-Match", "\"other\""), 412, "PreconditionFailed");
-        refused(port.send("PUT", "/object/new", "y", "If-Match", "\"*\""), 412, "PreconditionFailed");
-        refused(port.send("DELETE", "/object/new", "", "If-Match", "\"other\""), 412, "PreconditionFailed");
+        assertError(port.send("PUT", "/object/new", "y", "If-None-Match", "*"), 412, "PreconditionFailed");
+        assertError(port.send("PUT", "/object/new", "y", "If-Match", "\"other\""), 412, "PreconditionFailed");
+        assertError(port.send("PUT", "/object/new", "y", "If-Match", "\"*\""), 412, "PreconditionFailed");
+        assertError(port.send("DELETE", "/object/new", "", "If-Match", "\"other\""), 412, "PreconditionFailed");
         String date = "Fri, 02 Jan 2026 03:04:05 GMT";
-        refused(port.send("PUT", "/object/new", "y", "If-Unmodified-Since", date), 501, "NotImplemented");
+        assertError(port.send("PUT", "/object/new", "y", "If-Unmodified-Since", date), 501, "NotImplemented");
         assertThat(port.get("/object/new").body()).isEqualTo("x");
     }
 
     @Test
     void row16RejectsBodyWithWrongHash() throws IOException {
         String empty = "e3b0c44298fc1c149afbf4c8996fb92427ae41e4649b934ca495991b7852b855";
-        refused(
+        assertError(
                 port.send("PUT", "/object/hashed", "x", "x-amz-content-sha256", empty),
                 400,
                 "XAmzContentSHA256Mismatch");
@@ -244,8 +247,8 @@ class BadInputTest {
 
     @Test
     void row74ChecksMaxKeys() throws IOException {
-        refused(port.get("/object?list-type=2&max-keys=-1"), 400, "InvalidArgument");
-        refused(port.get("/object?list-type=2&max-keys=abc"), 400, "InvalidArgument");
+        assertError(port.get("/object?list-type=2&max-keys=-1"), 400, "InvalidArgument");
+        assertError(port.get("/object?list-type=2&max-keys=abc"), 400, "InvalidArgument");
         assertThat(port.get("/object?list-type=2&max-keys=2147483648").body()).contains("<MaxKeys>1000</MaxKeys>");
         assertThat(port.get("/object?list-type=2&max-keys=0").body())
                 .contains("<KeyCount>0</KeyCount>", "<IsTruncated>false</IsTruncated>");
@@ -253,7 +256,7 @@ class BadInputTest {
 
     @Test
     void row75RejectsInvalidTokensAndEncodings() throws IOException {
-        refused(port.get("/object?list-type=2&continuation-token=garbage"), 400, "InvalidArgument");
+        assertError(port.get("/object?list-type=2&continuation-token=garbage"), 400, "InvalidArgument");
         assertThat(port.get("/object?list-type=2&continuation-token=").body())
                 .contains("<ContinuationToken></ContinuationToken>");
         port.send("PUT", "/object/other/1", "x");
@@ -263,40 +266,41 @@ class BadInputTest {
         assertThat(port.get("/object?list-type=2&prefix=other&continuation-token=" + foreign)
                         .body())
                 .contains("<Key>other/2</Key>");
-        refused(port.get("/object?list-type=2&continuation-token=" + foreign), 400, "InvalidArgument");
-        refused(port.get("/object?list-type=2&encoding-type=foo"), 400, "InvalidArgument");
-        refused(port.get("/object?list-type=3"), 400, "InvalidArgument");
+        assertError(port.get("/object?list-type=2&continuation-token=" + foreign), 400, "InvalidArgument");
+        assertError(port.get("/object?list-type=2&encoding-type=foo"), 400, "InvalidArgument");
+        assertError(port.get("/object?list-type=3"), 400, "InvalidArgument");
     }
 
     @Test
     void row76HandlesLongPrefixes() throws IOException {
-        refused(port.get("/object?list-type=2&prefix=" + "p".repeat(5000)), 400, "InvalidArgument");
+        assertError(port.get("/object?list-type=2&prefix=" + "p".repeat(5000)), 400, "InvalidArgument");
         assertThat(port.get("/object?list-type=2&prefix=" + "p".repeat(10_240)).statusCode())
                 .isEqualTo(414);
     }
 
     @Test
     void row80ReportsWhatIsMissing() throws IOException {
-        refused(port.get("/missing/key"), 404, "NoSuchBucket");
-        refused(port.send("PUT", "/missing/key", "x"), 404, "NoSuchBucket");
-        refused(port.get("/object/missing"), 404, "NoSuchKey");
-        refused(port.get("/object/key?versionId=abc"), 400, "InvalidArgument");
-        refused(port.send("DELETE", "/missing", ""), 404, "NoSuchBucket");
-        refused(port.get("/missing?versioning"), 404, "NoSuchBucket");
+        assertError(port.get("/missing/key"), 404, "NoSuchBucket");
+        assertError(port.send("PUT", "/missing/key", "x"), 404, "NoSuchBucket");
+        assertError(port.get("/object/missing"), 404, "NoSuchKey");
+        assertError(port.get("/object/key?versionId=abc"), 400, "InvalidArgument");
+        assertError(port.send("DELETE", "/missing", ""), 404, "NoSuchBucket");
+        assertError(port.get("/missing?versioning"), 404, "NoSuchBucket");
     }
 
     @Test
     void rejectsUploadsThatWouldBeStoredIncorrectly() throws IOException {
-        refused(port.send("PUT", "/object/odd", "x", "x-amz-server-side-encryption", "aws:kms"), 501, "NotImplemented");
-        refused(port.send("PUT", "/object/odd", "x", "x-amz-acl", "aws-exec-read"), 400, "InvalidArgument");
+        assertError(
+                port.send("PUT", "/object/odd", "x", "x-amz-server-side-encryption", "aws:kms"), 501, "NotImplemented");
+        assertError(port.send("PUT", "/object/odd", "x", "x-amz-acl", "aws-exec-read"), 400, "InvalidArgument");
         assertThat(port.objects.keys()).doesNotContain("odd");
     }
 
     @Test
     void row78RejectsCopiesThatChangeNothing() throws IOException {
         port.send("PUT", "/object/self", "x");
-        refused(port.send("PUT", "/object/self", "", "x-amz-copy-source", "/object/self"), 400, "InvalidRequest");
-        refused(copyOntoItself("GLACIER"), 400, "InvalidStorageClass");
+        assertError(port.send("PUT", "/object/self", "", "x-amz-copy-source", "/object/self"), 400, "InvalidRequest");
+        assertError(copyOntoItself("GLACIER"), 400, "InvalidStorageClass");
         assertThat(copyOntoItself("STANDARD").body()).contains("<CopyObjectResult");
         assertThat(port.get("/object/self").body()).isEqualTo("x");
         for (String source : List.of("self", "/object/", "/object/self?versionId=x", "/object/%zz")) {
@@ -304,7 +308,7 @@ class BadInputTest {
                             .statusCode())
                     .isEqualTo(400);
         }
-        refused(port.send("PUT", "/object/odd", "", "x-amz-copy-source", "/missing/self"), 404, "NoSuchBucket");
+        assertError(port.send("PUT", "/object/odd", "", "x-amz-copy-source", "/missing/self"), 404, "NoSuchBucket");
     }
 
     private static HttpResponse<String> copyOntoItself(String storageClass) throws IOException {
@@ -314,10 +318,10 @@ class BadInputTest {
 
     @Test
     void rejectsTagsOverTheLimits() throws IOException {
-        refused(port.send("PUT", "/object/odd", "x", "x-amz-tagging", "a=1&a=2"), 400, "InvalidArgument");
-        refused(port.send("PUT", "/object/odd", "x", "x-amz-tagging", "k".repeat(129) + "=1"), 400, "InvalidTag");
-        refused(port.send("PUT", "/object/odd", "x", "x-amz-tagging", "a=" + "v".repeat(257)), 400, "InvalidTag");
-        refused(port.send("PUT", "/object/odd", "x", "x-amz-tagging", "a&b&c&d&e&f&g&h&i&j&k"), 400, "BadRequest");
+        assertError(port.send("PUT", "/object/odd", "x", "x-amz-tagging", "a=1&a=2"), 400, "InvalidArgument");
+        assertError(port.send("PUT", "/object/odd", "x", "x-amz-tagging", "k".repeat(129) + "=1"), 400, "InvalidTag");
+        assertError(port.send("PUT", "/object/odd", "x", "x-amz-tagging", "a=" + "v".repeat(257)), 400, "InvalidTag");
+        assertError(port.send("PUT", "/object/odd", "x", "x-amz-tagging", "a&b&c&d&e&f&g&h&i&j&k"), 400, "BadRequest");
         assertThat(port.objects.keys()).doesNotContain("odd");
     }
 

@@ -41,15 +41,15 @@ class BucketConfigTest {
 
     @Test
     void keepsTagsUntilTheyAreDeleted() throws IOException {
-        refused(port.get("/object?tagging"), 404, "NoSuchTagSet");
+        assertError(port.get("/object?tagging"), 404, "NoSuchTagSet");
         assertThat(put("/object?tagging", tagging(50)).statusCode()).isEqualTo(204);
         assertThat(port.get("/object?tagging").body()).contains("<Tag><Key>k49</Key><Value>v</Value></Tag>");
-        refused(put("/object?tagging", tagging(51)), 400, "InvalidTag");
-        refused(put("/object?tagging", "<Tagging/>"), 400, "MalformedXML");
+        assertError(put("/object?tagging", tagging(51)), 400, "InvalidTag");
+        assertError(put("/object?tagging", "<Tagging/>"), 400, "MalformedXML");
         assertThat(port.send("DELETE", "/object?tagging", "").statusCode()).isEqualTo(204);
-        refused(port.get("/object?tagging"), 404, "NoSuchTagSet");
-        refused(put("/missing?tagging", tagging(1)), 404, "NoSuchBucket");
-        refused(
+        assertError(port.get("/object?tagging"), 404, "NoSuchTagSet");
+        assertError(put("/missing?tagging", tagging(1)), 404, "NoSuchBucket");
+        assertError(
                 port.send("PUT", "/object?tagging", tagging(1), "Content-MD5", "AAAAAAAAAAAAAAAAAAAAAA=="),
                 400,
                 "BadDigest");
@@ -104,21 +104,21 @@ class BucketConfigTest {
         String requester = "<RequestPaymentConfiguration><Payer>Requester</Payer></RequestPaymentConfiguration>";
         assertThat(put("/object?requestPayment", requester).statusCode()).isEqualTo(200);
         assertThat(port.get("/object?requestPayment").body()).contains("<Payer>Requester</Payer>");
-        refused(put("/object?requestPayment", requester.replace("Requester<", "Nobody<")), 400, "MalformedXML");
+        assertError(put("/object?requestPayment", requester.replace("Requester<", "Nobody<")), 400, "MalformedXML");
     }
 
     @Test
     void keepsCorsRulesUntilTheyAreDeleted() throws IOException {
-        refused(port.get("/object?cors"), 404, "NoSuchCORSConfiguration");
+        assertError(port.get("/object?cors"), 404, "NoSuchCORSConfiguration");
         String rules = "<CORSConfiguration><CORSRule><AllowedMethod>GET</AllowedMethod>"
                 + "<AllowedOrigin>*</AllowedOrigin></CORSRule></CORSConfiguration>";
         assertThat(put("/object?cors", rules).statusCode()).isEqualTo(200);
         assertThat(port.get("/object?cors").body())
                 .contains("<AllowedMethod>GET</AllowedMethod><AllowedOrigin>*</AllowedOrigin>");
-        refused(put("/object?cors", rules.replace(">*<", ">*.*<")), 400, "InvalidRequest");
-        refused(put("/object?cors", rules.replace(">*<", ">a&#10;b<")), 400, "InvalidArgument");
+        assertError(put("/object?cors", rules.replace(">*<", ">*.*<")), 400, "InvalidRequest");
+        assertError(put("/object?cors", rules.replace(">*<", ">a&#10;b<")), 400, "InvalidArgument");
         assertThat(port.send("DELETE", "/object?cors", "").statusCode()).isEqualTo(204);
-        refused(port.get("/object?cors"), 404, "NoSuchCORSConfiguration");
+        assertError(port.get("/object?cors"), 404, "NoSuchCORSConfiguration");
     }
 
     private static String configuration(String elements) {
@@ -132,23 +132,24 @@ class BucketConfigTest {
         assertThat(port.get("/tagged?tagging").body()).contains("<Tag><Key>team</Key><Value>a &amp; b</Value></Tag>");
         assertThat(put("/tagged", tags).statusCode()).isEqualTo(200);
         assertThat(put("/tagged", "").statusCode()).isEqualTo(200);
-        refused(put("/tagged", tags.replace("team", "other")), 409, "BucketAlreadyOwnedByYou");
+        assertError(put("/tagged", tags.replace("team", "other")), 409, "BucketAlreadyOwnedByYou");
 
         assertThat(put("/untagged", configuration("<Tags/>")).statusCode()).isEqualTo(200);
-        refused(port.get("/untagged?tagging"), 404, "NoSuchTagSet");
-        refused(put("/never", configuration("<Tags>" + tags(51) + "</Tags>")), 400, "InvalidTag");
-        refused(port.get("/never"), 404, "NoSuchBucket");
+        assertError(port.get("/untagged?tagging"), 404, "NoSuchTagSet");
+        assertError(put("/never", configuration("<Tags>" + tags(51) + "</Tags>")), 400, "InvalidTag");
+        assertError(port.get("/never"), 404, "NoSuchBucket");
     }
 
     @Test
     void rejectsUnsupportedBucketTypes() throws IOException {
         for (String more :
                 new String[] {"<Bucket><Type>Directory</Type></Bucket>", "<Location><Name>az</Name></Location>"}) {
-            refused(put("/another", configuration(more)), 501, "NotImplemented");
+            assertError(put("/another", configuration(more)), 501, "NotImplemented");
         }
-        refused(put("/another", configuration("<X>1</X>")), 400, "MalformedXML");
-        refused(port.send("PUT", "/another", "", "x-amz-bucket-object-lock-enabled", "maybe"), 400, "InvalidArgument");
-        refused(port.get("/another"), 404, "NoSuchBucket");
+        assertError(put("/another", configuration("<X>1</X>")), 400, "MalformedXML");
+        assertError(
+                port.send("PUT", "/another", "", "x-amz-bucket-object-lock-enabled", "maybe"), 400, "InvalidArgument");
+        assertError(port.get("/another"), 404, "NoSuchBucket");
     }
 
     @Test
@@ -159,7 +160,7 @@ class BucketConfigTest {
         assertThat(again.statusCode()).isEqualTo(200);
         assertThat(again.headers().firstValue("location")).contains("/again");
         assertThat(port.get("/again/key").body()).isEqualTo("x");
-        refused(
+        assertError(
                 port.send("PUT", "/again", "", "x-amz-object-ownership", "ObjectWriter"),
                 409,
                 "BucketAlreadyOwnedByYou");
@@ -167,7 +168,7 @@ class BucketConfigTest {
         String[] open = {"x-amz-object-ownership", "ObjectWriter", "x-amz-acl", "public-read"};
         assertThat(port.send("PUT", "/again-open", "", open).statusCode()).isEqualTo(200);
         assertThat(port.send("PUT", "/again-open", "", open).statusCode()).isEqualTo(200);
-        refused(put("/again-open", ""), 409, "BucketAlreadyOwnedByYou");
+        assertError(put("/again-open", ""), 409, "BucketAlreadyOwnedByYou");
         assertThat(port.get("/again-open?acl").body()).contains("AllUsers");
     }
 
@@ -176,7 +177,7 @@ class BucketConfigTest {
         try (TestPort elsewhere =
                 new TestPort(S3Endpoint.Access.open(java.time.Clock.systemUTC()), "flare.s3.region = eu-west-1\n")) {
             assertThat(elsewhere.send("PUT", "/again", "").statusCode()).isEqualTo(200);
-            refused(elsewhere.send("PUT", "/again", ""), 409, "BucketAlreadyOwnedByYou");
+            assertError(elsewhere.send("PUT", "/again", ""), 409, "BucketAlreadyOwnedByYou");
         }
     }
 
@@ -191,15 +192,15 @@ class BucketConfigTest {
                         .body())
                 .contains("<Name>b-two</Name>")
                 .doesNotContain("<Name>b-one</Name>", "ContinuationToken");
-        refused(port.get("/?continuation-token=" + token), 400, "InvalidArgument");
-        refused(port.get("/?max-buckets=0"), 400, "InvalidArgument");
+        assertError(port.get("/?continuation-token=" + token), 400, "InvalidArgument");
+        assertError(port.get("/?max-buckets=0"), 400, "InvalidArgument");
         assertThat(port.get("/?bucket-region=us-east-1").body()).contains("<Name>object</Name>");
         assertThat(port.get("/?bucket-region=eu-west-1").body())
                 .contains("<Buckets>")
                 .doesNotContain("<Name>");
     }
 
-    private static void refused(HttpResponse<String> response, int status, String code) {
+    private static void assertError(HttpResponse<String> response, int status, String code) {
         assertThat(response.body()).contains("<Code>" + code + "</Code>");
         assertThat(response.statusCode()).isEqualTo(status);
     }

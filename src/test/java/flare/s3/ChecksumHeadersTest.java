@@ -31,27 +31,27 @@ class ChecksumHeadersTest {
     @Test
     void storesAndReturnsDeclaredChecksum() throws IOException {
         HttpResponse<String> put = port.send("PUT", "/object/kept", BODY, "x-amz-checksum-crc32", CRC32);
-        said(put, CRC32);
+        assertChecksum(put, CRC32);
         assertThat(port.get("/object/kept").headers().map()).doesNotContainKey("x-amz-checksum-crc32");
-        said(port.get("/object/kept", MODE, "ENABLED"), CRC32);
-        said(port.send("HEAD", "/object/kept", "", MODE, "ENABLED"), CRC32);
-        said(port.get("/object/kept?partNumber=1", MODE, "ENABLED"), CRC32);
-        said(port.get("/object/kept", MODE, "ENABLED", "Range", "bytes=0-8"), CRC32);
-        said(port.get("/object/kept", MODE, "ENABLED", "Range", "bytes=0-"), CRC32);
+        assertChecksum(port.get("/object/kept", MODE, "ENABLED"), CRC32);
+        assertChecksum(port.send("HEAD", "/object/kept", "", MODE, "ENABLED"), CRC32);
+        assertChecksum(port.get("/object/kept?partNumber=1", MODE, "ENABLED"), CRC32);
+        assertChecksum(port.get("/object/kept", MODE, "ENABLED", "Range", "bytes=0-8"), CRC32);
+        assertChecksum(port.get("/object/kept", MODE, "ENABLED", "Range", "bytes=0-"), CRC32);
         assertThat(port.get("/object/kept", MODE, "ENABLED", "Range", "bytes=0-3")
                         .headers()
                         .map())
                 .doesNotContainKey("x-amz-checksum-crc32");
-        refused(port.get("/object/kept", MODE, "ON"), 400, "InvalidArgument");
+        assertError(port.get("/object/kept", MODE, "ON"), 400, "InvalidArgument");
         assertThat(port.get("/object?list-type=2&prefix=kept").body())
                 .contains("<ChecksumAlgorithm>CRC32</ChecksumAlgorithm><ChecksumType>FULL_OBJECT</ChecksumType>");
     }
 
     @Test
     void computesChecksumIfOnlyAlgorithmIsGiven() throws IOException {
-        said(port.send("PUT", "/object/named", BODY, "x-amz-checksum-algorithm", "crc32"), CRC32);
-        refused(port.send("PUT", "/object/wrong", BODY, "x-amz-checksum-algorithm", "md9"), 400, "InvalidRequest");
-        refused(
+        assertChecksum(port.send("PUT", "/object/named", BODY, "x-amz-checksum-algorithm", "crc32"), CRC32);
+        assertError(port.send("PUT", "/object/wrong", BODY, "x-amz-checksum-algorithm", "md9"), 400, "InvalidRequest");
+        assertError(
                 port.send(
                         "PUT",
                         "/object/wrong",
@@ -62,16 +62,16 @@ class ChecksumHeadersTest {
                         CRC32),
                 400,
                 "InvalidRequest");
-        refused(port.send("PUT", "/object/wrong", BODY, "x-amz-checksum-type", "COMPOSITE"), 400, "InvalidRequest");
+        assertError(port.send("PUT", "/object/wrong", BODY, "x-amz-checksum-type", "COMPOSITE"), 400, "InvalidRequest");
         assertThat(port.objects.keys()).doesNotContain("wrong");
     }
 
     @Test
     void requiresChecksumToMatchSdkAlgorithm() throws IOException {
         String sdk = "x-amz-sdk-checksum-algorithm";
-        said(port.send("PUT", "/object/sdk", BODY, sdk, "CRC32", "x-amz-checksum-crc32", CRC32), CRC32);
-        refused(port.send("PUT", "/object/wrong", BODY, sdk, "CRC32"), 400, "InvalidRequest");
-        refused(
+        assertChecksum(port.send("PUT", "/object/sdk", BODY, sdk, "CRC32", "x-amz-checksum-crc32", CRC32), CRC32);
+        assertError(port.send("PUT", "/object/wrong", BODY, sdk, "CRC32"), 400, "InvalidRequest");
+        assertError(
                 port.send("PUT", "/object/wrong", BODY, sdk, "SHA256", "x-amz-checksum-crc32", CRC32),
                 400,
                 "BadDigest");
@@ -82,16 +82,16 @@ class ChecksumHeadersTest {
     void storesChecksumFromTrailer() throws IOException {
         RawClient.Response put = chunked("x-amz-checksum-crc32", "x-amz-checksum-crc32:" + CRC32 + "\r\n");
         assertThat(put.status()).isEqualTo(200);
-        said(port.get("/object/trailed", MODE, "ENABLED"), CRC32);
+        assertChecksum(port.get("/object/trailed", MODE, "ENABLED"), CRC32);
     }
 
     @Test
     void row24And25RejectInvalidTrailers() throws IOException {
-        refused(chunked("x-amz-checksum-crc32", "x-amz-checksum-crc32:AAAAAA==\r\n"), 400, "BadDigest");
-        refused(chunked("x-amz-checksum-crc32", ""), 400, "MalformedTrailerError");
-        refused(chunked("", "x-amz-checksum-crc32:" + CRC32 + "\r\n"), 400, "MalformedTrailerError");
-        refused(chunked("x-amz-checksum-md9", "x-amz-checksum-md9:AAAA\r\n"), 400, "InvalidRequest");
-        refused(
+        assertError(chunked("x-amz-checksum-crc32", "x-amz-checksum-crc32:AAAAAA==\r\n"), 400, "BadDigest");
+        assertError(chunked("x-amz-checksum-crc32", ""), 400, "MalformedTrailerError");
+        assertError(chunked("", "x-amz-checksum-crc32:" + CRC32 + "\r\n"), 400, "MalformedTrailerError");
+        assertError(chunked("x-amz-checksum-md9", "x-amz-checksum-md9:AAAA\r\n"), 400, "InvalidRequest");
+        assertError(
                 port.send("PUT", "/object/wrong", BODY, "x-amz-trailer", "x-amz-checksum-crc32"),
                 400,
                 "MalformedTrailerError");
@@ -104,9 +104,9 @@ class ChecksumHeadersTest {
         assertThat(port.send("POST", "/object", form, "Content-Type", FormUploadTest.FORM_TYPE)
                         .statusCode())
                 .isEqualTo(204);
-        said(port.get("/object/formed", MODE, "ENABLED"), crc32(FormUploadTest.CONTENT));
+        assertChecksum(port.get("/object/formed", MODE, "ENABLED"), crc32(FormUploadTest.CONTENT));
         String wrong = FormUploadTest.form("key", "wrong", "x-amz-checksum-crc32", CRC32);
-        refused(port.send("POST", "/object", wrong, "Content-Type", FormUploadTest.FORM_TYPE), 400, "BadDigest");
+        assertError(port.send("POST", "/object", wrong, "Content-Type", FormUploadTest.FORM_TYPE), 400, "BadDigest");
         assertThat(port.objects.keys()).doesNotContain("wrong");
     }
 
@@ -128,18 +128,18 @@ class ChecksumHeadersTest {
                 + "\r\n" + body);
     }
 
-    private static void said(HttpResponse<String> response, String crc32) {
+    private static void assertChecksum(HttpResponse<String> response, String crc32) {
         assertThat(response.statusCode()).isBetween(200, 206);
         assertThat(response.headers().firstValue("x-amz-checksum-crc32")).contains(crc32);
         assertThat(response.headers().firstValue("x-amz-checksum-type")).contains("FULL_OBJECT");
     }
 
-    private static void refused(HttpResponse<String> response, int status, String code) {
+    private static void assertError(HttpResponse<String> response, int status, String code) {
         assertThat(response.body()).contains("<Code>" + code + "</Code>");
         assertThat(response.statusCode()).isEqualTo(status);
     }
 
-    private static void refused(RawClient.Response response, int status, String code) {
+    private static void assertError(RawClient.Response response, int status, String code) {
         assertThat(response.body()).contains("<Code>" + code + "</Code>");
         assertThat(response.status()).isEqualTo(status);
     }

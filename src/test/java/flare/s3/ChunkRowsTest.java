@@ -2,7 +2,7 @@ package flare.s3;
 
 import static flare.s3.SignedClient.with;
 import static flare.s3.SignedClient.without;
-import static flare.s3.SignedPort.refused;
+import static flare.s3.SignedPort.assertError;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import flare.s3.SignedClient.Chunked;
@@ -61,8 +61,8 @@ class ChunkRowsTest {
         return port.client.chunked(TARGET, Payload.UNSIGNED_CHUNKS_WITH_TRAILER, OBJECT, CHUNK, CRC);
     }
 
-    private static void refusedUpload(Chunked upload, int status, String code) throws IOException {
-        port.refusedAndUnchanged(port.client.send(upload), status, code);
+    private static void assertUploadRejected(Chunked upload, int status, String code) throws IOException {
+        port.assertErrorAndUnchanged(port.client.send(upload), status, code);
     }
 
     @Test
@@ -82,11 +82,11 @@ class ChunkRowsTest {
             String second = upload.pieces().get(1);
             int at = second.indexOf("chunk-signature=") + "chunk-signature=".length();
             char other = second.charAt(at) == 'a' ? 'b' : 'a';
-            refusedUpload(
+            assertUploadRejected(
                     upload.with(1, second.substring(0, at) + other + second.substring(at + 1)),
                     403,
                     "SignatureDoesNotMatch");
-            refusedUpload(upload.with(1, second.replace("0123", "0124")), 403, "SignatureDoesNotMatch");
+            assertUploadRejected(upload.with(1, second.replace("0123", "0124")), 403, "SignatureDoesNotMatch");
         }
     }
 
@@ -95,26 +95,27 @@ class ChunkRowsTest {
         for (Chunked upload : List.of(signed(), signedTrailer())) {
             Chunked swapped = upload.with(0, upload.pieces().get(1))
                     .with(1, upload.pieces().get(0));
-            refusedUpload(swapped, 403, "SignatureDoesNotMatch");
-            refusedUpload(upload.with(1, upload.pieces().get(0)), 403, "SignatureDoesNotMatch");
+            assertUploadRejected(swapped, 403, "SignatureDoesNotMatch");
+            assertUploadRejected(upload.with(1, upload.pieces().get(0)), 403, "SignatureDoesNotMatch");
         }
         Chunked other = port.client.chunked("/object/other", Payload.SIGNED_CHUNKS, OBJECT, CHUNK, Map.of());
-        refusedUpload(signed().with(0, other.pieces().get(0)), 403, "SignatureDoesNotMatch");
+        assertUploadRejected(signed().with(0, other.pieces().get(0)), 403, "SignatureDoesNotMatch");
     }
 
     @Test
     void row19RejectsBodyWithoutLastChunk() throws IOException {
-        refusedUpload(signed().without(3).without(4), 400, "IncompleteBody");
+        assertUploadRejected(signed().without(3).without(4), 400, "IncompleteBody");
         Chunked upload = unsignedTrailer();
-        refusedUpload(upload.without(3).without(4).without(5), 400, "IncompleteBody");
-        refusedUpload(upload.without(5), 400, "IncompleteBody");
+        assertUploadRejected(upload.without(3).without(4).without(5), 400, "IncompleteBody");
+        assertUploadRejected(upload.without(5), 400, "IncompleteBody");
     }
 
     @Test
     void row20RejectsWrongDecodedLength() throws IOException {
-        refusedUpload(signed().without(2), 400, "IncompleteBody");
+        assertUploadRejected(signed().without(2), 400, "IncompleteBody");
         Chunked longer = unsignedTrailer();
-        refusedUpload(longer.with(2, longer.pieces().get(2) + longer.pieces().get(2)), 400, "IncompleteBody");
+        assertUploadRejected(
+                longer.with(2, longer.pieces().get(2) + longer.pieces().get(2)), 400, "IncompleteBody");
     }
 
     @Test
@@ -127,7 +128,7 @@ class ChunkRowsTest {
                 Payload.SIGNED_CHUNKS,
                 SignedPort.NOW);
         assertThat(SignedClient.authorization(unannounced)).isNotEqualTo(authorization);
-        refusedUpload(new Chunked(unannounced, signed().pieces()), 411, "MissingContentLength");
+        assertUploadRejected(new Chunked(unannounced, signed().pieces()), 411, "MissingContentLength");
     }
 
     /** CVE-2025-31489 in another object store: the header signature of such requests was not verified. */
@@ -136,13 +137,13 @@ class ChunkRowsTest {
         Chunked upload = unsignedTrailer();
         String authorization = SignedClient.authorization(upload.request());
         String forged = authorization.replaceAll("Signature=.*", "Signature=" + "0".repeat(64));
-        refusedUpload(
+        assertUploadRejected(
                 new Chunked(with(upload.request(), "authorization", forged), upload.pieces()),
                 403,
                 "SignatureDoesNotMatch");
         WireRequest elsewhere =
                 new WireRequest("PUT", "/object/precious2", "", upload.request().headers());
-        refusedUpload(new Chunked(elsewhere, upload.pieces()), 403, "SignatureDoesNotMatch");
+        assertUploadRejected(new Chunked(elsewhere, upload.pieces()), 403, "SignatureDoesNotMatch");
     }
 
     /** GHSA-9c4q-hq6p-c237: a credential in the query let unsigned chunks bypass authentication. */
@@ -158,7 +159,7 @@ class ChunkRowsTest {
                     TARGET,
                     query,
                     without(upload.request(), "authorization").headers());
-            refusedUpload(new Chunked(request, upload.pieces()), 400, "AuthorizationQueryParametersError");
+            assertUploadRejected(new Chunked(request, upload.pieces()), 400, "AuthorizationQueryParametersError");
         }
     }
 
@@ -166,26 +167,27 @@ class ChunkRowsTest {
     void row24RejectsWrongChecksumInTrailer() throws IOException {
         Map<String, String> wrong = Map.of("x-amz-checksum-crc32", "AAAAAA==");
         for (Payload payload : List.of(Payload.SIGNED_CHUNKS_WITH_TRAILER, Payload.UNSIGNED_CHUNKS_WITH_TRAILER)) {
-            refusedUpload(port.client.chunked(TARGET, payload, OBJECT, CHUNK, wrong), 400, "BadDigest");
+            assertUploadRejected(port.client.chunked(TARGET, payload, OBJECT, CHUNK, wrong), 400, "BadDigest");
         }
     }
 
     @Test
     void row25RejectsMissingOrUndeclaredTrailer() throws IOException {
         Chunked upload = unsignedTrailer();
-        refusedUpload(upload.without(4), 400, "MalformedTrailerError");
-        refusedUpload(upload.with(4, "x-amz-checksum-sha1:AAAA\r\n"), 400, "MalformedTrailerError");
-        refusedUpload(upload.with(4, upload.pieces().get(4) + upload.pieces().get(4)), 400, "MalformedTrailerError");
-        refusedUpload(signed().with(4, "x-amz-checksum-crc32:AAAAAA==\r\n\r\n"), 400, "MalformedTrailerError");
+        assertUploadRejected(upload.without(4), 400, "MalformedTrailerError");
+        assertUploadRejected(upload.with(4, "x-amz-checksum-sha1:AAAA\r\n"), 400, "MalformedTrailerError");
+        assertUploadRejected(
+                upload.with(4, upload.pieces().get(4) + upload.pieces().get(4)), 400, "MalformedTrailerError");
+        assertUploadRejected(signed().with(4, "x-amz-checksum-crc32:AAAAAA==\r\n\r\n"), 400, "MalformedTrailerError");
     }
 
     @Test
     void row26RejectsTrailerWithoutSignature() throws IOException {
         Chunked upload = signedTrailer();
-        refusedUpload(upload.without(5), 403, "SignatureDoesNotMatch");
-        refusedUpload(
+        assertUploadRejected(upload.without(5), 403, "SignatureDoesNotMatch");
+        assertUploadRejected(
                 upload.with(5, "x-amz-trailer-signature:" + "0".repeat(64) + "\r\n"), 403, "SignatureDoesNotMatch");
-        refusedUpload(upload.with(4, "x-amz-checksum-crc32:AAAAAA==\r\n"), 403, "SignatureDoesNotMatch");
+        assertUploadRejected(upload.with(4, "x-amz-checksum-crc32:AAAAAA==\r\n"), 403, "SignatureDoesNotMatch");
     }
 
     @ParameterizedTest
@@ -203,9 +205,9 @@ class ChunkRowsTest {
                 "5;name=value",
                 "5;chunk-signature"
             })
-    void row27RefusesAChunkSizeThatIsNone(String size) throws IOException {
+    void row27RejectsInvalidChunkSize(String size) throws IOException {
         Chunked upload = unsignedTrailer();
-        refusedUpload(upload.with(0, size + "\r\nhello\r\n"), 400, "InvalidRequest");
+        assertUploadRejected(upload.with(0, size + "\r\nhello\r\n"), 400, "InvalidRequest");
     }
 
     @Test
@@ -220,7 +222,7 @@ class ChunkRowsTest {
             } catch (IOException closed) {
                 assertThat(closed).hasMessageMatching("(?i).*(reset|broken pipe|abort).*");
             }
-            refused(raw.response(), 400, "InvalidRequest");
+            assertError(raw.response(), 400, "InvalidRequest");
         }
         assertThat(port.client.get(TARGET).body()).isEqualTo("precious");
     }

@@ -55,7 +55,7 @@ class CopySourceTest {
             assertThatThrownBy(() -> CopySource.parse(header))
                     .isInstanceOfSatisfying(
                             FlareException.class,
-                            refusal -> assertThat(refusal.fault()).isEqualTo(Fault.INVALID_ARGUMENT));
+                            error -> assertThat(error.fault()).isEqualTo(Fault.INVALID_ARGUMENT));
             return;
         }
         assertThat(CopySource.parse(header))
@@ -96,8 +96,8 @@ class CopySourceTest {
     @ParameterizedTest
     @ValueSource(strings = {"x-amz-copy-source", "X-Amz-Copy-Source"})
     void copiesFromASourceInTheQuery(String parameter) throws IOException {
-        HttpResponse<String> answer = port.send("PUT", "/object/presigned?" + parameter + "=object%2Fa%2520b", "");
-        assertThat(answer.body()).contains("<CopyObjectResult");
+        HttpResponse<String> response = port.send("PUT", "/object/presigned?" + parameter + "=object%2Fa%2520b", "");
+        assertThat(response.body()).contains("<CopyObjectResult");
         assertThat(port.get("/object/presigned").body()).isEqualTo("spaced");
     }
 }

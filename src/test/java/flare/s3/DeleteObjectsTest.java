@@ -72,12 +72,13 @@ class DeleteObjectsTest {
     void requiresValidDigest() throws IOException {
         put("digest/a");
         String document = document("<Object><Key>digest/a</Key></Object>");
-        refused(port.send("POST", "/object?delete", document), 400, "InvalidRequest");
-        refused(
+        assertError(port.send("POST", "/object?delete", document), 400, "InvalidRequest");
+        assertError(
                 port.send("POST", "/object?delete", document, "Content-MD5", "AAAAAAAAAAAAAAAAAAAAAA=="),
                 400,
                 "BadDigest");
-        refused(port.send("POST", "/object?delete", document, "x-amz-checksum-crc32", "AAAAAA=="), 400, "BadDigest");
+        assertError(
+                port.send("POST", "/object?delete", document, "x-amz-checksum-crc32", "AAAAAA=="), 400, "BadDigest");
         assertThat(port.get("/object/digest/a").statusCode()).isEqualTo(200);
         String sha256 = Base64.getEncoder().encodeToString(digest("SHA-256", document));
         assertThat(port.send("POST", "/object?delete", document, "x-amz-checksum-sha256", sha256)
@@ -88,19 +89,19 @@ class DeleteObjectsTest {
 
     @Test
     void rejectsEmptyOrOversizedListsAndUnknownElements() throws IOException {
-        refused(delete(""), 400, "MalformedXML");
-        refused(delete("<Object><Key>k</Key></Object>".repeat(1001)), 400, "MalformedXML");
+        assertError(delete(""), 400, "MalformedXML");
+        assertError(delete("<Object><Key>k</Key></Object>".repeat(1001)), 400, "MalformedXML");
         assertThat(delete("<Object><Key>k</Key></Object>".repeat(1000)).statusCode())
                 .isEqualTo(200);
-        refused(delete("<Object></Object>"), 400, "MalformedXML");
-        refused(delete("<Object><Key>k</Key><Key>l</Key></Object>"), 400, "MalformedXML");
-        refused(delete("<Object><Key>k</Key></Object><Unknown/>"), 400, "MalformedXML");
-        refused(delete("<Object><Key>k</Key><Size>1</Size></Object>"), 501, "NotImplemented");
+        assertError(delete("<Object></Object>"), 400, "MalformedXML");
+        assertError(delete("<Object><Key>k</Key><Key>l</Key></Object>"), 400, "MalformedXML");
+        assertError(delete("<Object><Key>k</Key></Object><Unknown/>"), 400, "MalformedXML");
+        assertError(delete("<Object><Key>k</Key><Size>1</Size></Object>"), 501, "NotImplemented");
         assertThat(delete("<Object><Key>k</Key><VersionId>v</VersionId></Object>")
                         .body())
                 .contains("<VersionId>v</VersionId><Code>InvalidArgument</Code>");
-        refused(post("<!DOCTYPE Delete><Delete/>"), 400, "MalformedXML");
-        refused(post("<Delete>" + " ".repeat(2 << 20) + "</Delete>"), 400, "EntityTooLarge");
+        assertError(post("<!DOCTYPE Delete><Delete/>"), 400, "MalformedXML");
+        assertError(post("<Delete>" + " ".repeat(2 << 20) + "</Delete>"), 400, "EntityTooLarge");
     }
 
     /** A failed delete does not affect the other keys, and its error reveals no server internals. */
@@ -127,10 +128,10 @@ class DeleteObjectsTest {
     }
 
     static List<RuntimeException> reportsFailureDetailsOnlyInTheLog() {
-        FlareException refusal = new FlareException(Fault.INTERNAL, "/secret/disk is on fire");
+        FlareException error = new FlareException(Fault.INTERNAL, "/secret/disk is on fire");
         return List.of(
-                refusal,
-                new CompletionException(new CompletionException(refusal)),
+                error,
+                new CompletionException(new CompletionException(error)),
                 new IllegalStateException("/secret/disk is gone"));
     }
 
@@ -152,7 +153,7 @@ class DeleteObjectsTest {
         return port.send("POST", "/object?delete", document, "Content-MD5", md5);
     }
 
-    private static void refused(HttpResponse<String> response, int status, String code) {
+    private static void assertError(HttpResponse<String> response, int status, String code) {
         assertThat(response.body()).contains("<Code>" + code + "</Code>");
         assertThat(response.statusCode()).isEqualTo(status);
     }

@@ -1,6 +1,6 @@
 package flare.s3;
 
-import static flare.s3.SignedPort.refused;
+import static flare.s3.SignedPort.assertError;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.management.ThreadMXBean;
@@ -63,7 +63,7 @@ class DocumentRowsTest {
     }
 
     private static void malformed(RawClient.Response response) throws IOException {
-        refused(response, 400, "MalformedXML");
+        assertError(response, 400, "MalformedXML");
         assertThat(port.get("/object/precious").body()).isEqualTo("precious");
     }
 
@@ -127,8 +127,8 @@ class DocumentRowsTest {
             try {
                 XmlElement.parse(document, "Delete");
                 throw new AssertionError("the bomb was taken");
-            } catch (FlareException refusal) {
-                assertThat(refusal.fault()).isEqualTo(Fault.MALFORMED_XML);
+            } catch (FlareException error) {
+                assertThat(error.fault()).isEqualTo(Fault.MALFORMED_XML);
             }
             leastNanos = Math.min(leastNanos, threads.getCurrentThreadCpuTime() - nanos);
             leastBytes = Math.min(leastBytes, threads.getCurrentThreadAllocatedBytes() - bytes);
@@ -163,7 +163,7 @@ class DocumentRowsTest {
     void row67RejectsOversizedDocumentWithOrWithoutLength() throws IOException {
         RawClient.Response announced = port.send(RawClient.head(
                 "POST /object?delete", "Content-Length: 1073741824", "Content-MD5: AAAAAAAAAAAAAAAAAAAAAA=="));
-        refused(announced, 400, "EntityTooLarge");
+        assertError(announced, 400, "EntityTooLarge");
         try (RawClient raw = port.connect()) {
             raw.send(RawClient.head(
                     "POST /object?delete", "Transfer-Encoding: chunked", "Content-MD5: AAAAAAAAAAAAAAAAAAAAAA=="));
@@ -172,7 +172,7 @@ class DocumentRowsTest {
             for (int i = 0; i < 33; i++) {
                 raw.send(piece);
             }
-            refused(raw.response(), 400, "EntityTooLarge");
+            assertError(raw.response(), 400, "EntityTooLarge");
         }
         assertThat(port.get("/object/precious").body()).isEqualTo("precious");
     }
@@ -192,13 +192,13 @@ class DocumentRowsTest {
         String document = "<Delete>" + NAMED + "</Delete>";
         RawClient.Response response =
                 port.send(RawClient.head("POST /object?delete", "Content-Length: " + document.length()) + document);
-        refused(response, 400, "InvalidRequest");
+        assertError(response, 400, "InvalidRequest");
         RawClient.Response other = port.send(RawClient.head(
                         "POST /object?delete",
                         "Content-Length: " + document.length(),
                         "Content-MD5: " + md5("other".getBytes(StandardCharsets.UTF_8)))
                 + document);
-        refused(other, 400, "BadDigest");
+        assertError(other, 400, "BadDigest");
         assertThat(port.get("/object/precious").body()).isEqualTo("precious");
         assertThat(delete(document).status()).isEqualTo(200);
         assertThat(port.get("/object/precious").statusCode()).isEqualTo(404);

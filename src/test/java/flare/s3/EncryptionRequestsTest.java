@@ -65,12 +65,12 @@ class EncryptionRequestsTest {
 
     @Test
     void rejectsUnsupportedEncryptionRules() throws IOException {
-        assertThat(refused(rule("aws:kms", "", ""), 501)).contains("NotImplemented", "Use AES256");
-        assertThat(refused(rule("AES256", "<KMSMasterKeyID>k</KMSMasterKeyID>", ""), 400))
+        assertThat(assertError(rule("aws:kms", "", ""), 501)).contains("NotImplemented", "Use AES256");
+        assertThat(assertError(rule("AES256", "<KMSMasterKeyID>k</KMSMasterKeyID>", ""), 400))
                 .contains("InvalidArgument");
-        assertThat(refused(rule("ROT13", "", ""), 400)).contains("MalformedXML");
-        assertThat(refused("<ServerSideEncryptionConfiguration/>", 400)).contains("MalformedXML");
-        assertThat(refused(rule("AES256", "", "<BucketKeyEnabled>maybe</BucketKeyEnabled>"), 400))
+        assertThat(assertError(rule("ROT13", "", ""), 400)).contains("MalformedXML");
+        assertThat(assertError("<ServerSideEncryptionConfiguration/>", 400)).contains("MalformedXML");
+        assertThat(assertError(rule("AES256", "", "<BucketKeyEnabled>maybe</BucketKeyEnabled>"), 400))
                 .contains("BucketKeyEnabled must be true or false");
         assertThat(port.get("/object?encryption").statusCode()).isEqualTo(404);
     }
@@ -82,7 +82,7 @@ class EncryptionRequestsTest {
                 </ServerSideEncryptionConfiguration>""".formatted(algorithm, more, behind);
     }
 
-    private static String refused(String document, int status) throws IOException {
+    private static String assertError(String document, int status) throws IOException {
         HttpResponse<String> response = port.send("PUT", "/object?encryption", document);
         assertThat(response.statusCode()).isEqualTo(status);
         return response.body();

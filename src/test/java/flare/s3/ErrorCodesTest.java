@@ -1,6 +1,6 @@
 package flare.s3;
 
-import static flare.s3.SignedPort.refused;
+import static flare.s3.SignedPort.assertError;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -71,7 +71,7 @@ class ErrorCodesTest {
         "x-amz-copy-source, shop/50%off.txt, InvalidArgument"
     })
     void rejectsPutWithErrorCodeOfInvalidHeader(String header, String value, String code) throws IOException {
-        refused(client.put("/shop/x", "", header, value), 400, code);
+        assertError(client.put("/shop/x", "", header, value), 400, code);
     }
 
     @ParameterizedTest
@@ -82,7 +82,7 @@ class ErrorCodesTest {
         "bytes=100-200, InvalidRequest"
     })
     void rejectsCopyRangeOutsideSource(String range, String code) throws IOException {
-        refused(
+        assertError(
                 client.put(
                         "/shop/clip?partNumber=9&uploadId=" + upload,
                         "",
@@ -96,13 +96,13 @@ class ErrorCodesTest {
 
     @Test
     void rejectsRequestsWithoutRequiredArguments() throws IOException {
-        refused(client.get("/shop/notes?attributes"), 400, "InvalidRequest");
+        assertError(client.get("/shop/notes?attributes"), 400, "InvalidRequest");
         client.put("/acls", "", "x-amz-object-ownership", "ObjectWriter");
-        refused(client.put("/acls?acl", ""), 400, "MissingSecurityHeader");
+        assertError(client.put("/acls?acl", ""), 400, "MissingSecurityHeader");
         for (String document : new String[] {"", "<CompleteMultipartUpload></CompleteMultipartUpload>"}) {
-            refused(client.call("POST", "/shop/clip?uploadId=" + upload, document), 400, "InvalidRequest");
+            assertError(client.call("POST", "/shop/clip?uploadId=" + upload, document), 400, "InvalidRequest");
         }
-        refused(client.get("/shop?uploads&key-marker=a&upload-id-marker=x"), 400, "InvalidArgument");
+        assertError(client.get("/shop?uploads&key-marker=a&upload-id-marker=x"), 400, "InvalidArgument");
     }
 
     /** A client that checks only the status of DeleteObjects must see the error. */
@@ -110,7 +110,7 @@ class ErrorCodesTest {
     void rejectsDeleteObjectsInMissingBucket() throws IOException {
         String document = "<Delete><Object><Key>a</Key></Object><Object><Key>b</Key></Object></Delete>";
         String md5 = Base64.getEncoder().encodeToString(md5(document));
-        refused(client.call("POST", "/none?delete", document, "content-md5", md5), 404, "NoSuchBucket");
+        assertError(client.call("POST", "/none?delete", document, "content-md5", md5), 404, "NoSuchBucket");
         assertThat(client.call("POST", "/shop?delete", document, "content-md5", md5)
                         .status())
                 .isEqualTo(200);
@@ -133,8 +133,8 @@ class ErrorCodesTest {
                 "multipart/form-data; boundary=a b | 400 | MalformedPOSTRequest",
                 "text/plain                        | 412 | PreconditionFailed"
             })
-    void refusesWhatIsNoForm(String type, int status, String code) throws IOException {
-        refused(client.call("POST", "/shop", "--a\r\n", "content-type", type), status, code);
+    void rejectsMalformedForms(String type, int status, String code) throws IOException {
+        assertError(client.call("POST", "/shop", "--a\r\n", "content-type", type), status, code);
     }
 
     @Test
@@ -143,7 +143,7 @@ class ErrorCodesTest {
             RawClient.Response response = raw.send(
                             RawClient.head("PUT /shop/x", "Transfer-Encoding: gzip, chunked") + "0\r\n\r\n")
                     .response();
-            refused(response, 501, "NotImplemented");
+            assertError(response, 501, "NotImplemented");
             assertThat(raw.closed()).isTrue();
         }
     }
@@ -215,8 +215,8 @@ class ErrorCodesTest {
                 target,
                 "<CompleteMultipartUpload><Part><PartNumber>1</PartNumber><ETag>" + etag
                         + "</ETag></Part></CompleteMultipartUpload>");
-        String[] asked = {"x-amz-object-attributes", "ObjectParts"};
-        assertThat(element(client.get("/shop/one?attributes", asked), "NextPartNumberMarker"))
+        String[] requested = {"x-amz-object-attributes", "ObjectParts"};
+        assertThat(element(client.get("/shop/one?attributes", requested), "NextPartNumberMarker"))
                 .isEqualTo("1");
     }
 

@@ -70,7 +70,7 @@ class ErrorDocumentsTest {
     }
 
     /** @param named the expected elements as {@code name=value}, separated by ", " */
-    private static void says(RawClient.Response response, int status, String code, String named) {
+    private static void assertDetails(RawClient.Response response, int status, String code, String named) {
         Map<String, String> elements = elements(response);
         assertThat(elements).containsEntry("Code", code);
         assertThat(response.status()).isEqualTo(status);
@@ -115,8 +115,9 @@ class ErrorDocumentsTest {
                 "PATCH  | /shop                          | 405 | MethodNotAllowed     | Method=PATCH, ResourceType=BUCKET",
                 "PATCH  | /shop/notes                    | 405 | MethodNotAllowed     | Method=PATCH, ResourceType=OBJECT"
             })
-    void namesWhatItIsAbout(String method, String target, int status, String code, String named) throws IOException {
-        says(client.call(method, target, ""), status, code, named);
+    void namesTheOffendingResourceOrArgument(String method, String target, int status, String code, String named)
+            throws IOException {
+        assertDetails(client.call(method, target, ""), status, code, named);
     }
 
     @ParameterizedTest
@@ -137,7 +138,11 @@ class ErrorDocumentsTest {
             })
     void namesTheHeader(String method, String header, String value, int status, String code, String named)
             throws IOException {
-        says(client.call(method, "/shop/notes", method.equals("PUT") ? "abc" : "", header, value), status, code, named);
+        assertDetails(
+                client.call(method, "/shop/notes", method.equals("PUT") ? "abc" : "", header, value),
+                status,
+                code,
+                named);
     }
 
     @Test
@@ -148,7 +153,7 @@ class ErrorDocumentsTest {
 
     @Test
     void namesFailedCopySourceCondition() throws IOException {
-        says(
+        assertDetails(
                 client.put("/shop/x", "", "x-amz-copy-source", "/shop/notes", "x-amz-copy-source-if-match", "other"),
                 412,
                 "PreconditionFailed",
@@ -159,12 +164,12 @@ class ErrorDocumentsTest {
     void namesInvalidPart() throws IOException {
         String etag = "900150983cd24fb0d6963f7d28e17f72";
         String target = "/shop/clip?uploadId=" + upload;
-        says(
+        assertDetails(
                 client.call("POST", target, complete(etag, 1, 2)),
                 400,
                 "EntityTooSmall",
                 "ProposedSize=3, MinSizeAllowed=5242880, PartNumber=1, ETag=" + etag);
-        says(
+        assertDetails(
                 client.call("POST", target, complete(etag, 1, 7)),
                 400,
                 "InvalidPart",
@@ -182,7 +187,7 @@ class ErrorDocumentsTest {
     @Test
     void namesTheTag() throws IOException {
         String long129 = "k".repeat(129);
-        says(
+        assertDetails(
                 client.put("/shop/x", "abc", "x-amz-tagging", long129 + "=v"),
                 400,
                 "InvalidTag",
@@ -198,7 +203,7 @@ class ErrorDocumentsTest {
         RawClient.Response response = client.send(proxied, "");
         Map<String, String> elements = elements(response);
 
-        says(response, 403, "SignatureDoesNotMatch", "AWSAccessKeyId=root");
+        assertDetails(response, 403, "SignatureDoesNotMatch", "AWSAccessKeyId=root");
         assertThat(elements.get("CanonicalRequest"))
                 .startsWith("GET\n/shop/notes\nx=a%20b\naccept-encoding:gzip\nhost:127.0.0.1\n")
                 .endsWith("\nUNSIGNED-PAYLOAD");
@@ -251,7 +256,7 @@ class ErrorDocumentsTest {
         Signer signer = new Signer(SignedClient.KEY, SignedClient.SECRET, SignedClient.REGION);
         WireRequest url = signer.presign(request("GET", "/shop/notes", 0), signedAt, Duration.ofSeconds(60));
         RawClient.Response response = client.send(url, "");
-        says(response, 403, "AccessDenied", "X-Amz-Expires=60, Expires=" + signedAt.plusSeconds(60));
+        assertDetails(response, 403, "AccessDenied", "X-Amz-Expires=60, Expires=" + signedAt.plusSeconds(60));
         assertThat(Instant.parse(elements(response).get("ServerTime"))).isAfter(signedAt.plusSeconds(60));
     }
 

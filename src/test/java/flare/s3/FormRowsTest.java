@@ -72,9 +72,9 @@ class FormRowsTest {
                 + body);
     }
 
-    private static void refusedForm(Map<String, String> fields, String file, int status, String code)
+    private static void assertFormRejected(Map<String, String> fields, String file, int status, String code)
             throws IOException {
-        port.refusedAndUnchanged(post(fields, file), status, code);
+        port.assertErrorAndUnchanged(post(fields, file), status, code);
         assertThat(port.port.objects.keys()).containsExactly("precious");
     }
 
@@ -85,24 +85,24 @@ class FormRowsTest {
 
     @Test
     void row79RejectsExpiredPolicy() throws IOException {
-        refusedForm(fields(NOW.minusMillis(1), "[\"eq\", \"$key\", \"precious\"]"), "evil", 403, "AccessDenied");
-        refusedForm(fields(NOW.minus(HOUR), "[\"eq\", \"$key\", \"precious\"]"), "evil", 403, "AccessDenied");
+        assertFormRejected(fields(NOW.minusMillis(1), "[\"eq\", \"$key\", \"precious\"]"), "evil", 403, "AccessDenied");
+        assertFormRejected(fields(NOW.minus(HOUR), "[\"eq\", \"$key\", \"precious\"]"), "evil", 403, "AccessDenied");
     }
 
     @Test
     void row79RejectsUnmetConditions() throws IOException {
         String other = "[\"eq\", \"$key\", \"other\"]";
-        refusedForm(fields(NOW.plus(HOUR), other), "evil", 403, "AccessDenied");
-        refusedForm(fields(NOW.plus(HOUR), "[\"starts-with\", \"$key\", \"p/\"]"), "evil", 403, "AccessDenied");
+        assertFormRejected(fields(NOW.plus(HOUR), other), "evil", 403, "AccessDenied");
+        assertFormRejected(fields(NOW.plus(HOUR), "[\"starts-with\", \"$key\", \"p/\"]"), "evil", 403, "AccessDenied");
         String elsewhere = "[\"eq\", \"$key\", \"precious\"], {\"bucket\": \"other\"}";
-        refusedForm(fields(NOW.plus(HOUR), elsewhere), "evil", 403, "AccessDenied");
-        refusedForm(with("key", "another"), "evil", 403, "AccessDenied");
+        assertFormRejected(fields(NOW.plus(HOUR), elsewhere), "evil", 403, "AccessDenied");
+        assertFormRejected(with("key", "another"), "evil", 403, "AccessDenied");
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"x-amz-meta-owner", "acl", "Content-Type", "success_action_status"})
     void row79RejectsFieldsNotCoveredByPolicy(String field) throws IOException {
-        refusedForm(with(field, "private"), "evil", 403, "AccessDenied");
+        assertFormRejected(with(field, "private"), "evil", 403, "AccessDenied");
     }
 
     @ParameterizedTest
@@ -110,33 +110,33 @@ class FormRowsTest {
     void row79RejectsIncompleteSignature(String field) throws IOException {
         Map<String, String> fields = good();
         fields.remove(field);
-        refusedForm(fields, "evil", 400, "InvalidArgument");
+        assertFormRejected(fields, "evil", 400, "InvalidArgument");
     }
 
     @Test
     void row79RejectsMissingOrAlteredPolicyOrSignature() throws IOException {
         Map<String, String> unsigned = good();
         unsigned.remove("policy");
-        refusedForm(unsigned, "evil", 400, "InvalidArgument");
-        refusedForm(Map.of("key", "precious"), "evil", 403, "AccessDenied");
-        refusedForm(with("x-amz-signature", "0".repeat(64)), "evil", 403, "SignatureDoesNotMatch");
+        assertFormRejected(unsigned, "evil", 400, "InvalidArgument");
+        assertFormRejected(Map.of("key", "precious"), "evil", 403, "AccessDenied");
+        assertFormRejected(with("x-amz-signature", "0".repeat(64)), "evil", 403, "SignatureDoesNotMatch");
         String policy = good().getOrDefault("policy", "");
-        refusedForm(with("policy", "A" + policy.substring(1)), "evil", 403, "SignatureDoesNotMatch");
-        refusedForm(with("policy", "not base64!"), "evil", 400, "InvalidArgument");
-        refusedForm(
+        assertFormRejected(with("policy", "A" + policy.substring(1)), "evil", 403, "SignatureDoesNotMatch");
+        assertFormRejected(with("policy", "not base64!"), "evil", 400, "InvalidArgument");
+        assertFormRejected(
                 with("x-amz-credential", "stranger/20260102/us-east-1/s3/aws4_request"),
                 "evil",
                 403,
                 "InvalidAccessKeyId");
-        refusedForm(
+        assertFormRejected(
                 with("x-amz-credential", "root/20260102/eu-west-1/s3/aws4_request"), "evil", 400, "InvalidArgument");
     }
 
     @Test
     void row79RejectsFileOutsideLengthRange() throws IOException {
-        refusedForm(good(), "evil and too long", 400, "EntityTooLarge");
-        refusedForm(good(), "x".repeat(300_000), 400, "EntityTooLarge");
-        refusedForm(good(), "", 400, "EntityTooSmall");
+        assertFormRejected(good(), "evil and too long", 400, "EntityTooLarge");
+        assertFormRejected(good(), "x".repeat(300_000), 400, "EntityTooLarge");
+        assertFormRejected(good(), "", 400, "EntityTooSmall");
     }
 
     @Test
@@ -152,7 +152,7 @@ class FormRowsTest {
                             "Content-Type: multipart/form-data; boundary=edge",
                             "Content-Length: " + body.length())
                     + body);
-            port.refusedAndUnchanged(response, 400, "MalformedPOSTRequest");
+            port.assertErrorAndUnchanged(response, 400, "MalformedPOSTRequest");
         }
         RawClient.Response text =
                 port.port.send(RawClient.head("POST /object", "Content-Type: text/plain", "Content-Length: 0"));

@@ -267,9 +267,9 @@ public class FormUploadTest {
     void storesNothingIfRedirectIsInvalid() throws IOException {
         for (String address :
                 new String[] {"javascript:alert(1)", "/done", "ftp://example.com/", "http:", "a b", "//x/y"}) {
-            HttpResponse<String> refused = post(form("key", "nowhere", "success_action_redirect", address));
-            assertThat(refused.statusCode()).as(address).isEqualTo(400);
-            assertThat(refused.body()).contains("<Code>InvalidArgument</Code>");
+            HttpResponse<String> assertError = post(form("key", "nowhere", "success_action_redirect", address));
+            assertThat(assertError.statusCode()).as(address).isEqualTo(400);
+            assertThat(assertError.body()).contains("<Code>InvalidArgument</Code>");
         }
         assertThat(port.objects.keys()).doesNotContain("nowhere");
     }
@@ -287,8 +287,8 @@ public class FormUploadTest {
     @Test
     void row79RequiresKeyWithPolicy() throws IOException {
         String policy = "eyJleHBpcmF0aW9uIjogIjIxMDAtMDEtMDFUMDA6MDA6MDBaIiwgImNvbmRpdGlvbnMiOiBbXX0=";
-        HttpResponse<String> refused = post(form("policy", policy));
-        assertThat(refused.statusCode()).isEqualTo(400);
-        assertThat(refused.body()).contains("<Code>InvalidArgument</Code>", "'key'");
+        HttpResponse<String> assertError = post(form("policy", policy));
+        assertThat(assertError.statusCode()).isEqualTo(400);
+        assertThat(assertError.body()).contains("<Code>InvalidArgument</Code>", "'key'");
     }
 }

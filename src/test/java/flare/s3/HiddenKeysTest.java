@@ -38,33 +38,33 @@ class HiddenKeysTest {
 
     @BeforeEach
     void delete() {
-        users.port.objects.refuseReads =
+        users.port.objects.readError =
                 Optional.of(FlareException.ofDeleteMarker(Fault.NO_SUCH_KEY, "it was deleted", MARKER));
     }
 
     @AfterEach
     void restore() {
-        users.port.objects.refuseReads = Optional.empty();
+        users.port.objects.readError = Optional.empty();
     }
 
     @Test
     void revealsDeleteMarkerWithListPermission() throws IOException {
-        for (RawClient.Response answer : answers(users.alice)) {
-            assertThat(answer.status()).isEqualTo(404);
-            assertThat(answer.header("x-amz-delete-marker")).isEqualTo("true");
-            assertThat(answer.header("x-amz-version-id")).isEqualTo(MARKER.toString());
+        for (RawClient.Response response : responses(users.alice)) {
+            assertThat(response.status()).isEqualTo(404);
+            assertThat(response.header("x-amz-delete-marker")).isEqualTo("true");
+            assertThat(response.header("x-amz-version-id")).isEqualTo(MARKER.toString());
         }
     }
 
     @Test
     void hidesDeleteMarkerWithoutListPermission() throws IOException {
-        for (RawClient.Response answer : answers(users.bob)) {
-            assertThat(answer.status()).isEqualTo(403);
-            assertThat(answer.headers()).doesNotContainKeys("x-amz-delete-marker", "x-amz-version-id");
+        for (RawClient.Response response : responses(users.bob)) {
+            assertThat(response.status()).isEqualTo(403);
+            assertThat(response.headers()).doesNotContainKeys("x-amz-delete-marker", "x-amz-version-id");
         }
     }
 
-    private static RawClient.Response[] answers(TestCaller who) throws IOException {
+    private static RawClient.Response[] responses(TestCaller who) throws IOException {
         return new RawClient.Response[] {
             who.send("GET", bucket + "/deleted", ""),
             who.send("GET", bucket + "/deleted?partNumber=1", ""),

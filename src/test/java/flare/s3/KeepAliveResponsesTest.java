@@ -36,7 +36,7 @@ import org.junit.jupiter.api.Test;
 
 class KeepAliveResponsesTest {
 
-    private static final ActorSystem system = ActorSystem.create("long-answers");
+    private static final ActorSystem system = ActorSystem.create("keep-alive");
     private static final S3Request REQUEST = new S3Request(
             new RequestInfo(
                     "id",
@@ -52,7 +52,7 @@ class KeepAliveResponsesTest {
             Headers.of(Map.of()),
             Optional.empty());
 
-    private final KeepAliveResponses answers = new KeepAliveResponses(
+    private final KeepAliveResponses responses = new KeepAliveResponses(
             Duration.ofMillis(30), SystemMaterializer.get(system).materializer());
     private final CompletableFuture<HttpResponse> work = new CompletableFuture<>();
 
@@ -65,22 +65,23 @@ class KeepAliveResponsesTest {
         return Responses.xml(200, S3Xml.location("eu-west-1"));
     }
 
-    private HttpResponse answer() throws Exception {
-        return answers.respond(REQUEST, work).toCompletableFuture().get(10, TimeUnit.SECONDS);
+    private HttpResponse response() throws Exception {
+        return responses.respond(REQUEST, work).toCompletableFuture().get(10, TimeUnit.SECONDS);
     }
 
     @Test
     void fastOperationKeepsItsOwnStatus() throws Exception {
         work.complete(done());
-        assertThat(answer().entity().isStrict()).isTrue();
-        CompletableFuture<HttpResponse> refused = new CompletableFuture<>();
-        refused.completeExceptionally(new FlareException(Fault.NO_SUCH_UPLOAD, "gone"));
-        assertThat(answers.respond(REQUEST, refused).toCompletableFuture()).isCompletedExceptionally();
+        assertThat(response().entity().isStrict()).isTrue();
+        CompletableFuture<HttpResponse> assertError = new CompletableFuture<>();
+        assertError.completeExceptionally(new FlareException(Fault.NO_SUCH_UPLOAD, "gone"));
+        assertThat(responses.respond(REQUEST, assertError).toCompletableFuture())
+                .isCompletedExceptionally();
     }
 
     @Test
     void sendsWhiteSpaceUntilDocumentIsReady() throws Exception {
-        HttpResponse begun = answer();
+        HttpResponse begun = response();
         assertThat(begun.status().intValue()).isEqualTo(200);
         List<String> pieces = pieces(begun, () -> work.complete(done()));
         assertThat(pieces.get(0)).startsWith("<?xml").endsWith("?>");
@@ -95,7 +96,7 @@ class KeepAliveResponsesTest {
 
     @Test
     void reportsLateErrorInBody() throws Exception {
-        HttpResponse begun = answer();
+        HttpResponse begun = response();
         List<String> pieces =
                 pieces(begun, () -> work.completeExceptionally(new FlareException(Fault.NO_SUCH_UPLOAD, "it is gone")));
         assertThat(String.join("", pieces))
@@ -146,10 +147,10 @@ class KeepAliveResponsesTest {
                             Duration.ofMillis(400),
                             () -> copy.complete(new ObjectService.Copied(source, source)),
                             port.kit.system().executionContext());
-            java.net.http.HttpResponse<String> answer =
+            java.net.http.HttpResponse<String> response =
                     port.send("PUT", "/object/copy", "", "x-amz-copy-source", "/object/source");
-            assertThat(answer.statusCode()).isEqualTo(200);
-            assertThat(answer.body()).contains("?>", "\n").contains("<CopyObjectResult");
+            assertThat(response.statusCode()).isEqualTo(200);
+            assertThat(response.body()).contains("?>", "\n").contains("<CopyObjectResult");
 
             port.objects.copies =
                     Optional.of(CompletableFuture.failedFuture(new FlareException(Fault.NO_SUCH_KEY, "gone")));

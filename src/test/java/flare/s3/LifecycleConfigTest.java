@@ -44,7 +44,7 @@ class LifecycleConfigTest {
         return port.send("PUT", "/object?lifecycle", document(rules));
     }
 
-    private static void refused(HttpResponse<String> response, int status, String code) {
+    private static void assertError(HttpResponse<String> response, int status, String code) {
         assertThat(response.body()).contains("<Code>" + code + "</Code>");
         assertThat(response.statusCode()).isEqualTo(status);
     }
@@ -52,13 +52,13 @@ class LifecycleConfigTest {
     @Test
     void keepsRulesUntilTheyAreDeleted() throws IOException {
         port.send("DELETE", "/object?lifecycle", "");
-        refused(port.get("/object?lifecycle"), 404, "NoSuchLifecycleConfiguration");
-        refused(port.get("/missing?lifecycle&withUpdatedAt=true"), 404, "NoSuchBucket");
+        assertError(port.get("/object?lifecycle"), 404, "NoSuchLifecycleConfiguration");
+        assertError(port.get("/missing?lifecycle&withUpdatedAt=true"), 404, "NoSuchBucket");
         assertThat(put(rule("a", ALL, DAYS)).statusCode()).isEqualTo(200);
         HttpResponse<String> kept = port.get("/object?lifecycle&withUpdatedAt=true");
         assertThat(kept.body()).contains(rule("a", ALL.replace("/>", "></Filter>"), DAYS));
         assertThat(port.send("DELETE", "/object?lifecycle", "").statusCode()).isEqualTo(204);
-        refused(port.get("/object?lifecycle"), 404, "NoSuchLifecycleConfiguration");
+        assertError(port.get("/object?lifecycle"), 404, "NoSuchLifecycleConfiguration");
         assertThat(port.send("DELETE", "/object?lifecycle", "").statusCode()).isEqualTo(204);
     }
 
@@ -78,7 +78,7 @@ class LifecycleConfigTest {
                         + "</Tag><ObjectSizeGreaterThan>5</ObjectSizeGreaterThan><ObjectSizeLessThan>500"
                         + "</ObjectSizeLessThan></And></Filter>"
             })
-    void answersFiltersAsTheyWereWritten(String filter) throws IOException {
+    void returnsFiltersAsTheyWereWritten(String filter) throws IOException {
         HttpResponse<String> response = put(rule("a", filter, DAYS));
         assertThat(response.body()).isEmpty();
         assertThat(port.get("/object?lifecycle").body()).contains(rule("a", filter, DAYS));
@@ -119,7 +119,7 @@ class LifecycleConfigTest {
                 port.send("PUT", "/object?lifecycle", document(rule("a", ALL, DAYS)), SIZE, "varies_by_storage_class");
         assertThat(set.headers().firstValue(SIZE)).contains("varies_by_storage_class");
         assertThat(port.get("/object?lifecycle").headers().firstValue(SIZE)).contains("varies_by_storage_class");
-        refused(
+        assertError(
                 port.send("PUT", "/object?lifecycle", document(rule("a", ALL, DAYS)), SIZE, "tiny"),
                 400,
                 "InvalidRequest");
@@ -142,7 +142,7 @@ class LifecycleConfigTest {
                 .collect(Collectors.joining());
         assertThat(put(thousand).statusCode()).isEqualTo(200);
         assertThat(port.get("/object?lifecycle").body()).contains("<ID>r999</ID>");
-        refused(put(thousand + rule("more", ALL, DAYS)), 400, "MalformedXML");
+        assertError(put(thousand + rule("more", ALL, DAYS)), 400, "MalformedXML");
     }
 
     @ParameterizedTest
@@ -176,8 +176,8 @@ class LifecycleConfigTest {
                 "<Filter><ObjectSizeLessThan>5</ObjectSizeLessThan></Filter> | <AbortIncompleteMultipartUpload>"
                         + "<DaysAfterInitiation>1</DaysAfterInitiation></AbortIncompleteMultipartUpload> | InvalidRequest"
             })
-    void refusesWhatIsNoRuleWithS3sCode(String filter, String actions, String code) throws IOException {
-        refused(put(rule("bad", filter, actions)), 400, code);
+    void rejectsInvalidRulesWithS3ErrorCodes(String filter, String actions, String code) throws IOException {
+        assertError(put(rule("bad", filter, actions)), 400, code);
     }
 
     /** Read leniently, each of these would be a filter for more objects than its author meant. */
@@ -201,7 +201,7 @@ class LifecycleConfigTest {
         String old = rule("old", "<Filter><Prefix>tmp/</Prefix></Filter>", DAYS);
         assertThat(put(old).statusCode()).isEqualTo(200);
         HttpResponse<String> response = put(rule("logs", filter, DAYS));
-        refused(response, 400, "MalformedXML");
+        assertError(response, 400, "MalformedXML");
         assertThat(response.body()).contains("element " + element + " ");
         assertThat(port.get("/object?lifecycle").body()).contains(old);
     }
@@ -211,7 +211,7 @@ class LifecycleConfigTest {
         String valid = rule("a", ALL, DAYS) + rule("b", ALL, DAYS);
         String zeroDays = DAYS.replace("3", "0");
         HttpResponse<String> response = put(valid + rule("third", ALL, zeroDays));
-        refused(response, 400, "InvalidArgument");
+        assertError(response, 400, "InvalidArgument");
         assertThat(response.body())
                 .contains("Lifecycle rule 3 (ID 'third'): Days must be", "<ArgumentName>Days</ArgumentName>");
         assertThat(put(valid + rule("", ALL, zeroDays)).body()).contains("Lifecycle rule 3: Days must be");
@@ -233,20 +233,20 @@ class LifecycleConfigTest {
             })
     void explainsHowToReplaceMinioExtensions(String action, String element, String remedy) throws IOException {
         HttpResponse<String> response = put(rule("a", ALL, DAYS) + rule("imported", ALL, action));
-        refused(response, 400, "MalformedXML");
+        assertError(response, 400, "MalformedXML");
         assertThat(response.body())
                 .contains("Lifecycle rule 2 (ID 'imported'): " + element + " is a MinIO extension", remedy);
     }
 
     @Test
     void rejectsDuplicateOrLongIdsUnknownStatusAndTransitions() throws IOException {
-        refused(put(rule("a", ALL, DAYS) + rule("a", ALL, DAYS)), 400, "InvalidArgument");
-        refused(put(rule("a".repeat(256), ALL, DAYS)), 400, "InvalidArgument");
-        refused(put(rule("a", ALL, DAYS).replace("Enabled", "enabled")), 400, "MalformedXML");
-        refused(put(""), 400, "MalformedXML");
+        assertError(put(rule("a", ALL, DAYS) + rule("a", ALL, DAYS)), 400, "InvalidArgument");
+        assertError(put(rule("a".repeat(256), ALL, DAYS)), 400, "InvalidArgument");
+        assertError(put(rule("a", ALL, DAYS).replace("Enabled", "enabled")), 400, "MalformedXML");
+        assertError(put(""), 400, "MalformedXML");
         HttpResponse<String> transition =
                 put(rule("a", ALL, "<Transition><Days>1</Days><StorageClass>GLACIER</StorageClass></Transition>"));
-        refused(transition, 501, "NotImplemented");
+        assertError(transition, 501, "NotImplemented");
         assertThat(transition.body()).contains("all storage classes are stored the same way");
     }
 }

@@ -44,7 +44,7 @@ class ListBucketsTest {
         assertThat(teamBuckets(users.root)).containsExactly("team-alice", "team-bob", "team-root");
         TestCaller writer = users.user("writer", id, Optional.of(BuiltinPolicy.WRITEONLY.json()));
         for (TestCaller denied : List.of(writer, users.carol, users.nobody)) {
-            UsersPort.refused(denied.send("GET", "/", ""), 403, "AccessDenied");
+            UsersPort.assertError(denied.send("GET", "/", ""), 403, "AccessDenied");
         }
     }
 
@@ -83,7 +83,7 @@ class ListBucketsTest {
     void anExplicitDenyRejectsTheRequestOrHidesTheBucket() throws IOException {
         String all = statement("Allow", "s3:*", "*");
         TestCaller denied = user('6', all, statement("Deny", "s3:ListAllMyBuckets", "*"));
-        UsersPort.refused(denied.send("GET", "/", ""), 403, "AccessDenied");
+        UsersPort.assertError(denied.send("GET", "/", ""), 403, "AccessDenied");
         assertThat(teamBuckets(user('7', all, statement("Deny", "s3:ListBucket", "team-bob"))))
                 .containsExactly("team-alice", "team-root");
     }

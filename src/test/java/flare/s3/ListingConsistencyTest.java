@@ -44,7 +44,7 @@ class ListingConsistencyTest {
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
     private URI objects = URI.create("http://127.0.0.1");
 
-    private record Asked(boolean second, Optional<String> delimiter, String prefix, int pageSize) {}
+    private record Query(boolean second, Optional<String> delimiter, String prefix, int pageSize) {}
 
     @Test
     void listsStableKeysOnceAndDeletedOnesNeverWhileOthersComeAndGo(@TempDir Path directory) throws Exception {
@@ -71,8 +71,8 @@ class ListingConsistencyTest {
             }
             int listings = 0;
             try {
-                for (Asked asked : questions()) {
-                    check(asked, stable);
+                for (Query listing : questions()) {
+                    check(listing, stable);
                     listings++;
                 }
             } finally {
@@ -89,17 +89,17 @@ class ListingConsistencyTest {
         }
     }
 
-    private static List<Asked> questions() {
-        List<Asked> questions = new ArrayList<>();
+    private static List<Query> questions() {
+        List<Query> questions = new ArrayList<>();
         for (int pageSize : PAGE_SIZES) {
             for (boolean second : List.of(true, false)) {
                 for (String prefix : List.of("", "folder-1", "folder-1/")) {
                     // Use the smallest page sizes only for short listings, to limit the number of requests.
                     if (pageSize > 2 || !prefix.isEmpty()) {
-                        questions.add(new Asked(second, Optional.empty(), prefix, pageSize));
+                        questions.add(new Query(second, Optional.empty(), prefix, pageSize));
                     }
-                    questions.add(new Asked(second, Optional.of("/"), prefix, pageSize));
-                    questions.add(new Asked(second, Optional.of("stable-"), prefix, pageSize));
+                    questions.add(new Query(second, Optional.of("/"), prefix, pageSize));
+                    questions.add(new Query(second, Optional.of("stable-"), prefix, pageSize));
                 }
             }
         }
@@ -117,39 +117,39 @@ class ListingConsistencyTest {
         }
     }
 
-    private void check(Asked asked, SortedSet<String> stable) throws IOException, InterruptedException {
-        List<String> listed = listed(asked);
+    private void check(Query listing, SortedSet<String> stable) throws IOException, InterruptedException {
+        List<String> listed = listed(listing);
         TreeSet<String> wanted = stable.stream()
-                .filter(key -> key.startsWith(asked.prefix()))
-                .map(key -> entry(key, asked))
+                .filter(key -> key.startsWith(listing.prefix()))
+                .map(key -> entry(key, listing))
                 .collect(Collectors.toCollection(TreeSet::new));
-        assertThat(listed).as("%s: duplicates", asked).doesNotHaveDuplicates();
-        assertThat(listed).as("%s: missing", asked).containsAll(wanted);
-        assertThat(listed).as("%s: ghosts", asked).noneMatch(key -> key.endsWith("-ghost"));
-        assertThat(listed).as("%s: in order", asked).isSorted();
-        assertThat(listed).as("%s: prefix", asked).allMatch(key -> key.startsWith(asked.prefix()));
+        assertThat(listed).as("%s: duplicates", listing).doesNotHaveDuplicates();
+        assertThat(listed).as("%s: missing", listing).containsAll(wanted);
+        assertThat(listed).as("%s: ghosts", listing).noneMatch(key -> key.endsWith("-ghost"));
+        assertThat(listed).as("%s: in order", listing).isSorted();
+        assertThat(listed).as("%s: prefix", listing).allMatch(key -> key.startsWith(listing.prefix()));
     }
 
-    private static String entry(String key, Asked asked) {
-        int cut = asked.delimiter()
-                .map(delimiter -> key.indexOf(delimiter, asked.prefix().length()))
+    private static String entry(String key, Query listing) {
+        int cut = listing.delimiter()
+                .map(delimiter -> key.indexOf(delimiter, listing.prefix().length()))
                 .orElse(-1);
         return cut < 0
                 ? key
-                : key.substring(0, cut + asked.delimiter().orElseThrow().length());
+                : key.substring(0, cut + listing.delimiter().orElseThrow().length());
     }
 
     /** Returns the entries of all pages in order. Within a page, keys come before common prefixes. */
-    private List<String> listed(Asked asked) throws IOException, InterruptedException {
+    private List<String> listed(Query listing) throws IOException, InterruptedException {
         List<String> all = new ArrayList<>();
         Optional<String> after = Optional.empty();
         do {
-            String query = "?max-keys=" + asked.pageSize() + "&prefix=" + asked.prefix()
-                    + asked.delimiter()
+            String query = "?max-keys=" + listing.pageSize() + "&prefix=" + listing.prefix()
+                    + listing.delimiter()
                             .map(delimiter -> "&delimiter=" + delimiter.replace("/", "%2F"))
                             .orElse("")
-                    + (asked.second() ? "&list-type=2" : "")
-                    + after.map(at -> (asked.second() ? "&continuation-token=" : "&marker=") + at.replace("/", "%2F"))
+                    + (listing.second() ? "&list-type=2" : "")
+                    + after.map(at -> (listing.second() ? "&continuation-token=" : "&marker=") + at.replace("/", "%2F"))
                             .orElse("");
             HttpResponse<String> page = client.send(
                     HttpRequest.newBuilder(objects.resolve("/object" + query)).build(),
@@ -161,7 +161,7 @@ class ListingConsistencyTest {
                 entries.add(name.group(1));
             }
             assertThat(entries).as("%s: a page's entries", query).hasSize(count);
-            assertThat(count).as("%s: entries of a page", query).isLessThanOrEqualTo(asked.pageSize());
+            assertThat(count).as("%s: entries of a page", query).isLessThanOrEqualTo(listing.pageSize());
             all.addAll(entries);
             after = next(page.body(), entries);
         } while (after.isPresent());

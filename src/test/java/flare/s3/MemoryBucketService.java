@@ -34,7 +34,7 @@ public final class MemoryBucketService implements BucketService {
     private final Supplier<List<String>> keys;
     private long lastId;
 
-    volatile boolean refusesDocuments;
+    volatile boolean rejectsDocuments;
 
     MemoryBucketService(Supplier<List<String>> keys) {
         this.keys = keys;
@@ -126,7 +126,7 @@ public final class MemoryBucketService implements BucketService {
 
     @Override
     public CompletionStage<Void> setDocument(BucketId bucket, DocumentKind kind, Optional<byte[]> document) {
-        if (refusesDocuments) {
+        if (rejectsDocuments) {
             return failed(Fault.UNAVAILABLE);
         }
         buckets.replaceAll((name, known) -> known.id().equals(bucket) ? with(known, kind, document) : known);

@@ -54,10 +54,10 @@ public final class MemoryObjectService implements ObjectService {
     final AtomicLong copyCalls = new AtomicLong();
 
     /** If set, each put cancels its body and fails with this fault. */
-    volatile Optional<Fault> refusePuts = Optional.empty();
+    volatile Optional<Fault> putFault = Optional.empty();
 
     /** If set, each read fails with this exception, which can simulate a delete marker. */
-    volatile Optional<FlareException> refuseReads = Optional.empty();
+    volatile Optional<FlareException> readError = Optional.empty();
 
     /** If set, each delete fails with this exception. */
     volatile Optional<RuntimeException> failDeletes = Optional.empty();
@@ -83,10 +83,10 @@ public final class MemoryObjectService implements ObjectService {
 
     @Override
     public CompletionStage<ObjectInfo> put(PutRequest request, Source<ByteString, ?> body) {
-        Optional<Fault> refusal = refusePuts.or(() -> missing(request.bucket()));
-        if (refusal.isPresent()) {
+        Optional<Fault> error = putFault.or(() -> missing(request.bucket()));
+        if (error.isPresent()) {
             body.runWith(Sink.cancelled(), materializer);
-            return failed(refusal.get());
+            return failed(error.get());
         }
         return body.runFold(ByteString.emptyByteString(), ByteString::concat, materializer)
                 .thenApply(bytes -> store(request, bytes));
@@ -135,8 +135,8 @@ public final class MemoryObjectService implements ObjectService {
     @Override
     public CompletionStage<ObjectRead> get(VersionRef object, Function<ObjectInfo, Optional<ByteRange>> range) {
         Stored stored = objects.get(object.key());
-        if (refuseReads.isPresent()) {
-            return CompletableFuture.failedFuture(refuseReads.get());
+        if (readError.isPresent()) {
+            return CompletableFuture.failedFuture(readError.get());
         } else if (stored == null) {
             return failed(missing(object.bucket()).orElse(Fault.NO_SUCH_KEY));
         }
@@ -230,8 +230,8 @@ public final class MemoryObjectService implements ObjectService {
     @Override
     public CompletionStage<ObjectInfo> head(VersionRef object) {
         Stored stored = objects.get(object.key());
-        if (refuseReads.isPresent()) {
-            return CompletableFuture.failedFuture(refuseReads.get());
+        if (readError.isPresent()) {
+            return CompletableFuture.failedFuture(readError.get());
         }
         afterLook.getAndSet(() -> {}).run();
         return stored == null

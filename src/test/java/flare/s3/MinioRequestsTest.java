@@ -1,7 +1,7 @@
 package flare.s3;
 
+import static flare.s3.UsersPort.assertError;
 import static flare.s3.UsersPort.policy;
-import static flare.s3.UsersPort.refused;
 import static flare.s3.UsersPort.statement;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -29,7 +29,7 @@ class MinioRequestsTest {
     @Test
     void rejectsTheAdminApiButServesABucketNamedMinio() throws IOException {
         RawClient.Response info = users.nobody.send("GET", "/minio/admin/v3/info?metrics=false", "");
-        refused(info, 501, "NotImplemented");
+        assertError(info, 501, "NotImplemented");
         assertThat(info.body()).contains("admin API is not available", "`flare status`");
         assertThat(users.root
                         .send("PUT", "/minio/admin/v3/add-user?accessKey=a", "x")
@@ -39,7 +39,8 @@ class MinioRequestsTest {
 
         assertThat(users.root.status("PUT", "/minio", "")).isEqualTo(200);
         assertThat(users.root.put("/minio/admin/v3/info")).isEqualTo(200);
-        refused(users.root.send("PUT", "/minio/admin/v3/info", "x", "user-agent", ADMIN_AGENT), 501, "NotImplemented");
+        assertError(
+                users.root.send("PUT", "/minio/admin/v3/info", "x", "user-agent", ADMIN_AGENT), 501, "NotImplemented");
         assertThat(users.root.send("GET", "/minio/admin/v3/info", "").body()).isEqualTo("body");
         assertThat(users.nobody.get("/minio/admin/v3/info")).isEqualTo(403);
     }
@@ -48,7 +49,7 @@ class MinioRequestsTest {
     void rejectsAnArchiveThatShouldBeExtracted() throws IOException {
         String archive = users.bucketOf(users.root) + "/snowball.tar";
         RawClient.Response response = users.root.send("PUT", archive, "tar", SNOWBALL, "true");
-        refused(response, 501, "NotImplemented");
+        assertError(response, 501, "NotImplemented");
         assertThat(response.body()).contains("does not extract archives");
         assertThat(users.root.get(archive)).isEqualTo(404);
         assertThat(users.root.put(archive, SNOWBALL, "false")).isEqualTo(200);

@@ -1,6 +1,6 @@
 package flare.s3;
 
-import static flare.s3.UsersPort.refused;
+import static flare.s3.UsersPort.assertError;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import flare.http.HttpDate;
@@ -112,9 +112,9 @@ class MultipartRequestsLiveTest {
             String etag = putPart(upload, encryption);
             String part = upload + "&partNumber=2";
 
-            refused(client.put(part, CONTENT, SSE_S3), 400, "InvalidArgument");
-            refused(client.put(part, "", and(SSE_S3, COPY_SOURCE, "/object/source")), 400, "InvalidArgument");
-            refused(complete(upload, etag, SSE_S3), 400, "InvalidArgument");
+            assertError(client.put(part, CONTENT, SSE_S3), 400, "InvalidArgument");
+            assertError(client.put(part, "", and(SSE_S3, COPY_SOURCE, "/object/source")), 400, "InvalidArgument");
+            assertError(complete(upload, etag, SSE_S3), 400, "InvalidArgument");
             assertThat(client.get("/object/other").status()).isEqualTo(404);
         }
     }
@@ -140,7 +140,7 @@ class MultipartRequestsLiveTest {
     void copiesAnObjectOntoItselfToApplyTheBucketsEncryption() throws IOException {
         ok(client.put("/later", ""));
         ok(client.put("/later/plain", CONTENT));
-        refused(client.put("/later/plain", "", COPY_SOURCE, "/later/plain"), 400, "InvalidRequest");
+        assertError(client.put("/later/plain", "", COPY_SOURCE, "/later/plain"), 400, "InvalidRequest");
         ok(client.put("/later?encryption", """
                 <ServerSideEncryptionConfiguration><Rule><ApplyServerSideEncryptionByDefault>
                 <SSEAlgorithm>AES256</SSEAlgorithm></ApplyServerSideEncryptionByDefault></Rule>
@@ -159,7 +159,7 @@ class MultipartRequestsLiveTest {
         assertThat(element(client.get(upload, SSE_C), "ChecksumSHA256")).isEqualTo(sha256(SignedClient.bytes(CONTENT)));
 
         ok(complete(upload, etag, SSE_C));
-        refused(complete(upload, etag), 400, "InvalidRequest");
+        assertError(complete(upload, etag), 400, "InvalidRequest");
         assertThat(ok(complete(upload, etag, SSE_C)).body()).contains("<ChecksumSHA256>");
     }
 

@@ -18,45 +18,45 @@ final class NoUploads implements MultipartService {
 
     @Override
     public CompletionStage<UploadId> create(CreateRequest request) {
-        return refused();
+        return unsupported();
     }
 
     @Override
     public CompletionStage<UploadInfo> find(UploadRef upload) {
-        return refused();
+        return unsupported();
     }
 
     @Override
     public CompletionStage<PartInfo> putPart(PartRequest request, Source<ByteString, ?> body) {
-        return refused();
+        return unsupported();
     }
 
     @Override
     public CompletionStage<CopiedPart> copyPart(CopyPartRequest request) {
-        return refused();
+        return unsupported();
     }
 
     @Override
     public CompletionStage<ObjectInfo> complete(CompleteRequest request) {
-        return refused();
+        return unsupported();
     }
 
     @Override
     public CompletionStage<Void> abort(UploadRef upload) {
-        return refused();
+        return unsupported();
     }
 
     @Override
     public CompletionStage<PartsPage> parts(UploadRef upload, int after, int limit) {
-        return refused();
+        return unsupported();
     }
 
     @Override
     public CompletionStage<UploadsPage> uploads(UploadsRequest request) {
-        return refused();
+        return unsupported();
     }
 
-    private static <T> CompletionStage<T> refused() {
+    private static <T> CompletionStage<T> unsupported() {
         return CompletableFuture.failedFuture(new FlareException(Fault.NOT_IMPLEMENTED, "no uploads in parts here"));
     }
 }

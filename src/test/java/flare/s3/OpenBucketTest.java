@@ -1,7 +1,7 @@
 package flare.s3;
 
+import static flare.s3.UsersPort.assertError;
 import static flare.s3.UsersPort.policy;
-import static flare.s3.UsersPort.refused;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import flare.s3.route.BucketRoute;
@@ -94,8 +94,8 @@ class OpenBucketTest {
     private static String settings(String bucket) throws IOException {
         StringBuilder all = new StringBuilder();
         for (String setting : SETTINGS) {
-            String answer = users.root.send("GET", bucket + "?" + setting, "").body();
-            all.append(answer.replaceAll("<(RequestId|HostId)>[^<]*", "")).append('\n');
+            String response = users.root.send("GET", bucket + "?" + setting, "").body();
+            all.append(response.replaceAll("<(RequestId|HostId)>[^<]*", "")).append('\n');
         }
         return all.toString();
     }
@@ -103,9 +103,9 @@ class OpenBucketTest {
     @Test
     void publicPolicyDoesNotGrantAccessToPolicyItself() throws IOException {
         String mine = policy(byPolicy, "Allow", "'*'", "s3:*", "");
-        refused(users.carol.send("PUT", byPolicy + "?policy", mine), 403, "AccessDenied");
-        refused(users.carol.send("GET", byPolicy + "?policy", ""), 403, "AccessDenied");
-        refused(users.carol.send("DELETE", byPolicy + "?policy", ""), 403, "AccessDenied");
+        assertError(users.carol.send("PUT", byPolicy + "?policy", mine), 403, "AccessDenied");
+        assertError(users.carol.send("GET", byPolicy + "?policy", ""), 403, "AccessDenied");
+        assertError(users.carol.send("DELETE", byPolicy + "?policy", ""), 403, "AccessDenied");
         assertThat(users.carol.get(byPolicy + "?tagging")).as("all else").isEqualTo(404);
         assertThat(users.alice.send("GET", byPolicy + "?policy", "").body()).isEqualTo(mine);
     }

@@ -17,7 +17,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class PartPagesTest {
 
     private static final String KEY = "/object/parts";
-    private static final String ASKED = "x-amz-object-attributes";
+    private static final String ATTRIBUTES = "x-amz-object-attributes";
 
     private static LiveStore store;
     private static SignedClient client;
@@ -95,7 +95,7 @@ class PartPagesTest {
         assertThat(client.get(KEY + "?max-parts=0&uploadId=" + pending).body())
                 .contains("<MaxParts>0<", "<IsTruncated>false<")
                 .doesNotContain("<Part>");
-        assertThat(client.get(KEY + "?attributes", ASKED, "ObjectParts", "x-amz-max-parts", "0")
+        assertThat(client.get(KEY + "?attributes", ATTRIBUTES, "ObjectParts", "x-amz-max-parts", "0")
                         .body())
                 .contains("<MaxParts>0<", "<PartsCount>2<")
                 .doesNotContain("<Part>");
@@ -103,7 +103,7 @@ class PartPagesTest {
 
     @Test
     void objectAttributesStartAtFirstPartWithEmptyMarker() throws IOException {
-        assertThat(client.get(KEY + "?attributes", ASKED, "ObjectParts", "x-amz-part-number-marker", "")
+        assertThat(client.get(KEY + "?attributes", ATTRIBUTES, "ObjectParts", "x-amz-part-number-marker", "")
                         .body())
                 .contains("<PartNumberMarker>0<", "<PartNumber>1<", "<PartNumber>2<");
     }

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
  */
 class PartReadsTest {
 
-    private static final String ASKED = "x-amz-object-attributes";
+    private static final String ATTRIBUTES = "x-amz-object-attributes";
 
     private static TestPort port;
 
@@ -42,15 +42,15 @@ class PartReadsTest {
             assertThat(port.send(method, "/object/empty?partNumber=1", "").statusCode())
                     .isEqualTo(200);
         }
-        refused(port.get("/object/whole?partNumber=2"), 416, "InvalidPartNumber");
-        refused(port.get("/object/missing?partNumber=1"), 404, "NoSuchKey");
+        assertError(port.get("/object/whole?partNumber=2"), 416, "InvalidPartNumber");
+        assertError(port.get("/object/missing?partNumber=1"), 404, "NoSuchKey");
     }
 
     @Test
     void rejectsInvalidPartNumberAndRangeWithPart() throws IOException {
-        refused(port.get("/object/whole?partNumber=1", "Range", "bytes=0-1"), 400, "InvalidRequest");
+        assertError(port.get("/object/whole?partNumber=1", "Range", "bytes=0-1"), 400, "InvalidRequest");
         for (String number : new String[] {"0", "10001", "-1", "x", ""}) {
-            refused(port.get("/object/whole?partNumber=" + number), 400, "InvalidArgument");
+            assertError(port.get("/object/whole?partNumber=" + number), 400, "InvalidArgument");
         }
         assertThat(port.get("/object/whole?partNumber=1", "If-Match", "\"other\"")
                         .statusCode())
@@ -60,7 +60,7 @@ class PartReadsTest {
     @Test
     void returnsRequestedAttributes() throws IOException {
         HttpResponse<String> all =
-                port.get("/object/whole?attributes", ASKED, "ETag,Checksum,ObjectParts, StorageClass,ObjectSize");
+                port.get("/object/whole?attributes", ATTRIBUTES, "ETag,Checksum,ObjectParts, StorageClass,ObjectSize");
         assertThat(all.body())
                 .contains(
                         "<GetObjectAttributesResponse",
@@ -70,19 +70,23 @@ class PartReadsTest {
                         "<ObjectSize>9</ObjectSize>")
                 .doesNotContain("ObjectParts");
         assertThat(all.headers().map()).containsKey("last-modified");
-        assertThat(port.get("/object/whole?attributes", ASKED, "ObjectSize").body())
+        assertThat(port.get("/object/whole?attributes", ATTRIBUTES, "ObjectSize")
+                        .body())
                 .doesNotContain("ETag");
     }
 
     @Test
     void rejectsUnknownAttributes() throws IOException {
-        refused(port.get("/object/whole?attributes"), 400, "InvalidRequest");
-        refused(port.get("/object/whole?attributes", ASKED, "ETag,Color"), 400, "InvalidArgument");
-        refused(port.get("/object/whole?attributes", ASKED, "ETag", "x-amz-max-parts", "x"), 400, "InvalidArgument");
-        refused(port.get("/object/missing?attributes", ASKED, "ETag"), 404, "NoSuchKey");
+        assertError(port.get("/object/whole?attributes"), 400, "InvalidRequest");
+        assertError(port.get("/object/whole?attributes", ATTRIBUTES, "ETag,Color"), 400, "InvalidArgument");
+        assertError(
+                port.get("/object/whole?attributes", ATTRIBUTES, "ETag", "x-amz-max-parts", "x"),
+                400,
+                "InvalidArgument");
+        assertError(port.get("/object/missing?attributes", ATTRIBUTES, "ETag"), 404, "NoSuchKey");
     }
 
-    private static void refused(HttpResponse<String> response, int status, String code) {
+    private static void assertError(HttpResponse<String> response, int status, String code) {
         assertThat(response.body()).contains("<Code>" + code + "</Code>");
         assertThat(response.statusCode()).isEqualTo(status);
     }

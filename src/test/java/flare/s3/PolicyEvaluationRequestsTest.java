@@ -51,7 +51,7 @@ class PolicyEvaluationRequestsTest {
     }
 
     private static void denied(RawClient.Response response) {
-        UsersPort.refused(response, 403, "AccessDenied");
+        UsersPort.assertError(response, 403, "AccessDenied");
     }
 
     @Test
@@ -203,13 +203,13 @@ class PolicyEvaluationRequestsTest {
         assertThat(users.alice.put(bucket + "/attributes")).isEqualTo(200);
         String read = allow(bucket, 'b', "s3:GetObject" + ofVersion, "");
         String describe = allow(bucket, 'b', "s3:GetObject" + ofVersion + "Attributes", "");
-        String[] asked = {"x-amz-object-attributes", "ETag"};
+        String[] requested = {"x-amz-object-attributes", "ETag"};
         for (String one : List.of(read, describe)) {
             put(bucket, UsersPort.policy(one));
-            denied(users.bob.send("GET", bucket + "/attributes" + query, "", asked));
+            denied(users.bob.send("GET", bucket + "/attributes" + query, "", requested));
         }
         put(bucket, UsersPort.policy(read, describe));
-        assertThat(users.bob.status("GET", bucket + "/attributes" + query, "", asked))
+        assertThat(users.bob.status("GET", bucket + "/attributes" + query, "", requested))
                 .isEqualTo(200);
     }
 
@@ -293,12 +293,12 @@ class PolicyEvaluationRequestsTest {
     void treatsEmptyValuesAsAbsent() throws IOException {
         String bucket = users.bucketOf(users.alice);
         for (String parameter : List.of("max-keys", "delimiter")) {
-            String unsaid = when("'Null': {'s3:" + parameter + "': true}");
+            String absent = when("'Null': {'s3:" + parameter + "': true}");
             put(
                     bucket,
                     UsersPort.policy(
                             allow(bucket, 'c', "s3:ListBucket", ""),
-                            UsersPort.statement(bucket, "Deny", EVERYBODY, "s3:ListBucket", unsaid)));
+                            UsersPort.statement(bucket, "Deny", EVERYBODY, "s3:ListBucket", absent)));
             assertThat(users.carol.get(bucket + "?" + parameter + "=1")).isEqualTo(200);
             denied(users.carol.send("GET", bucket, ""));
             denied(users.carol.send("GET", bucket + "?" + parameter + "=", ""));
@@ -355,14 +355,14 @@ class PolicyEvaluationRequestsTest {
                                 "'StringEquals': {'s3:RequestObjectTag/level': 'public'}")));
         String secret = TAGS.formatted("level", "secret");
         denied(post(users.carol, bucket, Map.of("key", "form-tags", "tagging", secret)));
-        UsersPort.refused(
+        UsersPort.assertError(
                 post(
                         users.carol,
                         bucket,
                         Map.of("key", "form-tags", "tagging", secret, "x-amz-tagging", "level=public")),
                 400,
                 "InvalidArgument");
-        UsersPort.refused(
+        UsersPort.assertError(
                 post(users.carol, bucket, Map.of("key", "form-tags", "x-amz-tagging", "level=public")),
                 400,
                 "InvalidArgument");
@@ -418,7 +418,7 @@ class PolicyEvaluationRequestsTest {
                 "https://ours/page",
                 "x-amz-expected-bucket-owner",
                 UsersPort.id('b')));
-        UsersPort.refused(
+        UsersPort.assertError(
                 post(users.nobody, bucket, Map.of("key", "form-head", "acl", "private", "x-amz-acl", "public-read")),
                 400,
                 "InvalidArgument");

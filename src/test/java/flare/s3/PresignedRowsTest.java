@@ -2,7 +2,7 @@ package flare.s3;
 
 import static flare.s3.SignedClient.request;
 import static flare.s3.SignedPort.NOW;
-import static flare.s3.SignedPort.refused;
+import static flare.s3.SignedPort.assertError;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import flare.model.PercentCode;
@@ -51,10 +51,10 @@ class PresignedRowsTest {
     void row29RejectsTwoSignatures() throws IOException {
         WireRequest url = presigned("GET", "/object/precious", NOW);
         WireRequest both = SignedClient.SIGNER.sign(url, Payload.UNSIGNED, NOW);
-        refused(port.client.send(both, ""), 400, "InvalidArgument");
+        assertError(port.client.send(both, ""), 400, "InvalidArgument");
         WireRequest half = port.client.signed(
                 withQuery(url, "X-Amz-Credential=root%2F20260102%2Fus-east-1%2Fs3%2Faws4_request"), Payload.UNSIGNED);
-        refused(port.client.send(half, ""), 400, "InvalidArgument");
+        assertError(port.client.send(half, ""), 400, "InvalidArgument");
     }
 
     @ParameterizedTest
@@ -62,7 +62,7 @@ class PresignedRowsTest {
     void row30RejectsInvalidExpiry(String expires) throws IOException {
         WireRequest url = presigned("GET", "/object/precious", NOW);
         String query = url.rawQuery().replace("X-Amz-Expires=60", "X-Amz-Expires=" + expires);
-        refused(port.client.send(withQuery(url, query), ""), 400, "AuthorizationQueryParametersError");
+        assertError(port.client.send(withQuery(url, query), ""), 400, "AuthorizationQueryParametersError");
     }
 
     @ParameterizedTest
@@ -74,7 +74,7 @@ class PresignedRowsTest {
         assertThat(port.client.send(url, "body").status()).isEqualTo(200);
         String wrong = target + ofNothing.replaceFirst("[A2]", "B");
         WireRequest other = SignedClient.SIGNER.presign(request("PUT", wrong, 4), NOW, MINUTE);
-        refused(port.client.send(other, "body"), 400, "BadDigest");
+        assertError(port.client.send(other, "body"), 400, "BadDigest");
     }
 
     @Test
@@ -84,15 +84,15 @@ class PresignedRowsTest {
         assertThat(copied.body()).contains("<CopyObjectResult");
         WireRequest plain = presigned("PUT", "/object/copied", NOW);
         String more = plain.rawQuery() + "&x-amz-copy-source=object%2Fprecious";
-        refused(port.client.send(withQuery(plain, more), ""), 403, "SignatureDoesNotMatch");
+        assertError(port.client.send(withQuery(plain, more), ""), 403, "SignatureDoesNotMatch");
     }
 
     @Test
     void aUrlWithAConditionUploadsOnce() throws IOException {
         WireRequest once = SignedClient.SIGNER.presign(request("PUT", "/object/once?If-None-Match=*", 4), NOW, MINUTE);
         assertThat(port.client.send(once, "body").status()).isEqualTo(200);
-        refused(port.client.send(once, "else"), 412, "PreconditionFailed");
-        refused(
+        assertError(port.client.send(once, "else"), 412, "PreconditionFailed");
+        assertError(
                 port.client.send(SignedClient.with(once, "if-none-match", "\"other\""), "else"),
                 412,
                 "PreconditionFailed");
@@ -104,7 +104,7 @@ class PresignedRowsTest {
         WireRequest plain = request("GET", "/object/precious", 0);
         for (long seconds : List.of(604_801L, 9_999_999_999L)) {
             WireRequest url = SignedClient.SIGNER.presign(plain, NOW, Duration.ofSeconds(seconds));
-            refused(port.client.send(url, ""), 400, "AuthorizationQueryParametersError");
+            assertError(port.client.send(url, ""), 400, "AuthorizationQueryParametersError");
         }
         WireRequest longest = SignedClient.SIGNER.presign(plain, NOW, Duration.ofDays(7));
         assertThat(port.client.send(longest, "").body()).isEqualTo("precious");
@@ -116,7 +116,8 @@ class PresignedRowsTest {
                         .send(presigned("GET", "/object/precious", NOW.minusSeconds(60)), "")
                         .body())
                 .isEqualTo("precious");
-        refused(port.client.send(presigned("GET", "/object/precious", NOW.minusSeconds(61)), ""), 403, "AccessDenied");
+        assertError(
+                port.client.send(presigned("GET", "/object/precious", NOW.minusSeconds(61)), ""), 403, "AccessDenied");
     }
 
     @Test
@@ -131,11 +132,11 @@ class PresignedRowsTest {
                 // This method is not allowed on an object, regardless of the signature.
                 assertThat(response.status()).isIn(405, 501);
             } else {
-                port.refusedAndUnchanged(response, 403, "SignatureDoesNotMatch");
+                port.assertErrorAndUnchanged(response, 403, "SignatureDoesNotMatch");
             }
         }
         WireRequest elsewhere = new WireRequest("GET", "/object/other", url.rawQuery(), url.headers());
-        refused(port.client.send(elsewhere, ""), 403, "SignatureDoesNotMatch");
+        assertError(port.client.send(elsewhere, ""), 403, "SignatureDoesNotMatch");
     }
 
     @ParameterizedTest
@@ -150,8 +151,8 @@ class PresignedRowsTest {
             })
     void row34RejectsUrlWithAddedParameters(String added) throws IOException {
         WireRequest url = presigned("GET", "/object/precious", NOW);
-        refused(port.client.send(withQuery(url, url.rawQuery() + "&" + added), ""), 403, "SignatureDoesNotMatch");
-        refused(port.client.send(withQuery(url, added + "&" + url.rawQuery()), ""), 403, "SignatureDoesNotMatch");
+        assertError(port.client.send(withQuery(url, url.rawQuery() + "&" + added), ""), 403, "SignatureDoesNotMatch");
+        assertError(port.client.send(withQuery(url, added + "&" + url.rawQuery()), ""), 403, "SignatureDoesNotMatch");
     }
 
     @ParameterizedTest
@@ -198,7 +199,7 @@ class PresignedRowsTest {
                 "tilde~",
                 "%7Etilde"
             })
-    void row36TakesOddKeysAndGivesTheirBytesBack(String key) throws IOException {
+    void row36PreservesUnusualKeys(String key) throws IOException {
         String target = "/object/odd/" + key;
         String body = "of " + key;
         assertThat(port.client.put(target, body).status()).isEqualTo(200);
@@ -226,20 +227,21 @@ class PresignedRowsTest {
                 "Flare-Token: v1.x.1.y"
             })
     void row37IgnoresForgedInternalHeaders(String header) throws IOException {
-        refused(port.port.send(RawClient.head("GET /object/precious", header)), 403, "AccessDenied");
+        assertError(port.port.send(RawClient.head("GET /object/precious", header)), 403, "AccessDenied");
         int colon = header.indexOf(':');
         WireRequest signed = port.client.signed(request("GET", "/object/precious", 0), Payload.UNSIGNED);
         WireRequest more = SignedClient.with(
                 signed, header.substring(0, colon).toLowerCase(java.util.Locale.ROOT), header.substring(colon + 2));
         assertThat(port.client.send(more, "").body()).isEqualTo("precious");
         WireRequest forged = new WireRequest("GET", "/object/other", "", more.headers());
-        refused(port.client.send(forged, ""), 403, "SignatureDoesNotMatch");
+        assertError(port.client.send(forged, ""), 403, "SignatureDoesNotMatch");
     }
 
     @Test
     void row37RejectsPrincipalInAmzHeaders() throws IOException {
         WireRequest signed = port.client.signed(request("GET", "/object/precious", 0), Payload.UNSIGNED);
-        refused(port.client.send(SignedClient.with(signed, "x-amz-principal", "root"), ""), 403, "AccessDenied");
-        refused(port.port.send(RawClient.head("GET /object/precious", "X-Amz-Principal: root")), 501, "NotImplemented");
+        assertError(port.client.send(SignedClient.with(signed, "x-amz-principal", "root"), ""), 403, "AccessDenied");
+        assertError(
+                port.port.send(RawClient.head("GET /object/precious", "X-Amz-Principal: root")), 501, "NotImplemented");
     }
 }

@@ -33,7 +33,7 @@ class RequestFramingTest {
     }
 
     /** Expects one error response and then a closed connection, so the remaining bytes were not parsed as a request. */
-    private static RawClient.Response refusedOnce(String bytes) throws IOException {
+    private static RawClient.Response assertRejectedAndClosed(String bytes) throws IOException {
         try (RawClient raw = port.connect()) {
             RawClient.Response response = raw.send(bytes).response();
             assertThat(response.status()).isIn(400, 411, 501);
@@ -99,23 +99,25 @@ class RequestFramingTest {
     @ParameterizedTest
     @ValueSource(strings = {"-1", "", "abc", "+5", "18446744073709551616", "5, 5", "0x5"})
     void row51RejectsInvalidLengths(String length) throws IOException {
-        refusedOnce(RawClient.head("PUT /object/length", "Content-Length: " + length) + "12345" + HIDDEN);
+        assertRejectedAndClosed(RawClient.head("PUT /object/length", "Content-Length: " + length) + "12345" + HIDDEN);
         assertThat(port.objects.keys()).doesNotContain("length");
     }
 
     @Test
     void row52RejectsTwoLengths() throws IOException {
-        refusedOnce(RawClient.head("PUT /object/two", "Content-Length: 5", "Content-Length: 6") + "12345" + HIDDEN);
-        refusedOnce(RawClient.head("PUT /object/two", "Content-Length: 5", "Content-Length: 5") + "12345" + HIDDEN);
+        assertRejectedAndClosed(
+                RawClient.head("PUT /object/two", "Content-Length: 5", "Content-Length: 6") + "12345" + HIDDEN);
+        assertRejectedAndClosed(
+                RawClient.head("PUT /object/two", "Content-Length: 5", "Content-Length: 5") + "12345" + HIDDEN);
         assertThat(port.objects.keys()).doesNotContain("two");
     }
 
     @Test
     void row53RejectsLengthWithChunkedEncoding() throws IOException {
-        refusedOnce(RawClient.head("PUT /object/both", "Content-Length: 5", "Transfer-Encoding: chunked") + "0\r\n\r\n"
-                + HIDDEN);
-        refusedOnce(RawClient.head("PUT /object/both", "Transfer-Encoding: chunked", "Content-Length: 5") + "0\r\n\r\n"
-                + HIDDEN);
+        assertRejectedAndClosed(RawClient.head("PUT /object/both", "Content-Length: 5", "Transfer-Encoding: chunked")
+                + "0\r\n\r\n" + HIDDEN);
+        assertRejectedAndClosed(RawClient.head("PUT /object/both", "Transfer-Encoding: chunked", "Content-Length: 5")
+                + "0\r\n\r\n" + HIDDEN);
         assertThat(port.objects.keys()).doesNotContain("both");
     }
 
@@ -129,7 +131,8 @@ class RequestFramingTest {
                 "identity"
             })
     void row54RejectsOtherTransferCodings(String coding) throws IOException {
-        refusedOnce(RawClient.head("PUT /object/coding", "Transfer-Encoding: " + coding) + "0\r\n\r\n" + HIDDEN);
+        assertRejectedAndClosed(
+                RawClient.head("PUT /object/coding", "Transfer-Encoding: " + coding) + "0\r\n\r\n" + HIDDEN);
         assertThat(port.objects.keys()).doesNotContain("coding");
     }
 
@@ -144,7 +147,7 @@ class RequestFramingTest {
                 "GET /object/k HTTP/1.1\r\nHost: x\r\nnonsense\r\n\r\n"
             })
     void row55RejectsMalformedLines(String request) throws IOException {
-        refusedOnce(request + HIDDEN);
+        assertRejectedAndClosed(request + HIDDEN);
     }
 
     @Test

@@ -202,7 +202,7 @@ class S3EndpointTest {
 
     @Test
     void keepsConnectionAfterRejectingSmallBody() throws IOException {
-        port.objects.refusePuts = Optional.of(Fault.SLOW_DOWN);
+        port.objects.putFault = Optional.of(Fault.SLOW_DOWN);
         try (RawClient raw = port.connect()) {
             raw.send("PUT /object/refused HTTP/1.1\r\nHost: x\r\nContent-Length: 10000\r\n\r\n");
             raw.send("a".repeat(10_000));
@@ -210,13 +210,13 @@ class S3EndpointTest {
             raw.send("GET /object/none HTTP/1.1\r\nHost: x\r\n\r\n");
             assertThat(raw.response().status()).isEqualTo(404);
         } finally {
-            port.objects.refusePuts = Optional.empty();
+            port.objects.putFault = Optional.empty();
         }
     }
 
     @Test
     void respondsAndClosesAfterRejectingLargeBody() throws IOException {
-        port.objects.refusePuts = Optional.of(Fault.INSUFFICIENT_STORAGE);
+        port.objects.putFault = Optional.of(Fault.INSUFFICIENT_STORAGE);
         try (RawClient raw = port.connect()) {
             raw.send("PUT /object/refused HTTP/1.1\r\nHost: x\r\nContent-Length: 1000000\r\n\r\nsome");
             RawClient.Response response = raw.response();
@@ -224,7 +224,7 @@ class S3EndpointTest {
             assertThat(response.header("connection")).isEqualTo("close");
             assertThat(raw.closed()).isTrue();
         } finally {
-            port.objects.refusePuts = Optional.empty();
+            port.objects.putFault = Optional.empty();
         }
     }
 

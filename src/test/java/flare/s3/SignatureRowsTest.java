@@ -4,7 +4,7 @@ import static flare.s3.SignedClient.request;
 import static flare.s3.SignedClient.with;
 import static flare.s3.SignedClient.without;
 import static flare.s3.SignedPort.NOW;
-import static flare.s3.SignedPort.refused;
+import static flare.s3.SignedPort.assertError;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import flare.sigv4.AccessKeyId;
@@ -50,8 +50,8 @@ class SignatureRowsTest {
         return with(right, "authorization", change.apply(authorization));
     }
 
-    private static void refusedOverwrite(WireRequest wrong, int status, String code) throws IOException {
-        port.refusedAndUnchanged(port.client.send(wrong, "evil"), status, code);
+    private static void assertOverwriteRejected(WireRequest wrong, int status, String code) throws IOException {
+        port.assertErrorAndUnchanged(port.client.send(wrong, "evil"), status, code);
     }
 
     @ParameterizedTest
@@ -69,13 +69,13 @@ class SignatureRowsTest {
                 "PUT /other"
             })
     void row1RejectsUnsignedRequest(String request) throws IOException {
-        port.refusedAndUnchanged(port.port.send(RawClient.head(request, "Content-Length: 0")), 403, "AccessDenied");
+        port.assertErrorAndUnchanged(port.port.send(RawClient.head(request, "Content-Length: 0")), 403, "AccessDenied");
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"Authorization:", "Authorization: ", "Authorization: \t"})
     void row2RejectsEmptyAuthorization(String header) throws IOException {
-        refused(port.port.send(RawClient.head("GET /object/precious", header)), 403, "AccessDenied");
+        assertError(port.port.send(RawClient.head("GET /object/precious", header)), 403, "AccessDenied");
     }
 
     @ParameterizedTest
@@ -86,7 +86,7 @@ class SignatureRowsTest {
                 "AWS4-ECDSA-P256-SHA256 Credential=root/20260102/s3/aws4_request"
             })
     void row3RejectsOtherSchemes(String value) throws IOException {
-        refused(
+        assertError(
                 port.port.send(RawClient.head("GET /object/precious", "Authorization: " + value)),
                 400,
                 "InvalidRequest");
@@ -95,7 +95,7 @@ class SignatureRowsTest {
     @ParameterizedTest
     @ValueSource(strings = {"Basic cm9vdDpyb290", "Bearer token"})
     void row3RejectsMalformedAuthorization(String value) throws IOException {
-        refused(
+        assertError(
                 port.port.send(RawClient.head("GET /object/precious", "Authorization: " + value)),
                 400,
                 "InvalidArgument");
@@ -103,11 +103,11 @@ class SignatureRowsTest {
 
     @Test
     void row4RejectsScopeWithThreeParts() throws IOException {
-        refusedOverwrite(
+        assertOverwriteRejected(
                 authorized(text -> text.replace("/20260102/us-east-1", "/20260102")),
                 400,
                 "AuthorizationHeaderMalformed");
-        refusedOverwrite(
+        assertOverwriteRejected(
                 authorized(text -> text.replace("root/20260102", "root")), 400, "AuthorizationHeaderMalformed");
     }
 
@@ -115,9 +115,9 @@ class SignatureRowsTest {
     void row5RejectsUnknownAccessKey() throws IOException {
         Signer stranger = new Signer(new AccessKeyId("stranger"), SignedClient.SECRET, SignedClient.REGION);
         WireRequest request = request("PUT", "/object/precious", 4);
-        refusedOverwrite(
+        assertOverwriteRejected(
                 stranger.sign(request, Payload.of(SignedClient.bytes("evil")), NOW), 403, "InvalidAccessKeyId");
-        refusedOverwrite(authorized(text -> text.replace("=root/", "=Root/")), 403, "InvalidAccessKeyId");
+        assertOverwriteRejected(authorized(text -> text.replace("=root/", "=Root/")), 403, "InvalidAccessKeyId");
     }
 
     @Test
@@ -131,7 +131,7 @@ class SignatureRowsTest {
                 signature -> signature + "0",
                 signature -> "0".repeat(64));
         for (UnaryOperator<String> change : changes) {
-            refusedOverwrite(
+            assertOverwriteRejected(
                     authorized(text -> {
                         int at = text.indexOf("Signature=") + "Signature=".length();
                         return text.substring(0, at) + change.apply(text.substring(at));
@@ -150,19 +150,19 @@ class SignatureRowsTest {
     void row7RejectsWrongRegionAndService() throws IOException {
         Signer abroad = new Signer(SignedClient.KEY, SignedClient.SECRET, "eu-west-1");
         WireRequest request = request("PUT", "/object/precious", 4);
-        refusedOverwrite(
+        assertOverwriteRejected(
                 abroad.sign(request, Payload.of(SignedClient.bytes("evil")), NOW), 400, "AuthorizationHeaderMalformed");
-        refusedOverwrite(authorized(text -> text.replace("/s3/", "/iam/")), 400, "AuthorizationHeaderMalformed");
-        refusedOverwrite(
+        assertOverwriteRejected(authorized(text -> text.replace("/s3/", "/iam/")), 400, "AuthorizationHeaderMalformed");
+        assertOverwriteRejected(
                 authorized(text -> text.replace("aws4_request", "aws5_request")), 400, "AuthorizationHeaderMalformed");
     }
 
     @Test
     void reportsRegionOnlyIfSignedForWrongRegion() throws IOException {
         Signer abroad = new Signer(SignedClient.KEY, SignedClient.SECRET, "eu-west-1");
-        WireRequest asked = request("GET", "/object?location", 0);
-        for (WireRequest wrong :
-                List.of(abroad.sign(asked, Payload.UNSIGNED, NOW), abroad.presign(asked, NOW, Duration.ofMinutes(5)))) {
+        WireRequest requested = request("GET", "/object?location", 0);
+        for (WireRequest wrong : List.of(
+                abroad.sign(requested, Payload.UNSIGNED, NOW), abroad.presign(requested, NOW, Duration.ofMinutes(5)))) {
             RawClient.Response response = port.client.send(wrong, "");
             assertThat(response.status()).isEqualTo(400);
             assertThat(response.body()).contains("<Region>" + SignedClient.REGION + "</Region>");
@@ -171,15 +171,16 @@ class SignatureRowsTest {
                 authorized(text -> text.replace("/s3/", "/iam/")),
                 authorized(text -> text.replace("Credential", "Credentials")))) {
             RawClient.Response response = port.client.send(wrong, "evil");
-            refused(response, 400, "AuthorizationHeaderMalformed");
+            assertError(response, 400, "AuthorizationHeaderMalformed");
             assertThat(response.body()).doesNotContain("<Region>");
         }
     }
 
     @Test
     void row8RejectsScopeWithWrongDate() throws IOException {
-        refusedOverwrite(authorized(text -> text.replace("/20260102/", "/20260101/")), 403, "SignatureDoesNotMatch");
-        refusedOverwrite(with(overwrite(), "x-amz-date", "20260102T030406Z"), 403, "SignatureDoesNotMatch");
+        assertOverwriteRejected(
+                authorized(text -> text.replace("/20260102/", "/20260101/")), 403, "SignatureDoesNotMatch");
+        assertOverwriteRejected(with(overwrite(), "x-amz-date", "20260102T030406Z"), 403, "SignatureDoesNotMatch");
     }
 
     @ParameterizedTest
@@ -201,22 +202,22 @@ class SignatureRowsTest {
         if (status == 200) {
             assertThat(response.body()).isEqualTo("precious");
         } else {
-            refused(response, status, "RequestTimeTooSkewed");
+            assertError(response, status, "RequestTimeTooSkewed");
         }
     }
 
     @Test
     void row11RejectsMissingOrInvalidDate() throws IOException {
-        refusedOverwrite(without(overwrite(), "x-amz-date"), 403, "AccessDenied");
+        assertOverwriteRejected(without(overwrite(), "x-amz-date"), 403, "AccessDenied");
         for (String date :
                 List.of("now", "2026-01-02T03:04:05Z", "20260102T030405", "20260230T030405Z", "1767323045")) {
-            refusedOverwrite(with(overwrite(), "x-amz-date", date), 403, "AccessDenied");
+            assertOverwriteRejected(with(overwrite(), "x-amz-date", date), 403, "AccessDenied");
         }
     }
 
     @Test
     void row12RejectsUnsignedHost() throws IOException {
-        refusedOverwrite(authorized(text -> text.replace("host;", "")), 403, "AccessDenied");
+        assertOverwriteRejected(authorized(text -> text.replace("host;", "")), 403, "AccessDenied");
     }
 
     @ParameterizedTest
@@ -232,7 +233,7 @@ class SignatureRowsTest {
     void row13RejectsUnsignedAmzHeaders(String header) throws IOException {
         int colon = header.indexOf(':');
         String name = colon < 0 ? header : header.substring(0, colon);
-        refusedOverwrite(
+        assertOverwriteRejected(
                 with(overwrite(), name.toLowerCase(Locale.ROOT), colon < 0 ? "x" : header.substring(colon + 2)),
                 403,
                 "AccessDenied");
@@ -241,7 +242,7 @@ class SignatureRowsTest {
     @Test
     void row14RejectsMissingPayloadHash() throws IOException {
         WireRequest without = authorized(text -> text.replace(";x-amz-content-sha256", ""));
-        refusedOverwrite(without(without, "x-amz-content-sha256"), 400, "InvalidRequest");
+        assertOverwriteRejected(without(without, "x-amz-content-sha256"), 400, "InvalidRequest");
     }
 
     @ParameterizedTest
@@ -255,17 +256,17 @@ class SignatureRowsTest {
                 "g3b0c44298fc1c149afbf4c8996fb92427ae41e4649b934ca495991b7852b855"
             })
     void row15RejectsInvalidPayloadHash(String hash) throws IOException {
-        refusedOverwrite(with(overwrite(), "x-amz-content-sha256", hash), 400, "InvalidArgument");
+        assertOverwriteRejected(with(overwrite(), "x-amz-content-sha256", hash), 400, "InvalidArgument");
     }
 
     @Test
     void row16RejectsBodyWithWrongHash() throws IOException {
         Payload announced = Payload.of(SignedClient.bytes("good"));
         WireRequest request = port.client.signed(request("PUT", "/object/precious", 4), announced);
-        refusedOverwrite(request, 400, "XAmzContentSHA256Mismatch");
+        assertOverwriteRejected(request, 400, "XAmzContentSHA256Mismatch");
         String large = "x".repeat(200_000);
         WireRequest streamed = port.client.signed(request("PUT", "/object/precious", large.length()), announced);
-        port.refusedAndUnchanged(port.client.send(streamed, large), 400, "XAmzContentSHA256Mismatch");
+        port.assertErrorAndUnchanged(port.client.send(streamed, large), 400, "XAmzContentSHA256Mismatch");
     }
 
     /** As in S3, an unknown key has its own error code, but it takes the same work as a wrong signature. */
@@ -278,8 +279,8 @@ class SignatureRowsTest {
                 .sign(request("GET", "/object/precious", 0), Payload.UNSIGNED, NOW);
         RawClient.Response toUnknown = port.client.send(unknown, "");
         RawClient.Response toWrong = port.client.send(wrong, "");
-        refused(toUnknown, 403, "InvalidAccessKeyId");
-        refused(toWrong, 403, "SignatureDoesNotMatch");
+        assertError(toUnknown, 403, "InvalidAccessKeyId");
+        assertError(toWrong, 403, "SignatureDoesNotMatch");
         assertThat(toUnknown.headers().keySet()).isEqualTo(toWrong.headers().keySet());
     }
 }

@@ -28,8 +28,8 @@ public final class SignedPort implements AutoCloseable {
     }
 
     /** Asserts the error status and code, and that the existing object is unchanged. */
-    void refusedAndUnchanged(RawClient.Response response, int status, String code) throws IOException {
-        refused(response, status, code);
+    void assertErrorAndUnchanged(RawClient.Response response, int status, String code) throws IOException {
+        assertError(response, status, code);
         assertThat(client.get("/object/precious").body()).isEqualTo("precious");
     }
 
@@ -37,7 +37,7 @@ public final class SignedPort implements AutoCloseable {
         assertThat(client.put("/object/precious", "precious").status()).isEqualTo(200);
     }
 
-    static void refused(RawClient.Response response, int status, String code) {
+    static void assertError(RawClient.Response response, int status, String code) {
         assertThat(response.body()).contains("<Code>" + code + "</Code>");
         assertThat(response.status()).isEqualTo(status);
         assertThat(response.body()).contains("<RequestId>" + response.header("x-amz-request-id") + "</RequestId>");

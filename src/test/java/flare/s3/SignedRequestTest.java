@@ -92,7 +92,7 @@ class SignedRequestTest {
                 new byte[0]);
     }
 
-    private static void refused(RawClient.Response response, int status, String code) {
+    private static void assertError(RawClient.Response response, int status, String code) {
         assertThat(response.body()).contains("<Code>" + code + "</Code>");
         assertThat(response.status()).isEqualTo(status);
     }
@@ -130,11 +130,11 @@ class SignedRequestTest {
 
     @Test
     void rejectsUnsignedRequests() throws IOException {
-        refused(port.send(RawClient.head("GET /object/k")), 403, "AccessDenied");
-        refused(port.send(RawClient.head("GET /")), 403, "AccessDenied");
-        refused(port.send(RawClient.head("GET /object/k", "Authorization: ")), 403, "AccessDenied");
-        refused(port.send(RawClient.head("GET /object/k", "Authorization: AWS HAHA")), 400, "InvalidRequest");
-        refused(
+        assertError(port.send(RawClient.head("GET /object/k")), 403, "AccessDenied");
+        assertError(port.send(RawClient.head("GET /")), 403, "AccessDenied");
+        assertError(port.send(RawClient.head("GET /object/k", "Authorization: ")), 403, "AccessDenied");
+        assertError(port.send(RawClient.head("GET /object/k", "Authorization: AWS HAHA")), 400, "InvalidRequest");
+        assertError(
                 port.send(RawClient.head("PUT /object/k", "Content-Length: 5", "Expect: 100-continue")),
                 403,
                 "AccessDenied");
@@ -168,27 +168,28 @@ class SignedRequestTest {
         Signer stranger = new Signer(new AccessKeyId("stranger"), SECRET, REGION);
         Signer forger = new Signer(KEY, SecretKey.of("another secret"), REGION);
         Signer abroad = new Signer(KEY, SECRET, "eu-west-1");
-        refused(send(stranger.sign(plain, Payload.UNSIGNED, now), new byte[0]), 403, "InvalidAccessKeyId");
-        refused(send(forger.sign(plain, Payload.UNSIGNED, now), new byte[0]), 403, "SignatureDoesNotMatch");
-        refused(send(abroad.sign(plain, Payload.UNSIGNED, now), new byte[0]), 400, "AuthorizationHeaderMalformed");
+        assertError(send(stranger.sign(plain, Payload.UNSIGNED, now), new byte[0]), 403, "InvalidAccessKeyId");
+        assertError(send(forger.sign(plain, Payload.UNSIGNED, now), new byte[0]), 403, "SignatureDoesNotMatch");
+        assertError(send(abroad.sign(plain, Payload.UNSIGNED, now), new byte[0]), 400, "AuthorizationHeaderMalformed");
         for (int seconds : List.of(-901 - 5, 901 + 5)) {
             WireRequest late = SIGNER.sign(plain, Payload.UNSIGNED, now.plusSeconds(seconds));
-            refused(send(late, new byte[0]), 403, "RequestTimeTooSkewed");
+            assertError(send(late, new byte[0]), 403, "RequestTimeTooSkewed");
         }
         Map<String, List<String>> spoofed =
                 new TreeMap<>(SIGNER.sign(plain, Payload.UNSIGNED, now).headers());
         spoofed.put("x-amz-acl", List.of("public-read"));
-        refused(send(new WireRequest("GET", "/object/k", "", spoofed), new byte[0]), 403, "AccessDenied");
+        assertError(send(new WireRequest("GET", "/object/k", "", spoofed), new byte[0]), 403, "AccessDenied");
         spoofed.remove("x-amz-acl");
-        refused(send(new WireRequest("GET", "/object/other", "", spoofed), new byte[0]), 403, "SignatureDoesNotMatch");
+        assertError(
+                send(new WireRequest("GET", "/object/other", "", spoofed), new byte[0]), 403, "SignatureDoesNotMatch");
     }
 
     @Test
     void verifiesBodyAgainstItsHash() throws IOException {
-        refused(put("/object/hashed", "body", Payload.of(bytes("Body"))), 400, "XAmzContentSHA256Mismatch");
+        assertError(put("/object/hashed", "body", Payload.of(bytes("Body"))), 400, "XAmzContentSHA256Mismatch");
         assertThat(port.objects.keys()).doesNotContain("hashed");
         String large = "x".repeat(100_000);
-        refused(put("/object/hashed", large, Payload.of(bytes(large + "y"))), 400, "XAmzContentSHA256Mismatch");
+        assertError(put("/object/hashed", large, Payload.of(bytes(large + "y"))), 400, "XAmzContentSHA256Mismatch");
         assertThat(port.objects.keys()).doesNotContain("hashed");
         assertThat(put("/object/hashed", large, Payload.of(bytes(large))).status())
                 .isEqualTo(200);
@@ -203,19 +204,19 @@ class SignedRequestTest {
         RawClient.Response response = send(url, new byte[0]);
         assertThat(response.body()).isEqualTo("content");
         assertThat(response.header("content-type")).isEqualTo("a/b");
-        refused(
+        assertError(
                 send(SIGNER.presign(plain, now.minusSeconds(302), Duration.ofMinutes(5)), new byte[0]),
                 403,
                 "AccessDenied");
         WireRequest other = new WireRequest("DELETE", url.rawPath(), url.rawQuery(), url.headers());
         assertThat(send(other, new byte[0]).status()).isIn(403, 501);
         WireRequest more = new WireRequest("GET", url.rawPath(), url.rawQuery() + "&versionId=x", url.headers());
-        refused(send(more, new byte[0]), 403, "SignatureDoesNotMatch");
-        refused(
+        assertError(send(more, new byte[0]), 403, "SignatureDoesNotMatch");
+        assertError(
                 send(SIGNER.presign(plain, now, Duration.ofSeconds(604_801)), new byte[0]),
                 400,
                 "AuthorizationQueryParametersError");
-        refused(port.send(RawClient.head("GET /object/presigned?response-content-type=a/b")), 403, "AccessDenied");
+        assertError(port.send(RawClient.head("GET /object/presigned?response-content-type=a/b")), 403, "AccessDenied");
     }
 
     @Test
@@ -225,14 +226,14 @@ class SignedRequestTest {
         assertThat(get("/object/trailer").body()).isEqualTo("hello world");
         assertThat(get("/object/trailer").header("content-encoding")).isEqualTo("gzip");
 
-        refused(trailing("/object/bad", good.replace("DUoR", "DUoS"), 11), 400, "BadDigest");
-        refused(trailing("/object/bad", good, 12), 400, "IncompleteBody");
-        refused(
+        assertError(trailing("/object/bad", good.replace("DUoR", "DUoS"), 11), 400, "BadDigest");
+        assertError(trailing("/object/bad", good, 12), 400, "IncompleteBody");
+        assertError(
                 trailing("/object/bad", good.replace("x-amz-checksum-crc32:DUoRhQ==\r\n", ""), 11),
                 400,
                 "MalformedTrailerError");
-        refused(trailing("/object/bad", good.substring(0, 20), 11), 400, "IncompleteBody");
-        refused(trailing("/object/bad", "FFFFFFFFFFFFFFFFF\r\n", 11), 400, "InvalidRequest");
+        assertError(trailing("/object/bad", good.substring(0, 20), 11), 400, "IncompleteBody");
+        assertError(trailing("/object/bad", "FFFFFFFFFFFFFFFFF\r\n", 11), 400, "InvalidRequest");
         assertThat(port.objects.keys()).doesNotContain("bad");
     }
 
@@ -241,12 +242,12 @@ class SignedRequestTest {
         assertThat(form("/object", policy("posted/", 5), "posted/a", "hello").status())
                 .isEqualTo(204);
         assertThat(get("/object/posted/a").body()).isEqualTo("hello");
-        refused(form("/object", policy("posted/", 4), "posted/b", "hello"), 400, "EntityTooLarge");
-        refused(form("/object", policy("posted/", 5), "elsewhere", "hello"), 403, "AccessDenied");
+        assertError(form("/object", policy("posted/", 4), "posted/b", "hello"), 400, "EntityTooLarge");
+        assertError(form("/object", policy("posted/", 5), "elsewhere", "hello"), 403, "AccessDenied");
         Map<String, String> forged = new TreeMap<>(policy("posted/", 5));
         forged.put("x-amz-signature", "0".repeat(64));
-        refused(form("/object", forged, "posted/b", "hello"), 403, "SignatureDoesNotMatch");
-        refused(form("/object", Map.of(), "posted/b", "hello"), 403, "AccessDenied");
+        assertError(form("/object", forged, "posted/b", "hello"), 403, "SignatureDoesNotMatch");
+        assertError(form("/object", Map.of(), "posted/b", "hello"), 403, "AccessDenied");
         assertThat(port.objects.keys()).doesNotContain("posted/b", "elsewhere");
     }
 
@@ -289,7 +290,7 @@ class SignedRequestTest {
                         .status())
                 .isEqualTo(200);
         WireRequest shared = request("PUT", "/object/hoisted?x-amz-acl=log-delivery-write", new byte[0]);
-        refused(
+        assertError(
                 send(SIGNER.presign(shared, Instant.now(), Duration.ofMinutes(5)), new byte[0]),
                 400,
                 "InvalidArgument");
@@ -307,7 +308,7 @@ class SignedRequestTest {
         assertThat(port.send(RawClient.head(signed, "Content-Length: 4") + "body")
                         .status())
                 .isEqualTo(200);
-        refused(
+        assertError(
                 port.send(RawClient.head(signed, "Content-Length: 4", "Content-Type: text/plain") + "body"),
                 403,
                 "SignatureDoesNotMatch");
@@ -323,9 +324,9 @@ class SignedRequestTest {
         String signed = "GET /object/old?AWSAccessKeyId=" + KEY + "&Expires=" + expires + "&Signature="
                 + URLEncoder.encode(Base64.getEncoder().encodeToString(signature), StandardCharsets.UTF_8);
         assertThat(port.send(RawClient.head(signed)).body()).isEqualTo("x");
-        refused(port.send(RawClient.head(signed + "&attributes")), 400, "AuthorizationQueryParametersError");
-        refused(port.send(RawClient.head(signed.replace("old", "other"))), 403, "SignatureDoesNotMatch");
-        refused(
+        assertError(port.send(RawClient.head(signed + "&attributes")), 400, "AuthorizationQueryParametersError");
+        assertError(port.send(RawClient.head(signed.replace("old", "other"))), 403, "SignatureDoesNotMatch");
+        assertError(
                 port.send(RawClient.head("GET /object/old?AWSAccessKeyId=a&Signature=b&Expires=1")),
                 403,
                 "AccessDenied");

@@ -34,11 +34,11 @@ class SmugglingTest {
         port.close();
     }
 
-    private static void refusedOnce(String bytes) throws IOException {
+    private static void assertRejectedAndClosed(String bytes) throws IOException {
         try (RawClient raw = port.connect()) {
             RawClient.Response response = raw.send(bytes).response();
             assertThat(response.status()).isIn(400, 411, 413, 431, 501);
-            assertThat(raw.rest()).as("anything behind the refusal").isEmpty();
+            assertThat(raw.rest()).as("data after the error response").isEmpty();
         }
         assertThat(port.objects.keys()).doesNotContain("smuggled", "k");
     }
@@ -83,9 +83,9 @@ class SmugglingTest {
                 ": 0\r\nContent-Length: 0",
                 "Content-Length"
             })
-    void answersOnceAndClosesOnHeadsOfTwoMeanings(String fields) throws IOException {
-        refusedOnce("PUT /object/k HTTP/1.1\r\nHost: x\r\n" + fields + "\r\n\r\n" + HIDDEN);
-        refusedOnce("PUT /object/k HTTP/1.1\r\nHost: x\r\n" + fields + "\r\n\r\n" + CHUNKED_HIDDEN);
+    void respondsOnceAndClosesOnAmbiguousHeaders(String fields) throws IOException {
+        assertRejectedAndClosed("PUT /object/k HTTP/1.1\r\nHost: x\r\n" + fields + "\r\n\r\n" + HIDDEN);
+        assertRejectedAndClosed("PUT /object/k HTTP/1.1\r\nHost: x\r\n" + fields + "\r\n\r\n" + CHUNKED_HIDDEN);
     }
 
     /** Chunked bodies that end early, late or never. */
@@ -115,15 +115,15 @@ class SmugglingTest {
                 "0\r\nX: y\n\r\n",
                 "g\r\n\r\n"
             })
-    void answersOnceAndClosesOnBodiesOfTwoMeanings(String chunks) throws IOException {
-        refusedOnce(RawClient.head("PUT /object/k", "Transfer-Encoding: chunked") + chunks + HIDDEN);
+    void respondsOnceAndClosesOnAmbiguousBody(String chunks) throws IOException {
+        assertRejectedAndClosed(RawClient.head("PUT /object/k", "Transfer-Encoding: chunked") + chunks + HIDDEN);
     }
 
     @Test
     void limitsChunkExtensionsAndTrailers() throws IOException {
         String head = RawClient.head("PUT /object/k", "Transfer-Encoding: chunked");
-        refusedOnce(head + "1;" + "x".repeat(10_000) + "\r\na\r\n0\r\n\r\n" + HIDDEN);
-        refusedOnce(head + "1\r\na\r\n0\r\nX: " + "y".repeat(10_000) + "\r\n\r\n" + HIDDEN);
+        assertRejectedAndClosed(head + "1;" + "x".repeat(10_000) + "\r\na\r\n0\r\n\r\n" + HIDDEN);
+        assertRejectedAndClosed(head + "1\r\na\r\n0\r\nX: " + "y".repeat(10_000) + "\r\n\r\n" + HIDDEN);
     }
 
     @Test
@@ -190,9 +190,9 @@ class SmugglingTest {
             changed[at] = (char) (odd[random.nextInt(odd.length)] & 0xFF);
             try (RawClient raw = port.connect()) {
                 raw.send(new String(changed)).endOutput();
-                String answers = raw.rest();
-                assertThat(answers.split("HTTP/1\\.1 ", -1).length - 1)
-                        .as("seed %d: answers to %s: %s", seed, new String(changed), answers)
+                String responses = raw.rest();
+                assertThat(responses.split("HTTP/1\\.1 ", -1).length - 1)
+                        .as("seed %d: responses to %s: %s", seed, new String(changed), responses)
                         .isLessThanOrEqualTo(1);
             }
             assertThat(port.objects.keys())

@@ -1,6 +1,6 @@
 package flare.s3;
 
-import static flare.s3.SignedPort.refused;
+import static flare.s3.SignedPort.assertError;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -38,7 +38,7 @@ class StorageClassTest {
         assertThat(response.status()).as(response.body()).isEqualTo(200);
     }
 
-    private static void tells(String target, String storageClass, String redirect) throws IOException {
+    private static void assertHeaders(String target, String storageClass, String redirect) throws IOException {
         RawClient.Response head = client.call("HEAD", target, "");
         assertThat(head.header(CLASS)).isEqualTo(storageClass);
         assertThat(head.header(REDIRECT)).isEqualTo(redirect);
@@ -46,8 +46,8 @@ class StorageClassTest {
 
     @Test
     void listingsAndAttributesReturnStorageClass() throws IOException {
-        tells("/object/rare", "STANDARD_IA", "/elsewhere");
-        tells("/object/plain", "", "");
+        assertHeaders("/object/rare", "STANDARD_IA", "/elsewhere");
+        assertHeaders("/object/plain", "", "");
         for (String listing : new String[] {"/object?list-type=2&prefix=", "/object?versions&prefix="}) {
             assertThat(client.get(listing + "rare").body()).contains("<StorageClass>STANDARD_IA</StorageClass>");
             assertThat(client.get(listing + "plain").body()).contains("<StorageClass>STANDARD</StorageClass>");
@@ -60,16 +60,16 @@ class StorageClassTest {
     @Test
     void copiesUseOnlyValuesFromTheirOwnRequest() throws IOException {
         done(client.put("/object/copy", "", "x-amz-copy-source", "/object/rare"));
-        tells("/object/copy", "", "");
+        assertHeaders("/object/copy", "", "");
         assertThat(client.call("HEAD", "/object/copy", "").header("x-amz-meta-a"))
                 .isEqualTo("b");
         done(client.put("/object/copy", "", "x-amz-copy-source", "/object/copy", CLASS, "GLACIER_IR"));
-        tells("/object/copy", "GLACIER_IR", "");
+        assertHeaders("/object/copy", "GLACIER_IR", "");
         String[] replaced = {
             "x-amz-copy-source", "/object/rare", "x-amz-metadata-directive", "REPLACE", REDIRECT, "https://example.com/"
         };
         done(client.put("/object/copy", "", replaced));
-        tells("/object/copy", "", "https://example.com/");
+        assertHeaders("/object/copy", "", "https://example.com/");
     }
 
     @Test
@@ -84,14 +84,14 @@ class StorageClassTest {
         done(client.call("POST", upload, """
                 <CompleteMultipartUpload><Part><PartNumber>1</PartNumber><ETag>%s</ETag></Part></CompleteMultipartUpload>
                 """.formatted(etag)));
-        tells("/object/parts", "ONEZONE_IA", "");
+        assertHeaders("/object/parts", "ONEZONE_IA", "");
     }
 
     @Test
     void rejectsUnsupportedClassesAndInvalidRedirects() throws IOException {
-        refused(client.put("/object/odd", "x", CLASS, "GLACIER"), 400, "InvalidStorageClass");
-        refused(client.put("/object/odd", "x", CLASS, "standard"), 400, "InvalidStorageClass");
-        refused(client.put("/object/odd", "x", REDIRECT, "example.com"), 400, "InvalidRedirectLocation");
-        refused(client.get("/object/odd"), 404, "NoSuchKey");
+        assertError(client.put("/object/odd", "x", CLASS, "GLACIER"), 400, "InvalidStorageClass");
+        assertError(client.put("/object/odd", "x", CLASS, "standard"), 400, "InvalidStorageClass");
+        assertError(client.put("/object/odd", "x", REDIRECT, "example.com"), 400, "InvalidRedirectLocation");
+        assertError(client.get("/object/odd"), 404, "NoSuchKey");
     }
 }

@@ -126,7 +126,7 @@ class UnreadableAccessTest {
         assertThat(users.root.status("GET", key, "", expected)).isEqualTo(200);
         assertThat(users.root.put(key, expected)).isEqualTo(200);
         assertThat(users.root.put(key, "x-amz-acl", "private")).isEqualTo(200);
-        UsersPort.refused(
+        UsersPort.assertError(
                 users.root.send("GET", key, "", "x-amz-expected-bucket-owner", UsersPort.id('b')), 403, "AccessDenied");
     }
 }

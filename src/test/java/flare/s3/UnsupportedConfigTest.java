@@ -27,7 +27,7 @@ class UnsupportedConfigTest {
         port.close();
     }
 
-    private static void refused(HttpResponse<String> response, int status, String code) {
+    private static void assertError(HttpResponse<String> response, int status, String code) {
         assertThat(response.body()).contains("<Code>" + code + "</Code>");
         assertThat(response.statusCode()).isEqualTo(status);
     }
@@ -42,8 +42,8 @@ class UnsupportedConfigTest {
         "metrics&id=all, NoSuchConfiguration"
     })
     void reportsThatConfigurationIsMissing(String setting, String code) throws IOException {
-        refused(port.get("/object?" + setting), 404, code);
-        refused(port.get("/missing?" + setting), 404, "NoSuchBucket");
+        assertError(port.get("/object?" + setting), 404, code);
+        assertError(port.get("/missing?" + setting), 404, "NoSuchBucket");
     }
 
     @ParameterizedTest
@@ -62,7 +62,7 @@ class UnsupportedConfigTest {
         XmlElement document = XmlElement.parse(response.body().getBytes(java.nio.charset.StandardCharsets.UTF_8), root);
         assertThat(document.children())
                 .allSatisfy(child -> assertThat(child.text()).isEqualTo("false"));
-        refused(port.get("/missing?" + setting), 404, "NoSuchBucket");
+        assertError(port.get("/missing?" + setting), 404, "NoSuchBucket");
     }
 
     @ParameterizedTest
@@ -70,7 +70,7 @@ class UnsupportedConfigTest {
     void deletesMissingConfiguration(String setting) throws IOException {
         assertThat(port.send("DELETE", "/object?" + setting, "").statusCode()).isEqualTo(204);
         assertThat(port.get("/object").statusCode()).isEqualTo(200);
-        refused(port.send("PUT", "/object?" + setting, "<Any/>"), 501, "NotImplemented");
+        assertError(port.send("PUT", "/object?" + setting, "<Any/>"), 501, "NotImplemented");
     }
 
     @Test
@@ -82,7 +82,7 @@ class UnsupportedConfigTest {
                         .statusCode())
                 .isEqualTo(200);
         String queue = "<NotificationConfiguration><QueueConfiguration/></NotificationConfiguration>";
-        refused(port.send("PUT", "/object?notification", queue), 501, "NotImplemented");
-        refused(port.send("PUT", "/object?notification", "<Other/>"), 400, "MalformedXML");
+        assertError(port.send("PUT", "/object?notification", queue), 501, "NotImplemented");
+        assertError(port.send("PUT", "/object?notification", "<Other/>"), 400, "MalformedXML");
     }
 }

@@ -104,7 +104,8 @@ class UploadPolicyTest {
     @Test
     void aPartForAnUnknownUploadIsNotFound() throws IOException {
         deny("'StringEquals': {'s3:x-amz-storage-class': 'STANDARD_IA'}");
-        UsersPort.refused(send("PUT", bucket + "/k?partNumber=1&uploadId=7000000000000000", "x"), 404, "NoSuchUpload");
+        UsersPort.assertError(
+                send("PUT", bucket + "/k?partNumber=1&uploadId=7000000000000000", "x"), 404, "NoSuchUpload");
     }
 
     @Test

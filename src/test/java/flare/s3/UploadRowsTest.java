@@ -1,6 +1,6 @@
 package flare.s3;
 
-import static flare.s3.SignedPort.refused;
+import static flare.s3.SignedPort.assertError;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import flare.sigv4.Payload;
@@ -75,8 +75,9 @@ class UploadRowsTest {
         return "<Part><PartNumber>" + number + "</PartNumber><ETag>" + etag + "</ETag></Part>";
     }
 
-    private static void refusedAndUnchanged(RawClient.Response response, int status, String code) throws IOException {
-        refused(response, status, code);
+    private static void assertErrorAndUnchanged(RawClient.Response response, int status, String code)
+            throws IOException {
+        assertError(response, status, code);
         assertThat(client.get(TARGET).body()).isEqualTo("precious");
         assertThat(client.get(TARGET + "?uploadId=" + upload).body())
                 .containsSubsequence("<PartNumber>1<", "<Size>5<", "<PartNumber>2<", "<Size>6<")
@@ -112,16 +113,16 @@ class UploadRowsTest {
 
     @Test
     void row70RejectsInvalidPartLists() throws IOException {
-        refusedAndUnchanged(complete(""), 400, "InvalidRequest");
-        refusedAndUnchanged(complete("<Part/>"), 400, "MalformedXML");
-        refusedAndUnchanged(complete("<Part><PartNumber>1</PartNumber></Part>"), 400, "MalformedXML");
-        refusedAndUnchanged(complete(listed(2, second) + listed(1, first)), 400, "InvalidPartOrder");
-        refusedAndUnchanged(complete(listed(1, first) + listed(1, first)), 400, "InvalidPartOrder");
-        refusedAndUnchanged(complete(listed(1, second) + listed(2, first)), 400, "InvalidPart");
-        refusedAndUnchanged(complete(listed(1, first) + listed(3, second)), 400, "InvalidPart");
-        refusedAndUnchanged(complete(listed(1, "\"not an etag\"")), 400, "InvalidPart");
-        refusedAndUnchanged(complete(listed(1, first) + listed(2, second)), 400, "EntityTooSmall");
-        refusedAndUnchanged(client.call("POST", TARGET + "?uploadId=" + upload, ""), 400, "InvalidRequest");
+        assertErrorAndUnchanged(complete(""), 400, "InvalidRequest");
+        assertErrorAndUnchanged(complete("<Part/>"), 400, "MalformedXML");
+        assertErrorAndUnchanged(complete("<Part><PartNumber>1</PartNumber></Part>"), 400, "MalformedXML");
+        assertErrorAndUnchanged(complete(listed(2, second) + listed(1, first)), 400, "InvalidPartOrder");
+        assertErrorAndUnchanged(complete(listed(1, first) + listed(1, first)), 400, "InvalidPartOrder");
+        assertErrorAndUnchanged(complete(listed(1, second) + listed(2, first)), 400, "InvalidPart");
+        assertErrorAndUnchanged(complete(listed(1, first) + listed(3, second)), 400, "InvalidPart");
+        assertErrorAndUnchanged(complete(listed(1, "\"not an etag\"")), 400, "InvalidPart");
+        assertErrorAndUnchanged(complete(listed(1, first) + listed(2, second)), 400, "EntityTooSmall");
+        assertErrorAndUnchanged(client.call("POST", TARGET + "?uploadId=" + upload, ""), 400, "InvalidRequest");
     }
 
     @ParameterizedTest
@@ -153,11 +154,11 @@ class UploadRowsTest {
     private static void requireUnknown(String target, String id, int status, String code) throws IOException {
         String query = "?uploadId=" + id;
         String document = "<CompleteMultipartUpload>" + listed(1, first) + "</CompleteMultipartUpload>";
-        refusedAndUnchanged(client.put(target + "?partNumber=3&uploadId=" + id, "third"), status, code);
-        refusedAndUnchanged(client.call("POST", target + query, document), status, code);
-        refusedAndUnchanged(client.call("DELETE", target + query, ""), status, code);
-        refusedAndUnchanged(client.get(target + query), status, code);
-        refusedAndUnchanged(
+        assertErrorAndUnchanged(client.put(target + "?partNumber=3&uploadId=" + id, "third"), status, code);
+        assertErrorAndUnchanged(client.call("POST", target + query, document), status, code);
+        assertErrorAndUnchanged(client.call("DELETE", target + query, ""), status, code);
+        assertErrorAndUnchanged(client.get(target + query), status, code);
+        assertErrorAndUnchanged(
                 client.put(target + "?partNumber=3&uploadId=" + id, "", "x-amz-copy-source", TARGET), status, code);
     }
 
@@ -165,10 +166,10 @@ class UploadRowsTest {
     @ValueSource(strings = {"0", "10001", "-1", "abc", "", "1.5", "%2B1", "99999999999999999999", "%201", "0x1"})
     void row72RejectsInvalidPartNumbers(String number) throws IOException {
         String target = TARGET + "?partNumber=" + number + "&uploadId=" + upload;
-        refusedAndUnchanged(client.put(target, "third"), 400, "InvalidArgument");
-        refusedAndUnchanged(client.put(target, "", "x-amz-copy-source", TARGET), 400, "InvalidArgument");
+        assertErrorAndUnchanged(client.put(target, "third"), 400, "InvalidArgument");
+        assertErrorAndUnchanged(client.put(target, "", "x-amz-copy-source", TARGET), 400, "InvalidArgument");
         if (!number.startsWith("%")) {
-            refusedAndUnchanged(
+            assertErrorAndUnchanged(
                     complete("<Part><PartNumber>" + number + "</PartNumber><ETag>x</ETag></Part>"),
                     400,
                     "InvalidArgument");
@@ -181,7 +182,7 @@ class UploadRowsTest {
         for (int i = 1; i <= 10_001; i++) {
             parts.append(listed(i, first));
         }
-        refusedAndUnchanged(complete(parts.toString()), 400, "InvalidArgument");
+        assertErrorAndUnchanged(complete(parts.toString()), 400, "InvalidArgument");
     }
 
     @Test
@@ -189,7 +190,7 @@ class UploadRowsTest {
         for (String target : List.of("/object/copy", TARGET + "?partNumber=3&uploadId=" + upload)) {
             try (RawClient raw = new RawClient(store.port())) {
                 raw.send(RawClient.head("PUT " + target, "Content-Length: 0", "x-amz-copy-source: " + TARGET));
-                refusedAndUnchanged(raw.response(), 403, "AccessDenied");
+                assertErrorAndUnchanged(raw.response(), 403, "AccessDenied");
             }
             WireRequest other = SignedClient.with(
                     client.signed(
@@ -197,15 +198,16 @@ class UploadRowsTest {
                             Payload.UNSIGNED),
                     "x-amz-copy-source",
                     TARGET);
-            refusedAndUnchanged(client.send(other, ""), 403, "SignatureDoesNotMatch");
+            assertErrorAndUnchanged(client.send(other, ""), 403, "SignatureDoesNotMatch");
         }
-        refused(client.get("/object/copy"), 404, "NoSuchKey");
+        assertError(client.get("/object/copy"), 404, "NoSuchKey");
     }
 
     @Test
     void row78RejectsCopyOntoItselfThatChangesNothing() throws IOException {
-        refusedAndUnchanged(client.put(TARGET, "", "x-amz-copy-source", TARGET), 400, "InvalidRequest");
-        refusedAndUnchanged(client.put(TARGET, "", "x-amz-copy-source", "object/%70recious"), 400, "InvalidRequest");
+        assertErrorAndUnchanged(client.put(TARGET, "", "x-amz-copy-source", TARGET), 400, "InvalidRequest");
+        assertErrorAndUnchanged(
+                client.put(TARGET, "", "x-amz-copy-source", "object/%70recious"), 400, "InvalidRequest");
     }
 
     @ParameterizedTest
@@ -219,22 +221,23 @@ class UploadRowsTest {
                 TARGET,
                 "x-amz-copy-source-range",
                 range);
-        refusedAndUnchanged(copied, 400, "InvalidArgument");
+        assertErrorAndUnchanged(copied, 400, "InvalidArgument");
     }
 
     @Test
     void row80ReportsMissingResourcesAndKeepsExistingOnes() throws IOException {
         for (String method : List.of("GET", "PUT", "DELETE")) {
-            refusedAndUnchanged(client.call(method, "/missing/key", ""), 404, "NoSuchBucket");
+            assertErrorAndUnchanged(client.call(method, "/missing/key", ""), 404, "NoSuchBucket");
         }
-        refusedAndUnchanged(client.get("/missing?list-type=2"), 404, "NoSuchBucket");
-        refusedAndUnchanged(client.call("POST", "/missing/key?uploads", ""), 404, "NoSuchBucket");
-        refusedAndUnchanged(client.get("/object/missing"), 404, "NoSuchKey");
-        refusedAndUnchanged(client.put("/object/copy", "", "x-amz-copy-source", "/object/missing"), 404, "NoSuchKey");
-        refusedAndUnchanged(client.get(TARGET + "?versionId=0000000000000fff"), 404, "NoSuchVersion");
-        refusedAndUnchanged(client.call("DELETE", "/object", ""), 409, "BucketNotEmpty");
+        assertErrorAndUnchanged(client.get("/missing?list-type=2"), 404, "NoSuchBucket");
+        assertErrorAndUnchanged(client.call("POST", "/missing/key?uploads", ""), 404, "NoSuchBucket");
+        assertErrorAndUnchanged(client.get("/object/missing"), 404, "NoSuchKey");
+        assertErrorAndUnchanged(
+                client.put("/object/copy", "", "x-amz-copy-source", "/object/missing"), 404, "NoSuchKey");
+        assertErrorAndUnchanged(client.get(TARGET + "?versionId=0000000000000fff"), 404, "NoSuchVersion");
+        assertErrorAndUnchanged(client.call("DELETE", "/object", ""), 409, "BucketNotEmpty");
         String[] another = {"x-amz-object-ownership", "BucketOwnerPreferred"};
-        refusedAndUnchanged(client.put("/object", "", another), 409, "BucketAlreadyOwnedByYou");
-        refusedAndUnchanged(client.put("/other", "", another), 409, "BucketAlreadyOwnedByYou");
+        assertErrorAndUnchanged(client.put("/object", "", another), 409, "BucketAlreadyOwnedByYou");
+        assertErrorAndUnchanged(client.put("/other", "", another), 409, "BucketAlreadyOwnedByYou");
     }
 }

@@ -96,8 +96,8 @@ class UserRequestsTest {
         return send(port, SignedClient.KEY.text(), SignedClient.SECRET_TEXT, method, target);
     }
 
-    private static void refused(RawClient.Response response, int status, String code, String saying) {
-        assertThat(response.body()).contains("<Code>" + code + "</Code>").contains(saying);
+    private static void assertError(RawClient.Response response, int status, String code, String message) {
+        assertThat(response.body()).contains("<Code>" + code + "</Code>").contains(message);
         assertThat(response.status()).isEqualTo(status);
         assertThat(response.body()).doesNotContain("a secret of");
     }
@@ -130,10 +130,10 @@ class UserRequestsTest {
         await(users.addKey(ANNA, pair("A2")));
         assertThat(send(port, "A2", "a secret of A2", "GET", "/").status()).isEqualTo(200);
         await(users.removeKey(ANNA, "A2"));
-        refused(send(port, "A2", "a secret of A2", "GET", "/"), 403, "InvalidAccessKeyId", "A2");
+        assertError(send(port, "A2", "a secret of A2", "GET", "/"), 403, "InvalidAccessKeyId", "A2");
         assertThat(asAnna("GET", "/").status()).isEqualTo(200);
         await(users.remove(ANNA));
-        refused(asAnna("GET", "/"), 403, "InvalidAccessKeyId", "ANNA");
+        assertError(asAnna("GET", "/"), 403, "InvalidAccessKeyId", "ANNA");
     }
 
     @Test
@@ -143,7 +143,7 @@ class UserRequestsTest {
                 .contains(BOB.value());
         await(users.removeKey(BOB, "SHARED"));
         await(users.addKey(ANNA, new AccessCredentials("SHARED", "a secret of its own")));
-        refused(send(port, "SHARED", "a secret of SHARED", "GET", "/"), 403, "SignatureDoesNotMatch", "SHARED");
+        assertError(send(port, "SHARED", "a secret of SHARED", "GET", "/"), 403, "SignatureDoesNotMatch", "SHARED");
         assertThat(send(port, "SHARED", "a secret of its own", "GET", "/").body())
                 .contains(ANNA.value());
         await(users.remove(BOB));
@@ -152,26 +152,26 @@ class UserRequestsTest {
     @Test
     void rejectsDisabledKeysAndUsersDespiteCorrectSecret() throws IOException {
         await(users.enableKey(ANNA, "ANNA", false));
-        refused(asAnna("GET", "/"), 403, "InvalidAccessKeyId", "Access key ANNA is disabled");
-        refused(send(port, "ANNA", "another secret", "GET", "/"), 403, "SignatureDoesNotMatch", "ANNA");
+        assertError(asAnna("GET", "/"), 403, "InvalidAccessKeyId", "Access key ANNA is disabled");
+        assertError(send(port, "ANNA", "another secret", "GET", "/"), 403, "SignatureDoesNotMatch", "ANNA");
         await(users.enableKey(ANNA, "ANNA", true));
         await(users.enable(ANNA, false));
-        refused(asAnna("GET", "/"), 403, "InvalidAccessKeyId", "User anna is disabled");
+        assertError(asAnna("GET", "/"), 403, "InvalidAccessKeyId", "User anna is disabled");
         await(users.enable(ANNA, true));
         assertThat(asAnna("GET", "/").status()).isEqualTo(200);
     }
 
     @Test
     void rejectsUnknownKeysAndWrongSecrets() throws IOException {
-        refused(send(port, "NOBODY", "a secret of ANNA", "GET", "/"), 403, "InvalidAccessKeyId", "NOBODY");
-        refused(send(port, "ANNA", "another secret", "GET", "/"), 403, "SignatureDoesNotMatch", "ANNA");
+        assertError(send(port, "NOBODY", "a secret of ANNA", "GET", "/"), 403, "InvalidAccessKeyId", "NOBODY");
+        assertError(send(port, "ANNA", "another secret", "GET", "/"), 403, "SignatureDoesNotMatch", "ANNA");
     }
 
     /** I11: a key that may have been removed is not accepted. Root's credentials come from the settings. */
     @Test
     void withoutALeaderUsersWaitAndRootDoesNot() throws IOException {
         metadata.setUnavailable(true);
-        refused(asAnna("GET", "/"), 503, "ServiceUnavailable", "cannot reach its data or metadata");
+        assertError(asAnna("GET", "/"), 503, "ServiceUnavailable", "cannot reach its data or metadata");
         assertThat(asRoot("GET", "/").status()).isEqualTo(200);
     }
 
@@ -198,7 +198,7 @@ class UserRequestsTest {
                 {"GET", "/object?list-type=2"},
                 {"GET", "/object?uploads"}
             }) {
-                refused(send(strict, "ANNA", "a secret of ANNA", line[0], line[1]), 403, "AccessDenied", "");
+                assertError(send(strict, "ANNA", "a secret of ANNA", line[0], line[1]), 403, "AccessDenied", "");
             }
             assertThat(strict.objects.keys()).isEmpty();
         }

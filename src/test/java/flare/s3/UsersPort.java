@@ -100,7 +100,7 @@ final class UsersPort implements AutoCloseable {
                 + "/*']" + more + "}";
     }
 
-    static void refused(RawClient.Response response, int status, String code) {
+    static void assertError(RawClient.Response response, int status, String code) {
         assertThat(response.body()).contains("<Code>" + code + "</Code>");
         assertThat(response.status()).isEqualTo(status);
     }

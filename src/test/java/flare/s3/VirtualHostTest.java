@@ -65,7 +65,7 @@ class VirtualHostTest {
         return open.send(method + " " + target + " HTTP/1.1\r\nHost: " + host + "\r\n" + length + "\r\n" + body);
     }
 
-    private static void refused(RawClient.Response response, int status, String code) {
+    private static void assertError(RawClient.Response response, int status, String code) {
         assertThat(response.body()).contains("<Code>" + code + "</Code>");
         assertThat(response.status()).isEqualTo(status);
     }
@@ -112,8 +112,8 @@ class VirtualHostTest {
         assertThat(response.status()).isEqualTo(400);
         // An invalid host is rejected before the bucket name is extracted.
         assertThat(response.body()).containsAnyOf("<Code>InvalidBucketName</Code>", "<Code>InvalidRequest</Code>");
-        refused(ask("GET", "ab.s3.example", "/k", ""), 400, "InvalidBucketName");
-        refused(ask("GET", "missing.s3.example", "/k", ""), 404, "NoSuchBucket");
+        assertError(ask("GET", "ab.s3.example", "/k", ""), 400, "InvalidBucketName");
+        assertError(ask("GET", "missing.s3.example", "/k", ""), 404, "NoSuchBucket");
     }
 
     @ParameterizedTest
@@ -126,7 +126,7 @@ class VirtualHostTest {
                 "GET http://other.s3.example/k HTTP/1.1\r\nHost: photos.s3.example\r\n\r\n",
             })
     void row47RejectsInvalidHosts(String request) throws IOException {
-        refused(open.send(request), 400, "InvalidRequest");
+        assertError(open.send(request), 400, "InvalidRequest");
     }
 
     @Test
@@ -214,12 +214,12 @@ class VirtualHostTest {
         assertThat(send(mine, "").status()).isEqualTo(200);
         WireRequest theirs =
                 new WireRequest("GET", mine.rawPath(), mine.rawQuery(), Map.of("host", List.of("theirs.s3.example")));
-        refused(send(theirs, ""), 403, "SignatureDoesNotMatch");
+        assertError(send(theirs, ""), 403, "SignatureDoesNotMatch");
         // A path-style signature is not valid for the same object in virtual-hosted style, or vice versa.
         WireRequest path =
                 SIGNER.presign(request("GET", "s3.example", "/theirs/k", 0), Instant.now(), Duration.ofHours(1));
         assertThat(send(path, "").body()).isEqualTo("secret");
-        refused(
+        assertError(
                 send(new WireRequest("GET", "/k", path.rawQuery(), Map.of("host", List.of("theirs.s3.example"))), ""),
                 403,
                 "SignatureDoesNotMatch");
@@ -234,8 +234,8 @@ class VirtualHostTest {
         String query = version2("/inbox/a.txt");
         assertThat(get("s3.example", "/inbox/a.txt", query).body()).isEqualTo("shared");
         assertThat(get("Inbox.s3.example:8000", "/a.txt", query).body()).isEqualTo("shared");
-        refused(get("payroll.s3.example", "/inbox/a.txt", query), 403, "SignatureDoesNotMatch");
-        refused(get("payroll.s3.example", "/a.txt", query), 403, "SignatureDoesNotMatch");
+        assertError(get("payroll.s3.example", "/inbox/a.txt", query), 403, "SignatureDoesNotMatch");
+        assertError(get("payroll.s3.example", "/a.txt", query), 403, "SignatureDoesNotMatch");
     }
 
     private static RawClient.Response get(String host, String path, String query) throws IOException {
@@ -274,7 +274,7 @@ class VirtualHostTest {
         sign("PUT", "others.s3.example", "/", "");
         assertThat(form("forms.s3.example", "/").status()).isEqualTo(204);
         assertThat(form("s3.example", "/forms").status()).isEqualTo(204);
-        refused(form("others.s3.example", "/"), 403, "AccessDenied");
+        assertError(form("others.s3.example", "/"), 403, "AccessDenied");
     }
 
     private static RawClient.Response form(String host, String target) throws IOException {
@@ -306,15 +306,15 @@ class VirtualHostTest {
         ask("PUT", "localhost", "/docs-at-host", "");
         ask("PUT", "localhost", "/docs.at.host", "");
         RawClient.Response response = ask("PUT", host, "/report.txt", body);
-        refused(response, 400, "InvalidRequest");
+        assertError(response, 400, "InvalidRequest");
         assertThat(response.body()).contains("path-style", "flare.s3.domain", host);
         assertThat(ask("HEAD", "localhost", "/report.txt", "").status()).isEqualTo(404);
     }
 
     @Test
     void rejectsObjectOperationWithoutKey() throws IOException {
-        refused(ask("PUT", "unknown.localhost:8000", "/report.txt?x-id=PutObject", "x"), 400, "InvalidRequest");
-        refused(ask("GET", "unknown.localhost:8000", "/object?x-id=GetObject", ""), 400, "InvalidRequest");
+        assertError(ask("PUT", "unknown.localhost:8000", "/report.txt?x-id=PutObject", "x"), 400, "InvalidRequest");
+        assertError(ask("GET", "unknown.localhost:8000", "/object?x-id=GetObject", ""), 400, "InvalidRequest");
         assertThat(ask("GET", "unknown.localhost:8000", "/object?x-id=ListObjects", "")
                         .status())
                 .isEqualTo(200);
@@ -331,7 +331,7 @@ class VirtualHostTest {
         assertThat(ask("PUT", "storage.internal", "/made-by-document", configuration)
                         .status())
                 .isEqualTo(200);
-        refused(
+        assertError(
                 ask("PUT", "storage.internal", "/elsewhere", configuration.replace("us-east-1", "eu-west-1")),
                 400,
                 "InvalidLocationConstraint");

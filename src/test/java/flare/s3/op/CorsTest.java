@@ -115,11 +115,12 @@ class CorsTest {
     @Test
     void rejectsIncompletePreflights() throws IOException {
         keep(Optional.empty());
-        refused(preflight("/object"), 400, "BadRequest");
-        refused(preflight("/object", "Origin", "a"), 400, "BadRequest");
-        refused(preflight("/object", "Origin", "a", "Access-Control-Request-Method", "PATCH"), 400, "BadRequest");
-        refused(preflight("/object", "Origin", "a", "Access-Control-Request-Method", "GET"), 403, "AccessForbidden");
-        refused(preflight("/none", "Origin", "a", "Access-Control-Request-Method", "GET"), 404, "NoSuchBucket");
+        assertError(preflight("/object"), 400, "BadRequest");
+        assertError(preflight("/object", "Origin", "a"), 400, "BadRequest");
+        assertError(preflight("/object", "Origin", "a", "Access-Control-Request-Method", "PATCH"), 400, "BadRequest");
+        assertError(
+                preflight("/object", "Origin", "a", "Access-Control-Request-Method", "GET"), 403, "AccessForbidden");
+        assertError(preflight("/none", "Origin", "a", "Access-Control-Request-Method", "GET"), 404, "NoSuchBucket");
         assertThat(preflight("/", "Origin", "a", "Access-Control-Request-Method", "GET")
                         .statusCode())
                 .isEqualTo(405);
@@ -160,7 +161,7 @@ class CorsTest {
                         + "<ExposeHeader>a&#13;&#10;Set-Cookie: b</ExposeHeader>",
                 "<AllowedMethod>GET</AllowedMethod><AllowedOrigin>*&#10;X: y</AllowedOrigin>"
             })
-    void row46RefusesRulesThatCantBeKeptOrWouldInjectHeaders(String rule) {
+    void row46RejectsInvalidRulesAndHeaderInjection(String rule) {
         String document = "<CORSConfiguration><CORSRule>" + rule + "</CORSRule></CORSConfiguration>";
         assertThatThrownBy(() -> CorsRules.parse(bytes(document))).isInstanceOf(FlareException.class);
     }
@@ -206,7 +207,7 @@ class CorsTest {
         assertThat(CorsRules.parse(rules.document())).isEqualTo(rules);
     }
 
-    private static void refused(HttpResponse<String> response, int status, String code) {
+    private static void assertError(HttpResponse<String> response, int status, String code) {
         assertThat(response.body()).contains("<Code>" + code + "</Code>");
         assertThat(response.statusCode()).isEqualTo(status);
     }

@@ -37,7 +37,7 @@ import org.apache.pekko.util.ByteString;
 /** Fuzz targets for the documents, request targets, headers and forms of S3 requests. */
 public final class S3Targets {
 
-    private static final Set<Class<? extends Exception>> REFUSALS = Set.of(FlareException.class);
+    private static final Set<Class<? extends Exception>> EXPECTED_ERRORS = Set.of(FlareException.class);
     private static final BucketName BUCKET = new BucketName("object");
     private static final String FORM_TYPE = "multipart/form-data; boundary=edge";
     private static final long FORM_LIMIT_SECONDS = 10;
@@ -57,7 +57,7 @@ public final class S3Targets {
     private static Target xml() {
         return new Target(
                 "s3-xml",
-                REFUSALS,
+                EXPECTED_ERRORS,
                 List.of(
                         utf8(
                                 "<?xml version=\"1.0\" encoding=\"UTF-8\"?><Delete xmlns=\"http://s3.amazonaws.com/doc/2006-03-01/\">"
@@ -88,7 +88,7 @@ public final class S3Targets {
     private static Target tagging() {
         return new Target(
                 "s3-tagging",
-                REFUSALS,
+                EXPECTED_ERRORS,
                 List.of(
                         utf8("a=1&b=%C3%BC&c"),
                         utf8("<Tagging><TagSet><Tag><Key>a</Key><Value>b</Value></Tag></TagSet></Tagging>")),
@@ -105,7 +105,7 @@ public final class S3Targets {
     private static Target target() {
         return Target.ofText(
                 "s3-target",
-                REFUSALS,
+                EXPECTED_ERRORS,
                 List.of(
                         "GET /object?list-type=2&prefix=a&delimiter=%2F&max-keys=5&start-after=x&encoding-type=url",
                         "GET /object?versions&key-marker=a&version-id-marker=0000000000000001",
@@ -139,7 +139,7 @@ public final class S3Targets {
     private static Target copySource() {
         return Target.ofText(
                 "s3-copy-source",
-                REFUSALS,
+                EXPECTED_ERRORS,
                 List.of(
                         "/object/k%2F",
                         "object/a/b?versionId=null", "/object/k?versionId=0000000000000001", "/object/"),
@@ -149,7 +149,7 @@ public final class S3Targets {
     private static Target copyRange() {
         return Target.ofText(
                 "s3-copy-range",
-                REFUSALS,
+                EXPECTED_ERRORS,
                 List.of("bytes=0-9", "bytes=-5", "bytes=0-9223372036854775807", "bytes=5-3"),
                 text -> {
                     var range = CopyRange.parse(text).within(100);
@@ -162,7 +162,7 @@ public final class S3Targets {
         Instant now = Instant.parse("2015-12-30T12:00:00Z");
         return new Target(
                 "s3-post-policy",
-                REFUSALS,
+                EXPECTED_ERRORS,
                 List.of(
                         utf8("""
                         {"expiration": "2015-12-30T12:00:00.000Z", "conditions": [{"bucket": "object"},
@@ -189,7 +189,10 @@ public final class S3Targets {
         ContentType type = ContentTypes.parse(FORM_TYPE);
         String form = FormUploadTest.form("key", "a/${filename}", "x-amz-meta-a", "b");
         return new Target(
-                "s3-form", REFUSALS, List.of(utf8("\377" + form), utf8("\7" + form), utf8("\1--edge--\r\n")), input -> {
+                "s3-form",
+                EXPECTED_ERRORS,
+                List.of(utf8("\377" + form), utf8("\7" + form), utf8("\1--edge--\r\n")),
+                input -> {
                     if (input.length == 0) {
                         return;
                     }
@@ -216,7 +219,7 @@ public final class S3Targets {
         String scope = "object\0a\0/";
         return Target.ofText(
                 "s3-continuation-token",
-                REFUSALS,
+                EXPECTED_ERRORS,
                 List.of(ContinuationToken.encodeText("a/b", scope), "AQAAAAAA", "", "====", "_-_-"),
                 text -> {
                     byte[] position = ContinuationToken.decode(text, scope);
@@ -230,7 +233,7 @@ public final class S3Targets {
     private static Target declaredDigest() {
         return Target.ofText(
                 "s3-digest-headers",
-                REFUSALS,
+                EXPECTED_ERRORS,
                 List.of(
                         "content-md5:AAAAAAAAAAAAAAAAAAAAAA==",
                         "x-amz-checksum-crc32:AAAAAA==",

@@ -55,10 +55,14 @@ class S3XmlTest {
     void errorMatchesItsGoldenFile() throws IOException {
         assertGolden(
                 "error.xml",
-                S3Xml.error("NoSuchKey", "no <key> & more", Map.of("Key", "a <1>"), asked("/object/a?x-id=GetObject")));
+                S3Xml.error(
+                        "NoSuchKey",
+                        "no <key> & more",
+                        Map.of("Key", "a <1>"),
+                        requestInfo("/object/a?x-id=GetObject")));
     }
 
-    private static RequestInfo asked(String target) {
+    private static RequestInfo requestInfo(String target) {
         return new RequestInfo(
                 "4442587FB7D0A2F9",
                 "0123456789ABCDEF",
@@ -110,7 +114,7 @@ class S3XmlTest {
                     .map(c -> isForbidden(c) ? 0xFFFD : c)
                     .collect(StringBuilder::new, StringBuilder::appendCodePoint, StringBuilder::append)
                     .toString();
-            byte[] document = S3Xml.error("Code", text, Map.of(), asked("/"));
+            byte[] document = S3Xml.error("Code", text, Map.of(), requestInfo("/"));
             assertThat(textOf("Message", document)).as("seed %d", seed).isEqualTo(expected);
         }
     }

@@ -47,8 +47,7 @@ public class RouterTest {
     void rejectsUnknownParameters(S3Route route) {
         assertThatThrownBy(() -> routed(route, "torrent"))
                 .isInstanceOfSatisfying(
-                        FlareException.class,
-                        refusal -> assertThat(refusal.fault()).isEqualTo(Fault.NOT_IMPLEMENTED));
+                        FlareException.class, error -> assertThat(error.fault()).isEqualTo(Fault.NOT_IMPLEMENTED));
     }
 
     @ParameterizedTest
@@ -105,8 +104,7 @@ public class RouterTest {
         assertThatThrownBy(() -> Router.route(
                         method, RawTarget.parse(target), Headers.of(Map.<String, String>of()), Optional.empty()))
                 .isInstanceOfSatisfying(
-                        FlareException.class,
-                        refusal -> assertThat(refusal.fault()).isEqualTo(fault));
+                        FlareException.class, error -> assertThat(error.fault()).isEqualTo(fault));
     }
 
     @ParameterizedTest

@@ -33,8 +33,8 @@ class EncodedWordsTest {
                 "!\"#$%&'()*+,-./:;<=>?@[\\]^_`{|}~ becomes !\"#$%&'()*+,-./:;<=>?@[\\]^_`{|}~",
             },
             quoteCharacter = '\0')
-    void answersAsS3Does(String sent, String answered) {
-        assertThat(EncodedWords.encode(sent)).isEqualTo(answered);
+    void encodesAsS3Does(String sent, String expected) {
+        assertThat(EncodedWords.encode(sent)).isEqualTo(expected);
     }
 
     /** Every encoding of a text yields the same result, and encoding that result again does not change it. */
@@ -102,11 +102,11 @@ class EncodedWordsTest {
                     .filter(c -> c != 0x7F && (c < 0xD800 || c > 0xDFFF))
                     .collect(StringBuilder::new, StringBuilder::appendCodePoint, StringBuilder::append)
                     .toString();
-            String answer = EncodedWords.encode(text);
-            assertThat(answer).as("seed %d", seed).matches("[ -~]*");
+            String response = EncodedWords.encode(text);
+            assertThat(response).as("seed %d", seed).matches("[ -~]*");
             boolean isAscii = text.chars().allMatch(c -> c < 0x80);
-            assertThat(isAscii ? answer : read(answer)).as("seed %d", seed).isEqualTo(text);
-            assertThat(EncodedWords.encode(answer)).as("seed %d", seed).isEqualTo(answer);
+            assertThat(isAscii ? response : read(response)).as("seed %d", seed).isEqualTo(text);
+            assertThat(EncodedWords.encode(response)).as("seed %d", seed).isEqualTo(response);
         }
     }
 

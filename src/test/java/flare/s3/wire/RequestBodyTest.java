@@ -49,7 +49,7 @@ final class RequestBodyTest {
         RequestBody body = body(arrives);
         CompletableFuture<?> settled = body.settle(MATERIALIZER).toCompletableFuture();
         var late = body.bytes().runWith(Sink.seq(), MATERIALIZER).toCompletableFuture();
-        assertThat(late.handle((read, refused) -> refused != null).get(10, TimeUnit.SECONDS))
+        assertThat(late.handle((read, assertError) -> assertError != null).get(10, TimeUnit.SECONDS))
                 .isTrue();
         assertThat(settled).isNotDone();
         arrives.complete(ByteString.fromString("12345"));

@@ -47,14 +47,14 @@ class XmlElementTest {
                 "<Delete>\u0001</Delete>",
                 "<?xml version=\"1.0\" encoding=\"UTF-16\"?><Delete>\u00fc"
             })
-    void refusesWhatIsNoDocumentOfItsKind(String document) {
-        refused(document.getBytes(StandardCharsets.UTF_8));
+    void rejectsMalformedDocuments(String document) {
+        assertMalformed(document.getBytes(StandardCharsets.UTF_8));
     }
 
     @Test
     void rejectsInvalidUtf8() {
-        refused("<Delete>\u00fc</Delete>".getBytes(StandardCharsets.ISO_8859_1));
-        refused("<Delete/>".getBytes(StandardCharsets.UTF_16));
+        assertMalformed("<Delete>\u00fc</Delete>".getBytes(StandardCharsets.ISO_8859_1));
+        assertMalformed("<Delete/>".getBytes(StandardCharsets.UTF_16));
     }
 
     @Test
@@ -71,12 +71,12 @@ class XmlElementTest {
         assertThat(parse("<Delete>" + "<a>".repeat(31) + "</a>".repeat(31) + "</Delete>")
                         .name())
                 .isEqualTo("Delete");
-        refused("<Delete>" + "<a>".repeat(32) + "</a>".repeat(32) + "</Delete>");
-        refused("<Delete>" + "<a>".repeat(100_000));
+        assertMalformed("<Delete>" + "<a>".repeat(32) + "</a>".repeat(32) + "</Delete>");
+        assertMalformed("<Delete>" + "<a>".repeat(100_000));
         assertThat(parse("<Delete>" + "<a/>".repeat(XmlElement.MAX_ELEMENTS - 1) + "</Delete>")
                         .children())
                 .hasSize(XmlElement.MAX_ELEMENTS - 1);
-        refused("<Delete>" + "<a/>".repeat(XmlElement.MAX_ELEMENTS) + "</Delete>");
+        assertMalformed("<Delete>" + "<a/>".repeat(XmlElement.MAX_ELEMENTS) + "</Delete>");
     }
 
     @Test
@@ -89,7 +89,7 @@ class XmlElementTest {
                     .append(("&a" + (i - 1) + ";").repeat(10))
                     .append("\">");
         }
-        refused(document.append("]><Delete>&a29;</Delete>").toString());
+        assertMalformed(document.append("]><Delete>&a29;</Delete>").toString());
     }
 
     @Test
@@ -114,11 +114,11 @@ class XmlElementTest {
         return XmlElement.parse(document.getBytes(StandardCharsets.UTF_8), "Delete");
     }
 
-    private static void refused(String document) {
-        refused(document.getBytes(StandardCharsets.UTF_8));
+    private static void assertMalformed(String document) {
+        assertMalformed(document.getBytes(StandardCharsets.UTF_8));
     }
 
-    private static void refused(byte[] document) {
+    private static void assertMalformed(byte[] document) {
         assertThatThrownBy(() -> XmlElement.parse(document, "Delete"))
                 .isInstanceOfSatisfying(
                         FlareException.class, error -> assertThat(error.fault()).isEqualTo(Fault.MALFORMED_XML));
