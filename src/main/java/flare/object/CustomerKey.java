@@ -1,11 +1,11 @@
 package flare.object;
 
+import flare.model.ChecksumAlgorithm;
 import flare.model.Fault;
 import flare.model.FlareException;
 import flare.model.WrappedKey;
 import flare.object.crypto.SecretKey256;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
+import java.nio.ByteBuffer;
 import java.util.Base64;
 import java.util.Optional;
 
@@ -24,12 +24,9 @@ public final class CustomerKey {
 
     /** Creates a key. Throws {@link IllegalArgumentException} unless the secret has {@link #BYTES} bytes. */
     public static CustomerKey of(byte[] secret) {
-        try {
-            byte[] md5 = MessageDigest.getInstance("MD5").digest(secret);
-            return new CustomerKey(SecretKey256.of(secret), Base64.getEncoder().encodeToString(md5));
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("MD5 is not available", e);
-        }
+        RunningChecksum md5 = RunningChecksum.of(ChecksumAlgorithm.MD5);
+        md5.update(ByteBuffer.wrap(secret));
+        return new CustomerKey(SecretKey256.of(secret), Base64.getEncoder().encodeToString(md5.finish()));
     }
 
     /** Returns the key's MD5 in base64, which responses use to identify the key. */

@@ -9,6 +9,7 @@ import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.zip.CRC32;
 import java.util.zip.CRC32C;
@@ -80,13 +81,7 @@ public interface RunningChecksum {
         }
     }
 
-    /** Consumes the remaining bytes of a buffer. */
-    @FunctionalInterface
-    interface BufferConsumer {
-        void accept(ByteBuffer buffer);
-    }
-
-    private static RunningChecksum of(BufferConsumer update, LongSupplier value, int bytes) {
+    private static RunningChecksum of(Consumer<ByteBuffer> update, LongSupplier value, int bytes) {
         return new RunningChecksum() {
             @Override
             public void update(ByteBuffer buffer) {

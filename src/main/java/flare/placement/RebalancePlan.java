@@ -26,7 +26,7 @@ import java.util.function.Predicate;
 public final class RebalancePlan {
 
     /**
-     * Allowed usage difference between two nodes, as a fraction of a share: half of a node's allowed final deviation.
+     * Allowed usage difference between two nodes, as a fraction of a share. A node may end up twice as far off.
      */
     private static final double TOLERANCE = 0.05;
 
@@ -42,7 +42,7 @@ public final class RebalancePlan {
     private final double bytesPerWeight;
 
     /**
-     * Creates a plan from all ACTIVE nodes. A node that is currently unusable keeps its share but receives no copies.
+     * Creates a plan from all ACTIVE nodes. An unusable node keeps its share but receives no copies.
      */
     public RebalancePlan(Strategy strategy, List<Fill> fills) {
         this.strategy = strategy;

@@ -25,7 +25,7 @@ final class Rendezvous {
     }
 
     /**
-     * Returns -weight / ln(u) for a uniform u in (0, 1), so that a node's chance to win is proportional to its weight.
+     * Returns -weight / ln(u) for a uniform u in (0, 1), so that a node wins in proportion to its weight.
      */
     static double score(ChunkId chunk, Candidate candidate) {
         long hash = mix(chunk.blob().session());

@@ -53,17 +53,13 @@ public final class Buckets {
         if (remembered == null || (writes && remembered.encrypts())) {
             return lookUp(name).thenCompose(act);
         }
-        return act.apply(remembered)
-                .handle((result, failure) -> {
-                    if (!Failures.is(Fault.NO_SUCH_BUCKET, failure) && !Failures.is(Fault.ENCRYPTION_WANTED, failure)) {
-                        return failure == null
-                                ? CompletableFuture.completedFuture(result)
-                                : CompletableFuture.<R>failedFuture(failure);
-                    }
-                    known.remove(name, remembered);
-                    return lookUp(name).thenCompose(act).toCompletableFuture();
-                })
-                .thenCompose(Function.identity());
+        return act.apply(remembered).exceptionallyCompose(failure -> {
+            if (!Failures.is(Fault.NO_SUCH_BUCKET, failure) && !Failures.is(Fault.ENCRYPTION_WANTED, failure)) {
+                return CompletableFuture.failedFuture(failure);
+            }
+            known.remove(name, remembered);
+            return lookUp(name).thenCompose(act);
+        });
     }
 
     /** Returns the bucket that was authorized, or else looks up the name without the cache. */

@@ -1,5 +1,6 @@
 package flare.object.crypto;
 
+import java.util.function.Supplier;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.stream.Attributes;
 import org.apache.pekko.stream.FlowShape;
@@ -19,23 +20,7 @@ public final class CipherFlows {
 
     /** Returns a flow that encrypts a stream, starting at the given frame number. */
     public static Flow<ByteString, ByteString, NotUsed> encrypting(FrameCipher cipher, long firstFrame) {
-        return Flow.fromGraph(new Conversion("Encrypt") {
-            @Override
-            Converter converter() {
-                Encryptor encryptor = new Encryptor(cipher, firstFrame);
-                return new Converter() {
-                    @Override
-                    public ByteString next(ByteString bytes) {
-                        return encryptor.encrypt(bytes);
-                    }
-
-                    @Override
-                    public ByteString last() {
-                        return encryptor.finish();
-                    }
-                };
-            }
-        });
+        return Flow.fromGraph(new Conversion("Encrypt", () -> new Encryptor(cipher, firstFrame)));
     }
 
     /**
@@ -43,60 +28,45 @@ public final class CipherFlows {
      * with DATA_DAMAGED if a frame is corrupt or missing.
      */
     public static Flow<ByteString, ByteString, NotUsed> decrypting(Iterable<EncryptedRange> ranges) {
-        return Flow.fromGraph(new Conversion("Decrypt") {
-            @Override
-            Converter converter() {
-                Decryptor decryptor = new Decryptor(ranges.iterator());
-                return new Converter() {
-                    @Override
-                    public ByteString next(ByteString bytes) {
-                        return decryptor.decrypt(bytes);
-                    }
-
-                    @Override
-                    public ByteString last() {
-                        decryptor.finish();
-                        return ByteString.emptyByteString();
-                    }
-                };
-            }
-        });
+        return Flow.fromGraph(new Conversion("Decrypt", () -> new Decryptor(ranges.iterator())));
     }
 
     public static ByteString encrypt(FrameCipher cipher, ByteString plain) {
         Encryptor encryptor = new Encryptor(cipher, 0);
-        return encryptor.encrypt(plain).concat(encryptor.finish());
+        return encryptor.update(plain).concat(encryptor.finish());
     }
 
     /** Decrypts buffered frames. Fails like {@link #decrypting}. */
     public static ByteString decrypt(Iterable<EncryptedRange> ranges, ByteString frames) {
         Decryptor decryptor = new Decryptor(ranges.iterator());
-        ByteString plain = decryptor.decrypt(frames);
+        ByteString plain = decryptor.update(frames);
         decryptor.finish();
         return plain;
     }
 
-    private interface Converter {
+    /** An incremental cipher operation. Each call returns the output that has become available. */
+    interface Converter {
 
-        ByteString next(ByteString bytes);
+        ByteString update(ByteString bytes);
 
-        ByteString last();
+        ByteString finish();
     }
 
     /** A custom stage, because {@code map} cannot emit the last frame's tag at the end of the stream. */
-    private abstract static class Conversion extends GraphStage<FlowShape<ByteString, ByteString>> {
+    private static final class Conversion extends GraphStage<FlowShape<ByteString, ByteString>> {
 
         private final Inlet<ByteString> in;
         private final Outlet<ByteString> out;
         private final FlowShape<ByteString, ByteString> shape;
 
-        Conversion(String name) {
+        private final Supplier<Converter> newConverter;
+
+        Conversion(String name, Supplier<Converter> newConverter) {
+            this.newConverter = newConverter;
             in = Inlet.create(name + ".in");
             out = Outlet.create(name + ".out");
             shape = FlowShape.of(in, out);
         }
-
-        abstract Converter converter();
 
         @Override
         public FlowShape<ByteString, ByteString> shape() {
@@ -105,13 +75,13 @@ public final class CipherFlows {
 
         @Override
         public GraphStageLogic createLogic(Attributes attributes) {
-            Converter converter = converter();
+            Converter converter = newConverter.get();
             return new GraphStageLogic(shape) {
                 {
                     setHandler(in, new AbstractInHandler() {
                         @Override
                         public void onPush() {
-                            ByteString converted = converter.next(grab(in));
+                            ByteString converted = converter.update(grab(in));
                             if (converted.isEmpty()) {
                                 pull(in);
                             } else {
@@ -121,7 +91,7 @@ public final class CipherFlows {
 
                         @Override
                         public void onUpstreamFinish() {
-                            ByteString last = converter.last();
+                            ByteString last = converter.finish();
                             if (!last.isEmpty()) {
                                 emit(out, last);
                             }

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * Decrypts a sequence of {@link EncryptedRange}s from the whole frames that cover them. It returns no byte before that
  * byte's frame has been authenticated. Not thread-safe.
  */
-final class Decryptor {
+final class Decryptor implements CipherFlows.Converter {
 
     private final Iterator<EncryptedRange> ranges;
     private final Cipher cipher = FrameCipher.cipher();
@@ -34,7 +34,8 @@ final class Decryptor {
     }
 
     /** Returns the requested plaintext of all frames that are now complete, possibly none. Throws DATA_DAMAGED. */
-    ByteString decrypt(ByteString ciphertext) {
+    @Override
+    public ByteString update(ByteString ciphertext) {
         pending = pending.isEmpty() ? ciphertext : pending.concat(ciphertext);
         ByteString decrypted = ByteString.emptyByteString();
         if (range != null && pending.size() >= frameBytes()) {
@@ -80,10 +81,12 @@ final class Decryptor {
     }
 
     /** Throws {@link FlareException} with DATA_DAMAGED if bytes are missing. */
-    void finish() {
+    @Override
+    public ByteString finish() {
         if (range != null) {
             throw damaged("the data is truncated", null);
         }
+        return ByteString.emptyByteString();
     }
 
     private static FlareException damaged(@Nullable String reason, @Nullable Throwable cause) {

@@ -10,7 +10,7 @@ import org.apache.pekko.util.ByteString;
  * tags of the frames that end in it. At most a partial cipher block is held back, so a slow body is not delayed
  * further. Not thread-safe.
  */
-final class Encryptor {
+final class Encryptor implements CipherFlows.Converter {
 
     private static final int BLOCK_BYTES = 16;
 
@@ -24,7 +24,8 @@ final class Encryptor {
         this.frame = firstFrame;
     }
 
-    ByteString encrypt(ByteString plain) {
+    @Override
+    public ByteString update(ByteString plain) {
         byte[] bytes = plain.toArrayUnsafe();
         byte[] ciphertext = new byte
                 [bytes.length
@@ -56,7 +57,8 @@ final class Encryptor {
     }
 
     /** Completes the last frame, unless it was already full. */
-    ByteString finish() {
+    @Override
+    public ByteString finish() {
         if (leftInFrame == 0) {
             return ByteString.emptyByteString();
         }

@@ -114,7 +114,7 @@ public final class SecretKey256 {
     }
 
     /**
-     * Computes one block of HKDF-Expand (RFC 5869, section 2.3). The secret is random, so no extract step is needed.
+     * Computes one block of HKDF-Expand (RFC 5869, section 2.3). A random secret needs no extract step.
      */
     private byte[] expand(String purpose, byte[] context) {
         try {

@@ -157,7 +157,7 @@ final class ChunkRangeRead {
     }
 
     /**
-     * Looks for more copies to try after all have failed in mid-download. Yields true if there are any. Never fails.
+     * Looks for more copies after all have failed in mid-download. Returns true if it found any. Never fails.
      */
     CompletionStage<Boolean> findMore() {
         synchronized (this) {

@@ -18,7 +18,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -88,11 +87,9 @@ public final class CopyDropper implements DamageReport {
         return environment
                 .metadata()
                 .submit(drop)
-                .handle((done, failure) -> failure == null
-                        ? CompletableFuture.completedFuture(DROPPED)
-                        : Failures.is(Fault.CONFLICT, failure)
-                                ? CompletableFuture.completedFuture(KEPT)
-                                : CompletableFuture.<String>failedFuture(failure))
-                .thenCompose(Function.identity());
+                .thenApply(done -> DROPPED)
+                .exceptionallyCompose(failure -> Failures.is(Fault.CONFLICT, failure)
+                        ? CompletableFuture.completedFuture(KEPT)
+                        : CompletableFuture.failedFuture(failure));
     }
 }

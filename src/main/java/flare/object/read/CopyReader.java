@@ -63,7 +63,7 @@ final class CopyReader {
     }
 
     /**
-     * Returns the order in which to try the copies: local ones first, then remote ones in rotation, slow nodes last.
+     * Orders the copies for reading: local ones first, then remote ones in rotation, and slow nodes last.
      */
     List<NodeId> order(ChunkRecord chunk) {
         if (chunk.nodes().size() < 2) {

@@ -288,14 +288,8 @@ final class ServerSideCopy {
                     CustomerKey.require(sourceInfo.extras().encryption(), source.customerKey());
                     return action.apply(sourceInfo);
                 })
-                .handle((result, failure) -> {
-                    if (failure == null) {
-                        return CompletableFuture.completedFuture(result);
-                    }
-                    return attempts > 1 && Failures.is(Fault.CONFLICT, failure)
-                            ? attempt(source, action, attempts - 1).toCompletableFuture()
-                            : CompletableFuture.<T>failedFuture(failure);
-                })
-                .thenCompose(Function.identity());
+                .exceptionallyCompose(failure -> attempts > 1 && Failures.is(Fault.CONFLICT, failure)
+                        ? attempt(source, action, attempts - 1)
+                        : CompletableFuture.failedFuture(failure));
     }
 }

@@ -38,10 +38,10 @@ record ChunkWritePlan(ChunkId chunk, List<NodeId> nodes, Set<NodeId> avoid, int 
         holders.addAll(started);
         return placement
                 .place(chunk, 1, exclusions(started, failed))
-                .thenCompose(nodesFound -> nodesFound.isEmpty()
+                .thenCompose(chosen -> chosen.isEmpty()
                         ? placement.place(chunk, 1, new ExcludedNodes(holders, Set.of()))
-                        : CompletableFuture.completedStage(nodesFound))
-                .thenApply(nodesFound -> nodesFound.stream().findFirst());
+                        : CompletableFuture.completedStage(chosen))
+                .thenApply(chosen -> chosen.stream().findFirst());
     }
 
     /** Returns the exclusions for a replacement. A planned node counts for its zone even before its copy starts. */

@@ -1,10 +1,10 @@
 package flare.object.write;
 
 import flare.model.BlobId;
+import flare.model.ChecksumAlgorithm;
+import flare.object.RunningChecksum;
 import flare.object.crypto.SecretKey256;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
-import java.util.Arrays;
+import java.nio.ByteBuffer;
 import java.util.HexFormat;
 
 /**
@@ -39,11 +39,8 @@ final class Etags {
     }
 
     static String ofContent(byte[] content) {
-        try {
-            byte[] sha256 = MessageDigest.getInstance("SHA-256").digest(content);
-            return HexFormat.of().formatHex(Arrays.copyOf(sha256, DIGEST_BYTES)) + NOT_AN_MD5;
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException(e);
-        }
+        RunningChecksum sha256 = RunningChecksum.of(ChecksumAlgorithm.SHA256);
+        sha256.update(ByteBuffer.wrap(content));
+        return HexFormat.of().formatHex(sha256.finish(), 0, DIGEST_BYTES) + NOT_AN_MD5;
     }
 }

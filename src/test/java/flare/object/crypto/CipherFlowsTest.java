@@ -133,7 +133,7 @@ class CipherFlowsTest {
         ByteString whole = CipherFlows.encrypt(cipher, ByteString.fromArray(plain));
         Encryptor behind = new Encryptor(cipher, 2);
         ByteString rest =
-                behind.encrypt(ByteString.fromArray(plain).drop(2 * PIECE)).concat(behind.finish());
+                behind.update(ByteString.fromArray(plain).drop(2 * PIECE)).concat(behind.finish());
 
         assertThat(rest).isEqualTo(whole.drop(2 * CiphertextSize.FRAME_BYTES));
     }
