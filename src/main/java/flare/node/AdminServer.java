@@ -81,7 +81,7 @@ final class AdminServer {
                         new HttpServer.Listening(
                                 new InetSocketAddress(bind, settings.admin().port()),
                                 new HttpServer.Limits(MAX_CONNECTIONS, IDLE_TIMEOUT, SILENCE),
-                                S3EndpointSettings.asSent(ServerSettings.create(system.classicSystem()))
+                                S3EndpointSettings.withRawHeaders(ServerSettings.create(system.classicSystem()))
                                         .withParsingErrorHandler(UnreadableRequests.class.getName()),
                                 certificate.map(OptionalTls::new)),
                         this::handle),

@@ -17,13 +17,13 @@ public final class S3EndpointSettings {
 
     public static ServerSettings of(ServerSettings base, RequestTelemetry telemetry) {
         // URI parsing can be relaxed because keys come from the raw request target, not from the parsed URI.
-        ServerSettings settings = asSent(base);
+        ServerSettings settings = withRawHeaders(base);
         return ParseErrorHandler.install(
                 settings.withParserSettings(settings.getParserSettings().withUriParsingMode(Uri.RELAXED)), telemetry);
     }
 
     /** Returns settings that leave headers unchanged. Other ports that forward S3 requests need them too. */
-    public static ServerSettings asSent(ServerSettings base) {
+    public static ServerSettings withRawHeaders(ServerSettings base) {
         // Without modeled header parsing, values arrive exactly as sent and the handlers validate them.
         return base.withParserSettings(base.getParserSettings()
                 .withModeledHeaderParsing(false)

@@ -217,18 +217,19 @@ final class LifecycleXml {
         MinioLifecycle.rejectExtensions(action);
         action.allowOnly("NoncurrentDays", "NewerNoncurrentVersions");
         Optional<Integer> days = action.child("NoncurrentDays").map(LifecycleXml::days);
-        Optional<Integer> kept = action.child("NewerNoncurrentVersions").map(element -> {
-            long number = number(element);
-            if (number < 1 || number > Noncurrent.MAX_KEPT) {
-                throw S3Errors.invalid(element.name(), element.text(), "between 1 and " + Noncurrent.MAX_KEPT);
-            }
-            return (int) number;
-        });
-        if (days.isEmpty() && kept.isEmpty()) {
+        Optional<Integer> newerVersions = action.child("NewerNoncurrentVersions")
+                .map(element -> {
+                    long number = number(element);
+                    if (number < 1 || number > Noncurrent.MAX_KEPT) {
+                        throw S3Errors.invalid(element.name(), element.text(), "between 1 and " + Noncurrent.MAX_KEPT);
+                    }
+                    return (int) number;
+                });
+        if (days.isEmpty() && newerVersions.isEmpty()) {
             throw XmlElement.malformed(
                     "NoncurrentVersionExpiration must have NoncurrentDays or NewerNoncurrentVersions");
         }
-        return new Noncurrent(days, kept);
+        return new Noncurrent(days, newerVersions);
     }
 
     private static boolean parseBoolean(XmlElement element) {
@@ -297,7 +298,9 @@ final class LifecycleXml {
         rule.noncurrent().ifPresent(noncurrent -> {
             out.open("NoncurrentVersionExpiration");
             noncurrent.days().ifPresent(days -> out.element("NoncurrentDays", days.toString()));
-            noncurrent.newerKept().ifPresent(kept -> out.element("NewerNoncurrentVersions", kept.toString()));
+            noncurrent
+                    .newerKept()
+                    .ifPresent(newerVersions -> out.element("NewerNoncurrentVersions", newerVersions.toString()));
             out.close();
         });
         rule.abortUploadsAfterDays().ifPresent(days -> {

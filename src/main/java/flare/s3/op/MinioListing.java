@@ -26,7 +26,7 @@ final class MinioListing {
 
     /** Returns the writer of the additional elements of an entry. It writes nothing unless the request asks for them. */
     static BiConsumer<XmlWriter, ObjectInfo> elements(
-            ListQuery.Version version, RawTarget target, RequestPermissions.OtherActions rights) {
+            ListQuery.Version version, RawTarget target, RequestPermissions.OtherActions permissions) {
         if (version != ListQuery.Version.V2
                 || !target.parameter("metadata").orElse("").equals("true")) {
             return (out, object) -> {};
@@ -34,10 +34,11 @@ final class MinioListing {
         return (out, object) -> {
             String key = object.key().text();
             if (!EncryptionHeaders.needsCustomerKey(object.extras())
-                    && rights.allow("s3:GetObject", key, Optional.of(object))) {
+                    && permissions.allow("s3:GetObject", key, Optional.of(object))) {
                 metadata(out, object);
             }
-            if (!object.extras().tags().isEmpty() && rights.allow("s3:GetObjectTagging", key, Optional.of(object))) {
+            if (!object.extras().tags().isEmpty()
+                    && permissions.allow("s3:GetObjectTagging", key, Optional.of(object))) {
                 out.element("UserTags", TagSet.header(object.extras().tags()));
             }
         };

@@ -49,7 +49,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class S3XmlTest {
 
     private static final BucketName BUCKET = new BucketName("object");
-    private static final Owners.Resolver OWNERS = kept -> new Owners.Owner("flare", Optional.of("flare"));
+    private static final Owners.Resolver OWNERS = newerVersions -> new Owners.Owner("flare", Optional.of("flare"));
 
     @Test
     void errorMatchesItsGoldenFile() throws IOException {
