@@ -31,7 +31,7 @@ public interface UserService {
     CompletionStage<Map<CanonicalId, String>> names(Set<CanonicalId> ids);
 
     /** Returns the subset of these names that belong to existing users. */
-    CompletionStage<Set<UserName>> known(Set<UserName> names);
+    CompletionStage<Set<UserName>> existing(Set<UserName> names);
 
     /** Lists users by name, starting after {@code after}, which may be empty. The limit must be at least 1. */
     CompletionStage<UserPage> list(String after, int limit);

@@ -155,8 +155,8 @@ public interface MultipartService {
         }
     }
 
-    /** One page of parts. {@code more} is true if further parts follow. */
-    record PartsPage(UploadInfo upload, List<PartInfo> parts, boolean more) {}
+    /** One page of parts. {@code truncated} is true if further parts follow. */
+    record PartsPage(UploadInfo upload, List<PartInfo> parts, boolean truncated) {}
 
     /**
      * A request to list uploads. The byte arrays are UTF-8 and may be empty.

@@ -257,8 +257,8 @@ public interface ObjectService {
     /** The new object, and the source as it was when it was copied. */
     record Copied(ObjectInfo copy, ObjectInfo source) {}
 
-    /** One page of parts. {@code more} is true if further parts follow. */
-    record PartsPage(ObjectInfo info, List<ObjectPart> parts, boolean more) {}
+    /** One page of parts. {@code truncated} is true if further parts follow. */
+    record PartsPage(ObjectInfo info, List<ObjectPart> parts, boolean truncated) {}
 
     /**
      * An object that has been opened for reading.

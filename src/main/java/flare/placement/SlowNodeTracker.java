@@ -27,7 +27,7 @@ public final class SlowNodeTracker {
 
     private final String transfers;
     private final LongSupplier nanos;
-    private final Map<NodeId, History> tracks = new ConcurrentHashMap<>();
+    private final Map<NodeId, History> histories = new ConcurrentHashMap<>();
 
     /**
      * Creates a tracker.
@@ -91,32 +91,32 @@ public final class SlowNodeTracker {
 
     /** Records a transfer that has ended, or that was found to be slow before it ended. */
     public void recordTransfer(NodeId node, boolean late) {
-        History track = tracks.get(node);
-        if (track == null) {
+        History history = histories.get(node);
+        if (history == null) {
             if (!late) {
                 return;
             }
-            track = tracks.computeIfAbsent(node, History::new);
+            history = histories.computeIfAbsent(node, History::new);
         }
-        if (late || track.late != 0) {
-            track.add(late);
+        if (late || history.late != 0) {
+            history.add(late);
         }
     }
 
     public boolean lags(NodeId node) {
-        History track = tracks.get(node);
-        return track != null && track.lags;
+        History history = histories.get(node);
+        return history != null && history.lags;
     }
 
     /** Returns true if the node lags and no trial is due. Does not use up the trial, unlike {@link #beginsTrial}. */
     public boolean shouldSkip(NodeId node) {
-        History track = tracks.get(node);
-        return track != null && track.lags && !track.isTrialDue();
+        History history = histories.get(node);
+        return history != null && history.lags && !history.isTrialDue();
     }
 
     /** Records the start of a transfer. Returns true if it is a lagging node's trial, and schedules the next trial. */
     public boolean beginsTrial(NodeId node) {
-        History track = tracks.get(node);
-        return track != null && track.lags && track.takeTrial();
+        History history = histories.get(node);
+        return history != null && history.lags && history.takeTrial();
     }
 }

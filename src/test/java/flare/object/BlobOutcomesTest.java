@@ -199,7 +199,7 @@ class BlobOutcomesTest {
                         assertThat(left.id()).isEqualTo(chunk);
                         assertThat(left.nodes()).containsExactly(new NodeId(2));
                     }));
-            flare.metadata.twin.renew();
+            flare.metadata.delegate.renew();
             assertThat(await(flare.metadata.read(new Query.ListFreed(new NodeId(2), Optional.empty(), 10))))
                     .extracting(Command.FreedCopy::chunk)
                     .containsExactly(chunk);

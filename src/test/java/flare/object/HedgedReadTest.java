@@ -32,7 +32,7 @@ class HedgedReadTest extends ReadFixture {
         ObjectFixture flare = stored(3, 3, CHUNK);
         flare.node(1).neverOpens = true;
         assertReads(flare, 60, CHUNK);
-        assertThat(flare.readPace.lags(new NodeId(1))).isTrue();
+        assertThat(flare.slowReadNodes.lags(new NodeId(1))).isTrue();
         assertThat(hedges(flare, "asked")).isBetween(4.0, 15.0);
         flare.node(1).neverOpens = false;
     }
@@ -91,9 +91,9 @@ class HedgedReadTest extends ReadFixture {
             flare.node(2).durable = durable;
             flare.put(CHUNK);
         }
-        assertThat(flare.writePace.lags(new NodeId(2))).isTrue();
-        assertThat(flare.writePace.lags(new NodeId(1))).isFalse();
-        assertThat(flare.writePace.lags(new NodeId(3))).isFalse();
+        assertThat(flare.slowWriteNodes.lags(new NodeId(2))).isTrue();
+        assertThat(flare.slowWriteNodes.lags(new NodeId(1))).isFalse();
+        assertThat(flare.slowWriteNodes.lags(new NodeId(3))).isFalse();
     }
 
     @Test
@@ -101,13 +101,13 @@ class HedgedReadTest extends ReadFixture {
         ObjectFixture flare = empty(3, 3, ObjectFixture.settings(Etag.MD5));
         NodeId late = new NodeId(2);
         for (int i = 0; i < 8; i++) {
-            flare.writePace.recordTransfer(late, true);
+            flare.slowWriteNodes.recordTransfer(late, true);
         }
-        await().until(() -> !flare.writePace.shouldSkip(late));
+        await().until(() -> !flare.slowWriteNodes.shouldSkip(late));
         CompletableFuture<Void> durable = new CompletableFuture<>();
         flare.node(2).durable = durable;
         var put = flare.service.put(ObjectFixture.request(CHUNK.length), ObjectFixture.body(CHUNK));
-        await().until(() -> flare.writePace.shouldSkip(late));
+        await().until(() -> flare.slowWriteNodes.shouldSkip(late));
         durable.complete(null);
         ObjectFixture.await(put);
     }

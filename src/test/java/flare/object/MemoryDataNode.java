@@ -34,9 +34,9 @@ public final class MemoryDataNode implements DataNode {
     private static final int READ_PIECE_BYTES = 48 * 1024 + 5;
 
     public final Map<ChunkId, byte[]> copies = new ConcurrentHashMap<>();
-    final AtomicInteger putsBegun = new AtomicInteger();
+    final AtomicInteger putsStarted = new AtomicInteger();
     final AtomicInteger putsOpen = new AtomicInteger();
-    final AtomicInteger readsBegun = new AtomicInteger();
+    final AtomicInteger readsStarted = new AtomicInteger();
     final AtomicInteger readsOpen = new AtomicInteger();
     final AtomicLong readBlocks = new AtomicLong();
     private final UUID uuid;
@@ -101,7 +101,7 @@ public final class MemoryDataNode implements DataNode {
                     })
                     .mapMaterializedValue(done -> done.thenApply(all -> new CopyReceipt(crc.length(), crc.value())));
         }
-        putsBegun.incrementAndGet();
+        putsStarted.incrementAndGet();
         putsOpen.incrementAndGet();
         AtomicLong taken = new AtomicLong();
         Flow<ByteString, ByteString, NotUsed> arriving = Flow.of(ByteString.class)
@@ -175,7 +175,7 @@ public final class MemoryDataNode implements DataNode {
         if (copy == null) {
             return failed(Kind.NOT_FOUND, "has no chunk " + chunk);
         }
-        readsBegun.incrementAndGet();
+        readsStarted.incrementAndGet();
         if (!returnsBuffered) {
             readsOpen.incrementAndGet();
         }

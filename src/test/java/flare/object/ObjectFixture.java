@@ -73,18 +73,18 @@ public final class ObjectFixture implements AutoCloseable {
     /** Nodes that were removed from the cluster. */
     private final Set<NodeId> removed = java.util.concurrent.ConcurrentHashMap.newKeySet();
     /** Nodes that health probes report as unresponsive. */
-    final Set<NodeId> silent = java.util.concurrent.ConcurrentHashMap.newKeySet();
+    final Set<NodeId> unresponsive = java.util.concurrent.ConcurrentHashMap.newKeySet();
     /** Nodes that count as running in this process. */
     final Set<NodeId> local = java.util.concurrent.ConcurrentHashMap.newKeySet();
 
-    final SlowNodeTracker readPace = new SlowNodeTracker("reads", System::nanoTime);
-    final SlowNodeTracker writePace = new SlowNodeTracker("writes", System::nanoTime);
+    final SlowNodeTracker slowReadNodes = new SlowNodeTracker("reads", System::nanoTime);
+    final SlowNodeTracker slowWriteNodes = new SlowNodeTracker("writes", System::nanoTime);
     public final RecordingMetadata metadata;
     final SimpleMeterRegistry meters = new SimpleMeterRegistry();
     public final ObjectService service;
     public final ObjectEnvironment environment;
     /** By default, rotates through all usable nodes and ignores zones. */
-    volatile Placement placement = this::placeInTurn;
+    volatile Placement placement = this::placeRoundRobin;
 
     private final AtomicInteger turn = new AtomicInteger();
 
@@ -149,9 +149,9 @@ public final class ObjectFixture implements AutoCloseable {
                 metadata,
                 (chunk, count, barred) -> placement.place(chunk, count, barred),
                 new Nodes(),
-                silent::contains,
-                readPace,
-                writePace,
+                unresponsive::contains,
+                slowReadNodes,
+                slowWriteNodes,
                 settings,
                 new MemoryBudget(settings.clientBudget()),
                 session,
@@ -184,7 +184,7 @@ public final class ObjectFixture implements AutoCloseable {
                 .toList();
     }
 
-    private CompletionStage<List<NodeId>> placeInTurn(ChunkId chunk, int copies, ExcludedNodes barred) {
+    private CompletionStage<List<NodeId>> placeRoundRobin(ChunkId chunk, int copies, ExcludedNodes barred) {
         List<NodeId> order = new ArrayList<>();
         for (int number = 1; number <= nodes.size(); number++) {
             order.add(new NodeId(number));

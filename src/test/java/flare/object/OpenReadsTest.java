@@ -48,10 +48,10 @@ class OpenReadsTest extends ReadFixture {
         VersionRef object = new VersionRef(BucketRef.of(bucket), KEY, Optional.empty());
         CompletableFuture<Integer> wanted = new CompletableFuture<>();
         List<CompletionStage<Integer>> running = new ArrayList<>();
-        FlareException refusal = null;
-        while (refusal == null) {
+        FlareException error = null;
+        while (error == null) {
             assertThat(running).hasSizeLessThan(ObjectFixture.DOWNLOAD_MEBIBYTES);
-            refusal = catchThrowableOfType(
+            error = catchThrowableOfType(
                     FlareException.class,
                     // Like a request whose bucket was already looked up for authorization.
                     () -> running.add(await(flare.service.get(object, info -> Optional.empty()))
@@ -59,7 +59,7 @@ class OpenReadsTest extends ReadFixture {
                             .mapAsync(1, piece -> wanted.thenApply(begin -> begin + piece.size()))
                             .runWith(Sink.fold(0, Integer::sum), flare.system)));
         }
-        assertThat(refusal.fault()).isEqualTo(Fault.SLOW_DOWN);
+        assertThat(error.fault()).isEqualTo(Fault.SLOW_DOWN);
         assertThat(flare.get(Optional.of(new ByteRange(10, 20)))).hasSize(20);
         wanted.complete(0);
         running.forEach(sum -> assertThat(await(sum)).isEqualTo(BYTES.length));
@@ -102,9 +102,9 @@ class OpenReadsTest extends ReadFixture {
     void limitsReadAheadToTheSetting() {
         ObjectFixture flare = stored(1, 1, randomBytes(2, 8 * CHUNK_BYTES));
         UniqueKillSwitch stuck = takeOnePiece(flare);
-        await().until(() -> flare.node(1).readsBegun.get() >= 2);
+        await().until(() -> flare.node(1).readsStarted.get() >= 2);
         await().during(Duration.ofMillis(80))
-                .until(() -> flare.node(1).readsBegun.get() <= 3);
+                .until(() -> flare.node(1).readsStarted.get() <= 3);
         stuck.shutdown();
     }
 
@@ -116,10 +116,10 @@ class OpenReadsTest extends ReadFixture {
         assertThat(flare.get()).isEqualTo(bytes);
         assertThat(flare.get(Optional.of(new ByteRange(CHUNK_BYTES - 1L, 2 * CHUNK_BYTES))))
                 .isEqualTo(Arrays.copyOfRange(bytes, CHUNK_BYTES - 1, 3 * CHUNK_BYTES - 1));
-        int before = flare.node(1).readsBegun.get();
+        int before = flare.node(1).readsStarted.get();
         UniqueKillSwitch stuck = takeOnePiece(flare);
         await().during(Duration.ofMillis(80))
-                .until(() -> flare.node(1).readsBegun.get() == before + 1);
+                .until(() -> flare.node(1).readsStarted.get() == before + 1);
         stuck.shutdown();
     }
 
@@ -139,7 +139,7 @@ class OpenReadsTest extends ReadFixture {
         ObjectFixture flare = stored(3, 3, bytes);
         assertThat(flare.get()).isEqualTo(bytes);
         assertThat(flare.nodes)
-                .allSatisfy(node -> assertThat(node.readsBegun.get()).isBetween(4, 12));
+                .allSatisfy(node -> assertThat(node.readsStarted.get()).isBetween(4, 12));
     }
 
     @Test
@@ -147,8 +147,8 @@ class OpenReadsTest extends ReadFixture {
         ObjectFixture flare = stored(3, 3);
         flare.local.add(new NodeId(2));
         assertReads(flare, 4, BYTES);
-        assertThat(flare.node(2).readsBegun.get()).isGreaterThanOrEqualTo(4);
-        assertThat(flare.node(1).readsBegun.get() + flare.node(3).readsBegun.get())
+        assertThat(flare.node(2).readsStarted.get()).isGreaterThanOrEqualTo(4);
+        assertThat(flare.node(1).readsStarted.get() + flare.node(3).readsStarted.get())
                 .isZero();
         flare.node(2).down = true;
         assertThat(flare.get()).isEqualTo(BYTES);

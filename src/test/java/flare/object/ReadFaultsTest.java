@@ -129,11 +129,11 @@ class ReadFaultsTest extends ReadFixture {
         NodeId third =
                 new NodeId(6 - chunk.nodes().stream().mapToInt(NodeId::value).sum());
         AtomicBoolean copied = new AtomicBoolean();
-        flare.metadata.beforeEachCall = asked -> {
-            if (asked instanceof Command.DropCopy && copied.compareAndSet(false, true)) {
-                long term = flare.metadata.twin.term();
-                long pending = await(flare.metadata.twin.submit(new Command.PlanCopy(chunk.id(), third, term)));
-                await(flare.metadata.twin.submit(new Command.CommitCopy(chunk.id(), third, pending)));
+        flare.metadata.beforeEachCall = request -> {
+            if (request instanceof Command.DropCopy && copied.compareAndSet(false, true)) {
+                long term = flare.metadata.delegate.term();
+                long pending = await(flare.metadata.delegate.submit(new Command.PlanCopy(chunk.id(), third, term)));
+                await(flare.metadata.delegate.submit(new Command.CommitCopy(chunk.id(), third, pending)));
             }
         };
         while (!copied.get()) {
@@ -194,7 +194,7 @@ class ReadFaultsTest extends ReadFixture {
         assertThat(seen.fault()).contains(Fault.UNAVAILABLE);
         assertThat(seen.bytes())
                 .isEqualTo(ByteString.fromArray(BYTES).take(seen.bytes().size()));
-        assertThat(flare.node(1).readsBegun.get()).isGreaterThan(2);
+        assertThat(flare.node(1).readsStarted.get()).isGreaterThan(2);
     }
 
     @Test

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 /** Records calls to the metadata, and can delay commands. */
 public final class RecordingMetadata implements Metadata, Session {
 
-    final InMemoryMetadata twin;
+    final InMemoryMetadata delegate;
     final List<Command<?>> commands = new CopyOnWriteArrayList<>();
     public final List<Query<?>> queries = new CopyOnWriteArrayList<>();
     final Set<BlobId> leased = ConcurrentHashMap.newKeySet();
@@ -38,23 +38,23 @@ public final class RecordingMetadata implements Metadata, Session {
     /** If set, {@link #submit} throws this before it submits anything. */
     volatile @Nullable RuntimeException submitFailure;
     /** Runs before each command or query, to simulate concurrent activity. */
-    public volatile Consumer<Object> beforeEachCall = asked -> {};
+    public volatile Consumer<Object> beforeEachCall = request -> {};
     /** If set, lookups of buckets and chunk locations fail with this. */
     volatile @Nullable RuntimeException lookupFailure;
 
-    RecordingMetadata(InMemoryMetadata twin) {
-        this.twin = twin;
+    RecordingMetadata(InMemoryMetadata delegate) {
+        this.delegate = delegate;
     }
 
     @Override
     public <R> CompletionStage<R> submit(Command<R> command, Duration limit) {
-        RuntimeException refusal = submitFailure;
-        if (refusal != null) {
-            throw refusal;
+        RuntimeException error = submitFailure;
+        if (error != null) {
+            throw error;
         }
         commands.add(command);
         beforeEachCall.accept(command);
-        return gate.thenApply(open -> twin.submit(command, limit)).thenCompose(Function.identity());
+        return gate.thenApply(open -> delegate.submit(command, limit)).thenCompose(Function.identity());
     }
 
     @Override
@@ -65,7 +65,7 @@ public final class RecordingMetadata implements Metadata, Session {
         if (failure != null && (query instanceof Query.FindWriteTarget || query instanceof Query.ListChunks)) {
             return CompletableFuture.failedFuture(failure);
         }
-        return twin.read(query);
+        return delegate.read(query);
     }
 
     public <C extends Command<?>> List<C> commands(Class<C> type) {
@@ -87,17 +87,17 @@ public final class RecordingMetadata implements Metadata, Session {
 
     @Override
     public RaftStatus status() {
-        return twin.status();
+        return delegate.status();
     }
 
     @Override
     public long id() {
-        return twin.session().id();
+        return delegate.session().id();
     }
 
     @Override
     public BlobId newBlob() {
-        BlobId blob = twin.session().newBlob();
+        BlobId blob = delegate.session().newBlob();
         leased.add(blob);
         return blob;
     }
@@ -105,24 +105,24 @@ public final class RecordingMetadata implements Metadata, Session {
     @Override
     public void settle(BlobId blob) {
         settled.add(blob);
-        twin.session().settle(blob);
+        delegate.session().settle(blob);
     }
 
     @Override
     public void abandon(BlobId blob, List<ChunkRecord> chunks) {
         abandoned.put(blob, chunks);
-        twin.session().abandon(blob, chunks);
+        delegate.session().abandon(blob, chunks);
     }
 
     @Override
     public void reportUnusedCopies(BlobId blob, List<ChunkRecord> chunks) {
         leftOver.put(blob, chunks);
-        twin.session().reportUnusedCopies(blob, chunks);
+        delegate.session().reportUnusedCopies(blob, chunks);
     }
 
     @Override
     public Pin pin() {
-        Pin pin = twin.session().pin();
+        Pin pin = delegate.session().pin();
         openPins.incrementAndGet();
         CompletableFuture<Void> closed = new CompletableFuture<>();
         return new Pin() {

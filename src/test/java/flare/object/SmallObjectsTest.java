@@ -47,8 +47,8 @@ class SmallObjectsTest extends ReadFixture {
     @Test
     void readsBackEveryLengthWhetherBufferedOrStreamed() {
         ObjectFixture flare = cluster(3, 3);
-        for (boolean atHand : List.of(true, false)) {
-            flare.nodes.forEach(node -> node.returnsBuffered = atHand);
+        for (boolean buffered : List.of(true, false)) {
+            flare.nodes.forEach(node -> node.returnsBuffered = buffered);
             for (int length : List.of(0, 1, 4096, 4097, 65_536, 65_537, 262_143, 262_144, 262_145, 300_000)) {
                 byte[] bytes = randomBytes(length, length);
                 ObjectInfo atOnce = await(storeAtOnce(flare, bytes));
@@ -119,9 +119,9 @@ class SmallObjectsTest extends ReadFixture {
         flare.node(1).neverAcknowledges = true;
         flare.node(2).neverAcknowledges = true;
         CompletionStage<ObjectInfo> upload = storeAtOnce(flare, SMALL);
-        NodeId first = new NodeId(flare.node(1).putsBegun.get() == 1 ? 1 : 2);
+        NodeId first = new NodeId(flare.node(1).putsStarted.get() == 1 ? 1 : 2);
         flare.node(3 - first.value()).neverAcknowledges = false;
-        flare.silent.add(first);
+        flare.unresponsive.add(first);
         await(upload);
         assertThat(onlyChunk(flare).nodes()).containsExactly(new NodeId(3 - first.value()));
     }

@@ -208,7 +208,7 @@ class WriteFaultsTest {
     /** Returns a placement in which all nodes are healthy, with the zones {1, 4}, {2, 5} and {3, 6}. */
     private static Placement overThreeZones(ObjectFixture flare, Strategy strategy) {
         ActorRef<PlacementActor.Command> actor =
-                Adapter.spawnAnonymous(system, PlacementActor.create(strategy, flare.writePace));
+                Adapter.spawnAnonymous(system, PlacementActor.create(strategy, flare.slowWriteNodes));
         actor.tell(new PlacementActor.CandidatesChanged(IntStream.rangeClosed(1, flare.nodes.size())
                 .mapToObj(node -> new Candidate(new NodeId(node), "z" + node % 3, 1, true))
                 .toList()));
@@ -249,7 +249,7 @@ class WriteFaultsTest {
             await(flare.service.put(request(bytes.length), body(bytes)));
             assertThat((System.nanoTime() - startNanos) / 1_000_000).isLessThan(8 * 200);
             assertThat(flare.get()).isEqualTo(bytes);
-            assertThat(flare.node(3).putsBegun.get()).isLessThan(8);
+            assertThat(flare.node(3).putsStarted.get()).isLessThan(8);
             await().untilAsserted(() -> assertThat(flare.node(3).putsOpen.get()).isZero());
         }
     }
@@ -272,7 +272,7 @@ class WriteFaultsTest {
                 flare.node(1).stallPutAt = 10_000;
                 CompletionStage<ObjectInfo> upload = flare.service.put(request(bytes.length), body(bytes));
                 await().until(() -> flare.node(1).putsOpen.get() == 1);
-                flare.silent.add(new NodeId(1));
+                flare.unresponsive.add(new NodeId(1));
                 flare.unusable.add(new NodeId(1));
                 await(upload);
                 assertThat(flare.get()).isEqualTo(bytes);
@@ -286,7 +286,7 @@ class WriteFaultsTest {
     void failsWriteToUnresponsiveNodeWithoutReplacement() {
         try (ObjectFixture flare = ObjectFixture.of(system, 2, 2)) {
             flare.node(1).neverAcknowledges = true;
-            flare.silent.add(new NodeId(1));
+            flare.unresponsive.add(new NodeId(1));
             long startNanos = System.nanoTime();
             assertThat(flare.putFault(BYTES)).isEqualTo(Fault.UNAVAILABLE);
             assertThat((System.nanoTime() - startNanos) / 1_000_000).isBetween(200L, 8 * 200L);
@@ -298,7 +298,7 @@ class WriteFaultsTest {
     void keepsProgressingCopyDespiteMissedProbes() {
         try (ObjectFixture flare = ObjectFixture.of(system, 2, 2)) {
             flare.node(1).putPause = java.time.Duration.ofMillis(20);
-            flare.silent.add(new NodeId(1));
+            flare.unresponsive.add(new NodeId(1));
             flare.put(BYTES);
             assertThat(flare.get()).isEqualTo(BYTES);
         }

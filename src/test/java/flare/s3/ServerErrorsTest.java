@@ -43,7 +43,7 @@ class ServerErrorsTest {
         return Stream.concat(
                 faults,
                 Stream.of(
-                        Failures.named(new DataNodeException(DataNodeException.Kind.BUSY, PATH)),
+                        Failures.convert(new DataNodeException(DataNodeException.Kind.BUSY, PATH)),
                         new FlareException(Fault.UNAVAILABLE, "the metadata state failed", new IOException(PATH)),
                         new IllegalStateException(PATH)));
     }

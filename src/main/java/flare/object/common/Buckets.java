@@ -24,53 +24,53 @@ import java.util.function.Function;
  */
 public final class Buckets {
 
-    private static final int MAX_REMEMBERED = 10_000;
+    private static final int MAX_CACHED = 10_000;
 
     private final Metadata metadata;
-    private final Map<BucketName, WriteTarget> known = new ConcurrentHashMap<>();
+    private final Map<BucketName, WriteTarget> cache = new ConcurrentHashMap<>();
 
     public Buckets(Metadata metadata) {
         this.metadata = metadata;
     }
 
     /** Runs an action with the bucket's id, and retries it once if the cached id is stale. */
-    public <R> CompletionStage<R> with(BucketRef bucket, Function<BucketId, CompletionStage<R>> act) {
-        return with(bucket, false, target -> act.apply(target.id()));
+    public <R> CompletionStage<R> with(BucketRef bucket, Function<BucketId, CompletionStage<R>> action) {
+        return with(bucket, false, target -> action.apply(target.id()));
     }
 
     /** Like {@link #with}, for writes. Skips the cache for an encrypting bucket, as no error signals a change there. */
-    public <R> CompletionStage<R> withTarget(BucketRef bucket, Function<WriteTarget, CompletionStage<R>> act) {
-        return with(bucket, true, act);
+    public <R> CompletionStage<R> withTarget(BucketRef bucket, Function<WriteTarget, CompletionStage<R>> action) {
+        return with(bucket, true, action);
     }
 
     private <R> CompletionStage<R> with(
-            BucketRef bucket, boolean writes, Function<WriteTarget, CompletionStage<R>> act) {
+            BucketRef bucket, boolean writes, Function<WriteTarget, CompletionStage<R>> action) {
         if (bucket.authorized().isPresent()) {
-            return act.apply(target(bucket.authorized().get()));
+            return action.apply(target(bucket.authorized().get()));
         }
         BucketName name = bucket.name();
-        WriteTarget remembered = known.get(name);
-        if (remembered == null || (writes && remembered.encrypts())) {
-            return lookUp(name).thenCompose(act);
+        WriteTarget cached = cache.get(name);
+        if (cached == null || (writes && cached.encrypts())) {
+            return lookUp(name).thenCompose(action);
         }
-        return act.apply(remembered).exceptionallyCompose(failure -> {
+        return action.apply(cached).exceptionallyCompose(failure -> {
             if (!Failures.is(Fault.NO_SUCH_BUCKET, failure) && !Failures.is(Fault.ENCRYPTION_WANTED, failure)) {
                 return CompletableFuture.failedFuture(failure);
             }
-            known.remove(name, remembered);
-            return lookUp(name).thenCompose(act);
+            cache.remove(name, cached);
+            return lookUp(name).thenCompose(action);
         });
     }
 
     /** Returns the bucket that was authorized, or else looks up the name without the cache. */
     public CompletionStage<WriteTarget> current(BucketRef bucket) {
         return bucket.authorized()
-                .<CompletionStage<WriteTarget>>map(authorised -> CompletableFuture.completedFuture(target(authorised)))
+                .<CompletionStage<WriteTarget>>map(authorized -> CompletableFuture.completedFuture(target(authorized)))
                 .orElseGet(() -> lookUp(bucket.name()));
     }
 
-    private static WriteTarget target(BucketInfo authorised) {
-        return new WriteTarget(authorised.id(), authorised.documents().containsKey(DocumentKind.ENCRYPTION));
+    private static WriteTarget target(BucketInfo authorized) {
+        return new WriteTarget(authorized.id(), authorized.documents().containsKey(DocumentKind.ENCRYPTION));
     }
 
     private CompletionStage<WriteTarget> lookUp(BucketName name) {
@@ -78,10 +78,10 @@ public final class Buckets {
             WriteTarget target = found.orElseThrow(
                     () -> new FlareException(Fault.NO_SUCH_BUCKET, "Bucket '" + name + "' does not exist")
                             .with("BucketName", name));
-            if (known.size() >= MAX_REMEMBERED) {
-                known.clear();
+            if (cache.size() >= MAX_CACHED) {
+                cache.clear();
             }
-            known.put(name, target);
+            cache.put(name, target);
             return target;
         });
     }

@@ -12,20 +12,20 @@ public final class Failures {
 
     private Failures() {}
 
-    public static FlareException named(Throwable failure) {
-        Throwable bare = FlareException.unwrap(failure);
-        if (bare instanceof FlareException flare) {
+    public static FlareException convert(Throwable failure) {
+        Throwable cause = FlareException.unwrap(failure);
+        if (cause instanceof FlareException flare) {
             return flare;
         }
-        if (bare instanceof DataNodeException) {
-            return new FlareException(Fault.UNAVAILABLE, String.valueOf(bare.getMessage()), bare);
+        if (cause instanceof DataNodeException) {
+            return new FlareException(Fault.UNAVAILABLE, String.valueOf(cause.getMessage()), cause);
         }
-        return new FlareException(Fault.INTERNAL, bare.toString(), bare);
+        return new FlareException(Fault.INTERNAL, cause.toString(), cause);
     }
 
     /** Returns a stage with the same result, whose failure is always a {@link FlareException}. */
     public static <T> CompletionStage<T> converting(CompletionStage<T> stage) {
-        return stage.exceptionallyCompose(failure -> CompletableFuture.failedFuture(named(failure)));
+        return stage.exceptionallyCompose(failure -> CompletableFuture.failedFuture(convert(failure)));
     }
 
     public static boolean is(Fault fault, @Nullable Throwable failure) {

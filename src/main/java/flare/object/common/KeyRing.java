@@ -257,8 +257,8 @@ public final class KeyRing implements EncryptionKeys {
                 return missingSoFar;
             });
         }
-        return missing.thenApply(lacking -> {
-            Ring found = new Ring(known, Map.copyOf(open), List.copyOf(lacking), System.nanoTime());
+        return missing.thenApply(missingKeys -> {
+            Ring found = new Ring(known, Map.copyOf(open), List.copyOf(missingKeys), System.nanoTime());
             ring = found;
             return found;
         });

@@ -97,7 +97,7 @@ public final class ReadPath {
                                 lease.close();
                             }
                         }))
-                .exceptionallyCompose(failure -> CompletableFuture.failedFuture(Failures.named(failure)));
+                .exceptionallyCompose(failure -> CompletableFuture.failedFuture(Failures.convert(failure)));
     }
 
     private CompletionStage<ObjectRead> open(

@@ -57,7 +57,7 @@ public final class MetadataUserService implements UserService {
     }
 
     @Override
-    public CompletionStage<Set<UserName>> known(Set<UserName> names) {
+    public CompletionStage<Set<UserName>> existing(Set<UserName> names) {
         return names.isEmpty() ? CompletableFuture.completedFuture(Set.of()) : read(new Query.FindUserNames(names));
     }
 

@@ -142,7 +142,7 @@ public final class ObjectLocator {
                             .whenComplete((page, failure) -> pin.close());
                 })
                 .exceptionallyCompose(
-                        failure -> CompletableFuture.failedFuture(explainDeleteMarker(Failures.named(failure))));
+                        failure -> CompletableFuture.failedFuture(explainDeleteMarker(Failures.convert(failure))));
     }
 
     private CompletionStage<OpenedObject> open(Request request, Pin pin) {

@@ -200,13 +200,13 @@ final class QuorumWrite {
     /** Drops the copies that are too slow, given how many bytes a copy may be behind the others. */
     void dropLate(long lagLimitBytes) {
         stragglers.setLagLimit(lagLimitBytes);
-        for (int late : stragglers.findStragglers(environment.nanos().getAsLong(), this::isSilent)) {
+        for (int late : stragglers.findStragglers(environment.nanos().getAsLong(), this::isUnresponsive)) {
             environment.slowWriteNodes().recordTransfer(nodes.get(late), true);
-            drop(late, isSilent(late) ? "the node does not respond" : "too far behind the other copies");
+            drop(late, isUnresponsive(late) ? "the node does not respond" : "too far behind the other copies");
         }
     }
 
-    private boolean isSilent(int copy) {
+    private boolean isUnresponsive(int copy) {
         return environment.unresponsive().test(nodes.get(copy));
     }
 

@@ -58,12 +58,12 @@ final class StragglerPolicy {
             return durableNanos - lastByteNanos - Math.max(0, startNanos - lastByteNanos);
         }
 
-        boolean isStalled(long nowNanos, long forNanos) {
+        boolean isStalled(long nowNanos, long durationNanos) {
             if (stalledSinceNanos == null || consumedBytes != lastConsumedBytes) {
                 lastConsumedBytes = consumedBytes;
                 stalledSinceNanos = nowNanos;
             }
-            return nowNanos - stalledSinceNanos >= forNanos;
+            return nowNanos - stalledSinceNanos >= durationNanos;
         }
     }
 
@@ -118,9 +118,9 @@ final class StragglerPolicy {
     /**
      * Returns the running copies to drop. Called periodically; the timer of a copy that catches up is reset.
      *
-     * @param silent tests whether a copy's node is unresponsive
+     * @param unresponsive tests whether a copy's node is unresponsive
      */
-    List<Integer> findStragglers(long nowNanos, IntPredicate silent) {
+    List<Integer> findStragglers(long nowNanos, IntPredicate unresponsive) {
         long quorumBytes = quorumBytes();
         boolean quorumWaited = quorumAtNanos != null && nowNanos - quorumAtNanos >= lagNanos;
         List<Integer> late = new ArrayList<>();
@@ -138,7 +138,7 @@ final class StragglerPolicy {
             // A replacement copy gets the full lag time, counted from its own start.
             boolean graceOver = quorumWaited && nowNanos - progress.startNanos >= lagNanos;
             boolean stuck = progress.isStalled(nowNanos, lagNanos)
-                    && (quorumBytes > progress.consumedBytes || silent.test(copy));
+                    && (quorumBytes > progress.consumedBytes || unresponsive.test(copy));
             if (behind || graceOver || stuck) {
                 late.add(copy);
             }

@@ -199,7 +199,7 @@ public final class WritePath {
                     metrics.uploads.decrementAndGet();
                     memory.close();
                 })
-                .exceptionallyCompose(failure -> CompletableFuture.failedFuture(Failures.named(failure)));
+                .exceptionallyCompose(failure -> CompletableFuture.failedFuture(Failures.convert(failure)));
     }
 
     /** Counts the upload as in flight and reserves its memory, or throws SLOW_DOWN. */
@@ -260,7 +260,7 @@ public final class WritePath {
         }
         return environment.metadata().read(new Query.StatObject(bucket, key)).handle((info, failure) -> {
             if (failure != null && !Failures.is(Fault.NO_SUCH_KEY, failure)) {
-                throw Failures.named(failure);
+                throw Failures.convert(failure);
             }
             if (!WriteConditions.areMet(condition, Optional.ofNullable(info))) {
                 throw WriteConditions.failure(condition, Optional.ofNullable(info), key);

@@ -71,7 +71,7 @@ public final class Grantees {
         ids.removeAll(Set.of(rootId, ""));
         Set<UserName> names = policy.userNames().stream().map(UserName::new).collect(Collectors.toSet());
         return requireIds(ids, Fault.MALFORMED_ACCESS_POLICY)
-                .thenCompose(known -> users.known(names))
+                .thenCompose(known -> users.existing(names))
                 .thenAccept(known -> names.stream()
                         .filter(name -> !known.contains(name))
                         .findAny()

@@ -52,7 +52,7 @@ final class AttributesXml {
 
     private static void writeParts(XmlWriter out, Page page, PartsPage parts) {
         out.open("ObjectParts");
-        out.element("IsTruncated", Boolean.toString(parts.more()));
+        out.element("IsTruncated", Boolean.toString(parts.truncated()));
         out.element("MaxParts", Integer.toString(page.limit()));
         out.element("PartNumberMarker", Integer.toString(page.after()));
         out.element("NextPartNumberMarker", Integer.toString(lastPartNumber(parts.parts())));

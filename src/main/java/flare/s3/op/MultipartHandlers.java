@@ -252,7 +252,7 @@ public final class MultipartHandlers {
                 .map(part -> new PartInfo(
                         part.number(), part.version(), part.size(), part.etag(), part.lastModified(), Optional.empty()))
                 .toList();
-        return new PartsPage(page.upload(), parts, page.more());
+        return new PartsPage(page.upload(), parts, page.truncated());
     }
 
     public CompletionStage<HttpResponse> listUploads(BucketRef bucket, AuthorizedRequest request) {

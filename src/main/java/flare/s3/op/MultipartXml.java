@@ -62,7 +62,7 @@ final class MultipartXml {
             int last = listed.isEmpty() ? 0 : listed.get(listed.size() - 1).number();
             out.element("NextPartNumberMarker", Integer.toString(last));
             out.element("MaxParts", Integer.toString(limit));
-            out.element("IsTruncated", Boolean.toString(page.more()));
+            out.element("IsTruncated", Boolean.toString(page.truncated()));
             checksum(out, page.upload());
             for (PartInfo part : page.parts()) {
                 out.open("Part");

@@ -54,8 +54,7 @@ class DownloadAdmissionTest {
         fill(LARGE);
         assertThatThrownBy(() -> admission.admitDownload(LARGE, 0))
                 .isInstanceOfSatisfying(
-                        FlareException.class,
-                        refusal -> assertThat(refusal.fault()).isEqualTo(Fault.SLOW_DOWN))
+                        FlareException.class, error -> assertThat(error.fault()).isEqualTo(Fault.SLOW_DOWN))
                 .hasMessageContaining("download-memory");
     }
 

@@ -129,10 +129,10 @@ class KeyRingTest {
         wrapped(other);
 
         assertThat(await(ring.rotate(false)).keys()).hasSize(2);
-        WrappedKey anew = wrapped(ring);
-        assertThat(anew.masterKey()).isNotEqualTo(old.masterKey());
+        WrappedKey rotated = wrapped(ring);
+        assertThat(rotated.masterKey()).isNotEqualTo(old.masterKey());
         assertThat(opened(ring, old)).isEqualTo(fingerprint);
-        assertThat(opened(other, anew)).as("by one that did not know yet").isEqualTo(opened(ring, anew));
+        assertThat(opened(other, rotated)).as("by one that did not know yet").isEqualTo(opened(ring, rotated));
     }
 
     /** The old file key no longer unwraps anything in the metadata, and every process stores the new one. */
@@ -160,8 +160,8 @@ class KeyRingTest {
         KeyRing after = process("a");
 
         await(after.rotate(true));
-        WrappedKey anew = wrapped(after);
-        assertThat(opened(process("a"), anew)).isEqualTo(opened(after, anew));
+        WrappedKey rotated = wrapped(after);
+        assertThat(opened(process("a"), rotated)).isEqualTo(opened(after, rotated));
         assertThat(fault(after.unwrapper(List.of(lost), Optional.empty()).thenApply(opening -> opening.unwrap(lost))))
                 .isEqualTo(Fault.UNAVAILABLE);
     }

@@ -86,8 +86,7 @@ class TransferAdmissionTest {
 
         assertThatThrownBy(() -> admission.admitDownload(1L << 30, 0))
                 .isInstanceOfSatisfying(
-                        FlareException.class,
-                        refusal -> assertThat(refusal.fault()).isEqualTo(Fault.SLOW_DOWN))
+                        FlareException.class, error -> assertThat(error.fault()).isEqualTo(Fault.SLOW_DOWN))
                 .hasMessageContaining("the server's heap");
         assertThat(admission.downloadBytes()).isZero();
     }

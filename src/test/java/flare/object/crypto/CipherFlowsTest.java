@@ -53,15 +53,15 @@ class CipherFlowsTest {
     @ValueSource(ints = {1, 15, 16, PIECE - 1, PIECE, PIECE + 1, 2 * PIECE, 3 * PIECE + 17})
     void decryptsEveryRange(int length) {
         byte[] plain = bytes(length);
-        ByteString sealed = CipherFlows.encrypt(cipher, ByteString.fromArray(plain));
+        ByteString ciphertext = CipherFlows.encrypt(cipher, ByteString.fromArray(plain));
 
-        assertThat(sealed.size()).isEqualTo((int) CiphertextSize.of(length));
+        assertThat(ciphertext.size()).isEqualTo((int) CiphertextSize.of(length));
         for (int i = 0; i < 50; i++) {
             int offset = i == 0 ? 0 : random.nextInt(length);
             int wanted = i == 0 ? length : 1 + random.nextInt(length - offset);
             EncryptedRange run = new EncryptedRange(cipher, length, new ByteRange(offset, wanted));
             ByteRange pieces = run.frames();
-            ByteString read = sealed.slice((int) pieces.offset(), (int) pieces.end());
+            ByteString read = ciphertext.slice((int) pieces.offset(), (int) pieces.end());
 
             assertThat(CipherFlows.decrypt(List.of(run), read).toArray())
                     .isEqualTo(Arrays.copyOfRange(plain, offset, offset + wanted));
@@ -141,10 +141,10 @@ class CipherFlowsTest {
     @Test
     void rejectsAnyFlippedBit() {
         int length = 2 * PIECE + 100;
-        byte[] sealed =
+        byte[] ciphertext =
                 CipherFlows.encrypt(cipher, ByteString.fromArray(bytes(length))).toArray();
         for (int i = 0; i < 200; i++) {
-            byte[] flipped = sealed.clone();
+            byte[] flipped = ciphertext.clone();
             flipped[random.nextInt(flipped.length)] ^= (byte) (1 << random.nextInt(Byte.SIZE));
             assertDamaged(length, ByteString.fromArray(flipped));
         }
@@ -153,22 +153,22 @@ class CipherFlowsTest {
     @Test
     void rejectsTruncatedData() {
         int length = 3 * PIECE;
-        ByteString sealed = CipherFlows.encrypt(cipher, ByteString.fromArray(bytes(length)));
+        ByteString ciphertext = CipherFlows.encrypt(cipher, ByteString.fromArray(bytes(length)));
 
-        assertDamaged(length, sealed.dropRight(1));
-        assertDamaged(length, sealed.dropRight(CiphertextSize.TAG_BYTES));
-        assertDamaged(length, sealed.take(2 * CiphertextSize.FRAME_BYTES));
+        assertDamaged(length, ciphertext.dropRight(1));
+        assertDamaged(length, ciphertext.dropRight(CiphertextSize.TAG_BYTES));
+        assertDamaged(length, ciphertext.take(2 * CiphertextSize.FRAME_BYTES));
         assertDamaged(length, ByteString.emptyByteString());
-        assertDamaged(length, sealed.concat(ByteString.fromString("x")));
+        assertDamaged(length, ciphertext.concat(ByteString.fromString("x")));
     }
 
     @Test
     void rejectsReorderedFrames() {
         int length = 3 * PIECE;
-        ByteString sealed = CipherFlows.encrypt(cipher, ByteString.fromArray(bytes(length)));
-        ByteString first = sealed.take(CiphertextSize.FRAME_BYTES);
-        ByteString second = sealed.slice(CiphertextSize.FRAME_BYTES, 2 * CiphertextSize.FRAME_BYTES);
-        ByteString third = sealed.drop(2 * CiphertextSize.FRAME_BYTES);
+        ByteString ciphertext = CipherFlows.encrypt(cipher, ByteString.fromArray(bytes(length)));
+        ByteString first = ciphertext.take(CiphertextSize.FRAME_BYTES);
+        ByteString second = ciphertext.slice(CiphertextSize.FRAME_BYTES, 2 * CiphertextSize.FRAME_BYTES);
+        ByteString third = ciphertext.drop(2 * CiphertextSize.FRAME_BYTES);
 
         assertDamaged(length, second.concat(first).concat(third));
         assertDamaged(length, first.concat(first).concat(third));
@@ -176,22 +176,21 @@ class CipherFlowsTest {
 
     @Test
     void rejectsWrongKeyOrSalt() {
-        ByteString sealed = CipherFlows.encrypt(cipher, ByteString.fromArray(bytes(100)));
+        ByteString ciphertext = CipherFlows.encrypt(cipher, ByteString.fromArray(bytes(100)));
         ByteRange all = new ByteRange(0, 100);
         SecretKey256 other = SecretKey256.random(new java.security.SecureRandom());
 
         for (FrameCipher wrong : List.of(other.frameCipher(new Salt(1, 1)), KEY.frameCipher(new Salt(1, 1)))) {
-            assertThatThrownBy(() -> CipherFlows.decrypt(List.of(new EncryptedRange(wrong, 100, all)), sealed))
+            assertThatThrownBy(() -> CipherFlows.decrypt(List.of(new EncryptedRange(wrong, 100, all)), ciphertext))
                     .isInstanceOf(FlareException.class);
         }
     }
 
-    private void assertDamaged(int length, ByteString sealed) {
+    private void assertDamaged(int length, ByteString ciphertext) {
         EncryptedRange all = new EncryptedRange(cipher, length, new ByteRange(0, length));
-        assertThatThrownBy(() -> CipherFlows.decrypt(List.of(all), sealed))
+        assertThatThrownBy(() -> CipherFlows.decrypt(List.of(all), ciphertext))
                 .isInstanceOfSatisfying(
-                        FlareException.class,
-                        refusal -> assertThat(refusal.fault()).isEqualTo(Fault.DATA_DAMAGED));
+                        FlareException.class, error -> assertThat(error.fault()).isEqualTo(Fault.DATA_DAMAGED));
     }
 
     @Test

@@ -312,8 +312,8 @@ class MultipartRoundTripTest {
 
     /** Runs an action once, before the next command or query of this type. */
     private void before(Class<?> step, Runnable others) {
-        flare.metadata.beforeEachCall = asked -> {
-            if (step.isInstance(asked)) {
+        flare.metadata.beforeEachCall = request -> {
+            if (step.isInstance(request)) {
                 flare.metadata.beforeEachCall = any -> {};
                 others.run();
             }
