@@ -103,10 +103,8 @@ public final class Authorization implements Authorizer {
             }
         };
         actions.forEach(require);
-        return CompletableFuture.completedFuture(RequestPermissions.ALL.withChecks(
-                true,
-                tags -> CompletableFuture.completedFuture("s3:PutBucketTagging").thenAccept(require),
-                RequestPermissions.DeleteCheck.ANY));
+        return CompletableFuture.completedFuture(RequestPermissions.ALL.withTagCheck(
+                tags -> CompletableFuture.completedFuture("s3:PutBucketTagging").thenAccept(require)));
     }
 
     /** Returns true if CreateBucket enables object lock. Throws {@link FlareException} with INVALID_ARGUMENT unless the header is true or false. */
@@ -167,7 +165,9 @@ public final class Authorization implements Authorizer {
             Optional<BucketInfo> bucket, boolean mayList, Consumer<ObjectInfo> versionCheck, Map<String, String> tags) {
 
         RequestPermissions addTo(RequestPermissions permissions) {
-            return bucket.isPresent() ? permissions.withSource(bucket.get(), mayList, versionCheck) : permissions;
+            return bucket.isPresent()
+                    ? permissions.withSource(bucket.get()).withMayList(mayList).withVersionCheck(versionCheck)
+                    : permissions;
         }
     }
 

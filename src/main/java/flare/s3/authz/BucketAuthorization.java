@@ -116,18 +116,14 @@ final class BucketAuthorization {
             String action = action(target.route(), version.isPresent());
             if (target.route() == ObjectRoute.PUT_TAGGING) {
                 requirePossibleGrant(operation);
-                return CompletableFuture.completedFuture(permissions.withChecks(
-                        mayList(target.key()),
-                        tags -> permit(action, object, WriteConditionKeys.withTags(context, tags)),
-                        RequestPermissions.DeleteCheck.ANY));
+                return CompletableFuture.completedFuture(permissions
+                        .withMayList(mayList(target.key()))
+                        .withTagCheck(tags -> permit(action, object, WriteConditionKeys.withTags(context, tags))));
             }
             if (LOCKS.contains(target.route())) {
                 requirePossibleGrant(operation);
                 return CompletableFuture.completedFuture(permissions
-                        .withChecks(
-                                mayList(target.key()),
-                                RequestPermissions.TagCheck.ANY,
-                                RequestPermissions.DeleteCheck.ANY)
+                        .withMayList(mayList(target.key()))
                         .withLockCheck(lock ->
                                 permit(action, object, WriteConditionKeys.withLock(context, lock, head.arrived()))));
             }
@@ -139,17 +135,12 @@ final class BucketAuthorization {
                         first -> check(read, object, context).thenApply(first::andThen));
             }
             return (READS.contains(target.route()) ? orNotFound(permitted, object) : permitted)
-                    .thenApply(versionCheck -> permissions
-                            .withChecks(
-                                    mayList(target.key()),
-                                    RequestPermissions.TagCheck.ANY,
-                                    RequestPermissions.DeleteCheck.ANY)
-                            .withVersionCheck(versionCheck));
+                    .thenApply(versionCheck ->
+                            permissions.withMayList(mayList(target.key())).withVersionCheck(versionCheck));
         }
         if (operation.route() == BucketRoute.DELETE_OBJECTS) {
             requirePossibleGrant(operation);
-            return CompletableFuture.completedFuture(
-                    permissions.withChecks(true, RequestPermissions.TagCheck.ANY, this::permitDelete));
+            return CompletableFuture.completedFuture(permissions.withDeleteCheck(this::permitDelete));
         }
         String action = operation.route().rule().action();
         AccessRequest request = accessRequest(action, AccessRequest.bucketArn(name()), context);

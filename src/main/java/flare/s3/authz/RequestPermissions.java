@@ -110,122 +110,77 @@ public record RequestPermissions(
     }
 
     RequestPermissions withBucket(BucketInfo known) {
-        return new RequestPermissions(
-                Optional.of(known),
-                source,
-                writer,
-                acl,
-                mayList,
-                tagCheck,
-                lockCheck,
-                deleteCheck,
-                versionCheck,
-                otherActions,
-                visibleBuckets);
+        return with(copy -> copy.bucket = Optional.of(known));
     }
 
-    RequestPermissions withSource(BucketInfo known, boolean mayListSource, Consumer<ObjectInfo> sourceCheck) {
-        return new RequestPermissions(
-                bucket,
-                Optional.of(known),
-                writer,
-                acl,
-                mayListSource,
-                tagCheck,
-                lockCheck,
-                deleteCheck,
-                sourceCheck,
-                otherActions,
-                visibleBuckets);
+    RequestPermissions withSource(BucketInfo known) {
+        return with(copy -> copy.source = Optional.of(known));
     }
 
     RequestPermissions withOwnerAndAcl(Optional<String> owner, Optional<Acl> newAcl) {
-        return new RequestPermissions(
-                bucket,
-                source,
-                owner,
-                newAcl,
-                mayList,
-                tagCheck,
-                lockCheck,
-                deleteCheck,
-                versionCheck,
-                otherActions,
-                visibleBuckets);
+        return with(copy -> copy.writer = owner).with(copy -> copy.acl = newAcl);
     }
 
-    RequestPermissions withChecks(boolean list, TagCheck tags, DeleteCheck deletes) {
-        return new RequestPermissions(
-                bucket,
-                source,
-                writer,
-                acl,
-                list,
-                tags,
-                lockCheck,
-                deletes,
-                versionCheck,
-                otherActions,
-                visibleBuckets);
+    RequestPermissions withMayList(boolean allowed) {
+        return with(copy -> copy.mayList = allowed);
+    }
+
+    RequestPermissions withTagCheck(TagCheck check) {
+        return with(copy -> copy.tagCheck = check);
     }
 
     RequestPermissions withLockCheck(LockCheck check) {
-        return new RequestPermissions(
-                bucket,
-                source,
-                writer,
-                acl,
-                mayList,
-                tagCheck,
-                check,
-                deleteCheck,
-                versionCheck,
-                otherActions,
-                visibleBuckets);
+        return with(copy -> copy.lockCheck = check);
+    }
+
+    RequestPermissions withDeleteCheck(DeleteCheck check) {
+        return with(copy -> copy.deleteCheck = check);
     }
 
     RequestPermissions withVersionCheck(Consumer<ObjectInfo> check) {
-        return new RequestPermissions(
-                bucket,
-                source,
-                writer,
-                acl,
-                mayList,
-                tagCheck,
-                lockCheck,
-                deleteCheck,
-                check,
-                otherActions,
-                visibleBuckets);
+        return with(copy -> copy.versionCheck = check);
     }
 
     RequestPermissions withOtherActions(OtherActions actions) {
-        return new RequestPermissions(
-                bucket,
-                source,
-                writer,
-                acl,
-                mayList,
-                tagCheck,
-                lockCheck,
-                deleteCheck,
-                versionCheck,
-                actions,
-                visibleBuckets);
+        return with(copy -> copy.otherActions = actions);
     }
 
     RequestPermissions withVisibleBuckets(VisibleBuckets visible) {
-        return new RequestPermissions(
-                bucket,
-                source,
-                writer,
-                acl,
-                mayList,
-                tagCheck,
-                lockCheck,
-                deleteCheck,
-                versionCheck,
-                otherActions,
-                visible);
+        return with(copy -> copy.visibleBuckets = visible);
+    }
+
+    private RequestPermissions with(Consumer<MutableCopy> change) {
+        MutableCopy copy = new MutableCopy();
+        change.accept(copy);
+        return copy.build();
+    }
+
+    private final class MutableCopy {
+        Optional<BucketInfo> bucket = bucket();
+        Optional<BucketInfo> source = source();
+        Optional<String> writer = writer();
+        Optional<Acl> acl = acl();
+        boolean mayList = mayList();
+        TagCheck tagCheck = tagCheck();
+        LockCheck lockCheck = lockCheck();
+        DeleteCheck deleteCheck = deleteCheck();
+        Consumer<ObjectInfo> versionCheck = versionCheck();
+        OtherActions otherActions = otherActions();
+        VisibleBuckets visibleBuckets = visibleBuckets();
+
+        RequestPermissions build() {
+            return new RequestPermissions(
+                    bucket,
+                    source,
+                    writer,
+                    acl,
+                    mayList,
+                    tagCheck,
+                    lockCheck,
+                    deleteCheck,
+                    versionCheck,
+                    otherActions,
+                    visibleBuckets);
+        }
     }
 }
