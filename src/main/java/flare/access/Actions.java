@@ -2,9 +2,7 @@ package flare.access;
 
 import java.util.Set;
 
-/**
- * The actions that policies can allow and deny: S3's actions on buckets and objects, including some that Flare does not implement yet.
- */
+/** The S3 actions that policies can allow and deny, including some that Flare does not implement yet. */
 final class Actions {
 
     static final String SERVICE = "s3:";

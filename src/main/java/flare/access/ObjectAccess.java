@@ -5,11 +5,7 @@ import flare.model.FlareException;
 import flare.model.ObjectInfo;
 import java.util.Map;
 
-/**
- * The access control settings of an object.
- *
- * @param owner the owner's canonical id, or empty for root
- */
+/** The access control settings of an object. The owner is a canonical id, or empty for root. */
 public record ObjectAccess(String owner, Acl acl, Map<String, String> tags) {
 
     public ObjectAccess {

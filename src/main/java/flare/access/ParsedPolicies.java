@@ -11,10 +11,7 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 
-/**
- * A cache of parsed policies, bounded by the total size of their JSON. The key is the JSON itself, so an entry can
- * never be stale.
- */
+/** A size-limited cache of parsed policies. The key is the policy's JSON, so an entry can never be stale. */
 public final class ParsedPolicies {
 
     static final long MAX_BYTES = 4L << 20;

@@ -77,10 +77,7 @@ public final class PolicyEvaluator {
         return user.policies().stream().anyMatch(policy -> policy.hasAllowFor(action));
     }
 
-    /**
-     * Returns an example of each {@code s3:prefix} that the user's own policies name for the request's action and
-     * resource.
-     */
+    /** Returns an example of each {@code s3:prefix} that the user's policies name for this action and resource. */
     public static Stream<String> namedPrefixes(Caller user, AccessRequest request) {
         ConditionKey prefix = new ConditionKey("s3:prefix");
         return user.policies().stream().flatMap(policy -> policy.examples(request, prefix));
@@ -109,11 +106,7 @@ public final class PolicyEvaluator {
                 : Decision.DENIED;
     }
 
-    /**
-     * Evaluates an action on an object. Never returns OBJECT_NEEDED.
-     *
-     * @param object empty if the object does not exist
-     */
+    /** Evaluates an action on an object, which is empty if it does not exist. Never returns OBJECT_NEEDED. */
     public static Decision evaluate(AccessRequest request, BucketAccess bucket, Optional<ObjectAccess> object) {
         if (request.caller().isRoot()) {
             return Decision.ALLOWED;

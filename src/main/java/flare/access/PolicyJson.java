@@ -15,10 +15,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/**
- * Strict, size-limited reader for policy JSON. Every method throws {@link MalformedPolicyException} for a value of the
- * wrong type.
- */
+/** Strict, size-limited reader for policy JSON. Its methods throw {@link MalformedPolicyException}. */
 final class PolicyJson {
 
     private static final int MAX_NESTING = 8;

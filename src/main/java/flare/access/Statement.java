@@ -6,11 +6,7 @@ import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/**
- * One statement of a policy. Its principals, actions and resources can each be negated.
- *
- * @param principals empty in a user policy, where the principal is always the user
- */
+/** One statement of a policy. A user policy has no {@code principals}, because it always applies to its user. */
 record Statement(
         boolean allows,
         Optional<Principals> principals,

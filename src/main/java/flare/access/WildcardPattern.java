@@ -224,10 +224,7 @@ final class WildcardPattern {
         return positions[positions.length - 1];
     }
 
-    /**
-     * Returns the token positions that a match can reach after consuming the text. The last element is the end of the
-     * pattern.
-     */
+    /** Returns the token positions that are reachable after the text. The last one is the end of the pattern. */
     private boolean[] positionsAfter(String text) {
         boolean[] at = new boolean[1];
         at[0] = true;

@@ -65,12 +65,7 @@ public final class Console {
     private static final String S3 = "s3/";
     private static final String ADMIN = "admin/";
 
-    /**
-     * The services that the console uses.
-     *
-     * @param logins empty on a server without credentials
-     * @param boundPort the port of the S3 endpoint
-     */
+    /** The services that the console uses. {@code logins} is empty on a server without credentials. */
     public record Server(
             S3Endpoint objects, LeaderProxy admin, Optional<Logins> logins, Supplier<UUID> cluster, int boundPort) {}
 

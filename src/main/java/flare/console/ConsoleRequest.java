@@ -59,11 +59,7 @@ record ConsoleRequest(HttpRequest http, Headers headers, RawTarget target, Strin
         return READ_METHODS.contains(method());
     }
 
-    /**
-     * Rejects unencrypted remote requests, and requests that do not come from the console's own page.
-     *
-     * @param open true on a server without credentials
-     */
+    /** Rejects unencrypted remote requests and cross-origin requests. An open server accepts only local ones. */
     void requireSameOrigin(boolean open) {
         if (method().equals("OPTIONS")) {
             throw new ConsoleException(405, "The console does not support cross-origin requests");

@@ -18,10 +18,7 @@ import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.javadsl.model.ResponseEntity;
 import org.apache.pekko.http.javadsl.model.headers.RawHeader;
 
-/**
- * Builds all console responses except static files. Browsers must not cache them, render them as a page or run them as
- * a script.
- */
+/** Builds console responses other than static files. Browsers must not cache, render or execute them. */
 final class ConsoleResponses {
 
     private static final String TYPE = "content-type";

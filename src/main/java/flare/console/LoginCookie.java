@@ -9,10 +9,7 @@ import java.util.function.Supplier;
 import org.apache.pekko.http.javadsl.model.HttpHeader;
 import org.apache.pekko.http.javadsl.model.headers.RawHeader;
 
-/**
- * The cookie that holds the login token. Scripts cannot read it, and the S3 endpoint removes it (see
- * {@link ConsoleCookies}).
- */
+/** The login cookie. Scripts cannot read it, and the S3 endpoint removes it (see {@link ConsoleCookies}). */
 final class LoginCookie {
 
     private final Supplier<UUID> cluster;

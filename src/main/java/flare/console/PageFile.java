@@ -9,12 +9,7 @@ import java.util.HexFormat;
 import java.util.Objects;
 import org.apache.pekko.util.ByteString;
 
-/**
- * A static file of the console.
- *
- * @param type the Content-Type
- * @param tag the ETag, derived from the content
- */
+/** A static file of the console, with its Content-Type and an ETag that is derived from its content. */
 record PageFile(ByteString bytes, String type, String tag) {
 
     private static final int TAG_BYTES = 12;

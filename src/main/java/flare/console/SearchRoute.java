@@ -22,10 +22,7 @@ final class SearchRoute {
     private static final Duration TIME_LIMIT = Duration.ofSeconds(2);
     private static final int MAX_MATCHES = 1_000;
 
-    /**
-     * @param looked the number of keys scanned
-     * @param next the key to resume after, or null if the scan is complete
-     */
+    /** The matches, the number of keys scanned, and the key to resume after (null if the scan is complete). */
     record Found(List<Match> objects, long looked, @Nullable String next) {}
 
     record Match(String key, long size, String lastModified) {}

@@ -35,9 +35,7 @@ final class Transfers {
         return request.get().thenApply(this::trackBody).whenComplete((response, failure) -> end());
     }
 
-    /**
-     * Tracks the response body only once it starts streaming, because it is never sent if the client has disconnected.
-     */
+    /** Tracks the body only once it starts streaming, because it is never sent if the client has disconnected. */
     private HttpResponse trackBody(HttpResponse response) {
         Flow<ByteString, ByteString, NotUsed> watch = Flow.of(ByteString.class).watchTermination((used, sent) -> {
             inFlight.incrementAndGet();

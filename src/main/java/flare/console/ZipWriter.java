@@ -13,10 +13,7 @@ import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
 import org.apache.pekko.util.ByteString;
 
-/**
- * Writes a ZIP archive incrementally, without buffering objects. It does not compress, because that costs CPU time and
- * most large objects are already compressed.
- */
+/** Streams a ZIP archive. It does not compress, which saves CPU time; most large objects are already compressed. */
 final class ZipWriter implements AutoCloseable {
 
     /** An input event for the writer. */

@@ -12,10 +12,7 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/**
- * Parses and formats signature timestamps ({@code 20130524T000000Z}) and dates. Also parses HTTP dates, for clients
- * that sign only the Date header.
- */
+/** Parses and formats signature timestamps such as {@code 20130524T000000Z}, and parses HTTP Date headers. */
 final class AmzDate {
 
     private static final int DAY_LENGTH = 8;

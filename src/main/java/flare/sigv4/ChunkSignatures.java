@@ -38,11 +38,7 @@ final class ChunkSignatures {
         return previous;
     }
 
-    /**
-     * Ends the body and returns the expected trailer signature.
-     *
-     * @param lines each trailer as {@code name:value}, followed by a line feed
-     */
+    /** Returns the expected signature for the trailers, given as one {@code name:value} line each. */
     Signature trailer(String lines) {
         previous = key.signTrailer(time, previous, lines);
         return previous;

@@ -5,12 +5,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 
-/**
- * The properties of an aws-chunked body that the request's headers declare.
- *
- * @param decodedBytes the size of the object
- * @param trailers the declared trailer names, in lower case
- */
+/** The declared properties of an aws-chunked body: its mode, object size and lower-case trailer names. */
 public record ChunkedFraming(PayloadMode mode, long decodedBytes, Set<String> trailers) {
 
     static final int MAX_TRAILERS = 8;

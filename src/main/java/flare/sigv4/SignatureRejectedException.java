@@ -5,10 +5,7 @@ import java.util.Objects;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Reports a rejected signature, with details for the S3 error document. It never contains a secret or the expected
- * signature.
- */
+/** Reports a rejected signature. Its message and details never contain a secret or the expected signature. */
 public final class SignatureRejectedException extends RuntimeException {
 
     private final SignatureFault fault;

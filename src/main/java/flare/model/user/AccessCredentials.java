@@ -4,10 +4,7 @@ import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.util.Objects;
 
-/**
- * An access key and its secret key. The secret is readable because the server needs it to verify signatures, but it is
- * never printed.
- */
+/** An access key and its secret key. The secret is readable for signature checks, but is never printed. */
 public final class AccessCredentials {
 
     public static final int MAX_ACCESS_KEY_LENGTH = 128;

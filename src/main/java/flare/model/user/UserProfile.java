@@ -4,12 +4,7 @@ import flare.model.CanonicalId;
 import java.util.Objects;
 import java.util.Optional;
 
-/**
- * The attributes that are set when a user is created.
- *
- * @param displayName the name shown to other users; defaults to the user name
- * @param email stored for information only
- */
+/** The attributes of a new user. The display name defaults to the user name, and the email is informational. */
 public record UserProfile(CanonicalId id, UserName name, Optional<String> displayName, Optional<String> email) {
 
     public static final int MAX_TEXT_LENGTH = 256;

@@ -11,10 +11,7 @@ import java.util.concurrent.CompletionStage;
 @FunctionalInterface
 public interface Forms {
 
-    /**
-     * @param length the allowed size range of the file
-     * @param algorithm the form's signature algorithm, or empty if the form itself is unsigned
-     */
+    /** The signer, the allowed file size, and the signature algorithm (empty if the form itself is unsigned). */
     record Signed(Principal signer, AllowedLength length, Optional<String> algorithm) {}
 
     /**

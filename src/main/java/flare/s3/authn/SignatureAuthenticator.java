@@ -20,10 +20,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/**
- * Authenticates a request by the signature in its header or query, and selects the body verification for its payload
- * mode.
- */
+/** Authenticates a request by the signature in its header or query, and sets up verification of its body. */
 public final class SignatureAuthenticator implements Authenticator {
 
     public static final String PAYLOAD_HEADER = "x-amz-content-sha256";

@@ -13,10 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/**
- * Parses the ACL in headers or form fields: {@code x-amz-acl}, or {@code x-amz-grant-*} with {@code id="…"} and
- * {@code uri="…"}.
- */
+/** Parses the ACL in the {@code x-amz-acl} or {@code x-amz-grant-*} headers or form fields. */
 public final class AclHeaders {
 
     public static final String CANNED = "x-amz-acl";

@@ -171,10 +171,7 @@ public final class Authorization implements Authorizer {
         }
     }
 
-    /**
-     * Authorizes reading the source of a copy. This comes first because the source's tags can affect the decision for
-     * the target.
-     */
+    /** Authorizes the source of a copy. This runs first, because its tags can affect the decision for the target. */
     private CompletionStage<Source> authorizeSource(
             Caller caller, Principal principal, Operation operation, S3Request head) {
         Headers headers = head.headers();

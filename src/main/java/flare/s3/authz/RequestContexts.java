@@ -23,10 +23,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 
-/**
- * Builds the condition keys of an S3 request. Each key has the parsed value that the operation will use, never the raw
- * text.
- */
+/** Builds an S3 request's condition keys from the parsed values that the operation uses, never from raw text. */
 final class RequestContexts {
 
     private static final String CUSTOMER_ALGORITHM = HeaderList.CUSTOMER_KEY_PREFIX + "algorithm";
@@ -37,11 +34,7 @@ final class RequestContexts {
 
     private RequestContexts() {}
 
-    /**
-     * Returns all condition keys except the tags to be written.
-     *
-     * @param owner the canonical id of the bucket's owner
-     */
+    /** Returns all condition keys except the tags to be written. {@code owner} is the bucket owner's id. */
     static RequestContext of(Principal principal, Operation operation, S3Request head, String owner, Instant now) {
 
         RequestContext.Builder context = RequestContext.builder(principal, head.origin(), now);

@@ -65,11 +65,7 @@ public record RequestPermissions(
     public interface DeleteCheck {
         DeleteCheck ANY = (key, version, etag) -> CompletableFuture.completedFuture(null);
 
-        /**
-         * Fails with ACCESS_DENIED.
-         *
-         * @param etag the precondition of this key, which policies see as {@code s3:if-match}
-         */
+        /** Fails with ACCESS_DENIED. Policies see the key's ETag precondition as {@code s3:if-match}. */
         CompletionStage<Void> allowDelete(String key, Optional<String> version, Optional<String> etag);
     }
 
