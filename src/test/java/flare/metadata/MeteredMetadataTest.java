@@ -18,27 +18,27 @@ import org.junit.jupiter.api.Test;
 class MeteredMetadataTest {
 
     private final SimpleMeterRegistry registry = new SimpleMeterRegistry();
-    private final ManualMetadata answering = new ManualMetadata();
+    private final ManualMetadata delegate = new ManualMetadata();
     private long now;
-    private final Metadata metadata = new MeteredMetadata(answering, registry, () -> now);
+    private final Metadata metadata = new MeteredMetadata(delegate, registry, () -> now);
 
     /** A fake whose responses are completed by the test. */
     private static final class ManualMetadata implements Metadata {
 
-        private final CompletableFuture<Object> answer = new CompletableFuture<>();
+        private final CompletableFuture<Object> response = new CompletableFuture<>();
         private Duration limit = Duration.ZERO;
 
         @Override
         @SuppressWarnings("unchecked") // The test only uses Object as the result type.
         public <R> CompletionStage<R> submit(Command<R> command, Duration limit) {
             this.limit = limit;
-            return (CompletionStage<R>) answer;
+            return (CompletionStage<R>) response;
         }
 
         @Override
         @SuppressWarnings("unchecked") // The test only uses Object as the result type.
         public <R> CompletionStage<R> read(Query<R> query) {
-            return (CompletionStage<R>) answer;
+            return (CompletionStage<R>) response;
         }
 
         @Override
@@ -58,7 +58,7 @@ class MeteredMetadataTest {
 
         assertThat(pending("flare.metadata.commands.pending")).isEqualTo(1);
         now = 3_000_000;
-        answering.answer.completeExceptionally(new FlareException(Fault.UNAVAILABLE, "no leader"));
+        delegate.response.completeExceptionally(new FlareException(Fault.UNAVAILABLE, "no leader"));
 
         assertThat(pending("flare.metadata.commands.pending")).isZero();
         assertThat(registry.get("flare.metadata.commit").timer().totalTime(TimeUnit.MILLISECONDS))
@@ -68,7 +68,7 @@ class MeteredMetadataTest {
     @Test
     void passesOnTheCallersLimit() {
         metadata.submit(new Command.CreateBucket(new BucketName("object")), Duration.ofSeconds(7));
-        assertThat(answering.limit).isEqualTo(Duration.ofSeconds(7));
+        assertThat(delegate.limit).isEqualTo(Duration.ofSeconds(7));
     }
 
     @Test
@@ -77,7 +77,7 @@ class MeteredMetadataTest {
 
         assertThat(pending("flare.metadata.queries.pending")).isEqualTo(1);
         now = 2_000_000;
-        answering.answer.complete(Optional.empty());
+        delegate.response.complete(Optional.empty());
 
         assertThat(pending("flare.metadata.queries.pending")).isZero();
         assertThat(registry.get("flare.metadata.read").timer().count()).isEqualTo(1);

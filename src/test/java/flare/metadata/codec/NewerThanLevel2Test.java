@@ -75,16 +75,19 @@ class NewerThanLevel2Test {
         // These enums have no feature levels yet. A new value must add one, and the command specs must check it.
         assertThat(known)
                 .containsAll(names(NodeState.values()))
-                .containsAll(names(WorkerAction.values()))
+                // The fixture lists WorkerAction under its former class name.
+                .containsAll(Stream.of(WorkerAction.values())
+                        .map(action -> "WorkerOrder." + action)
+                        .toList())
                 .containsAll(names(Strategy.values()));
     }
 
     @Test
     void newFaultsOfTheStateMachineDeclareAHigherLevel() {
-        JavaClasses thrown = new ClassFileImporter()
+        JavaClasses classes = new ClassFileImporter()
                 .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)
                 .importPackages("flare.metadata.codec", "flare.metadata.state");
-        Set<String> faults = thrown.stream()
+        Set<String> faults = classes.stream()
                 .flatMap(type -> type.getFieldAccessesFromSelf().stream())
                 .filter(access -> access.getTargetOwner().isEquivalentTo(Fault.class))
                 .map(JavaFieldAccess::getName)

@@ -88,10 +88,10 @@ final class ObjectListingTest {
                         .filter(id -> mark.length > 0 && random.nextBoolean());
                 Query.ListUploads uploads =
                         new Query.ListUploads(BUCKET, prefix, delimiter, new Query.UploadsMarker(mark, upload), limit);
-                String requested = "seed " + SEED + ": prefix '" + string(prefix) + "', delimiter '" + string(delimiter)
-                        + "', after '" + string(mark) + "' " + upload + ", limit " + limit;
-                assertThat(text(state.query(versions))).as(requested).isEqualTo(text(model.query(versions)));
-                assertThat(text(state.query(uploads))).as(requested).isEqualTo(text(model.query(uploads)));
+                String description = "seed " + SEED + ": prefix '" + string(prefix) + "', delimiter '"
+                        + string(delimiter) + "', after '" + string(mark) + "' " + upload + ", limit " + limit;
+                assertThat(text(state.query(versions))).as(description).isEqualTo(text(model.query(versions)));
+                assertThat(text(state.query(uploads))).as(description).isEqualTo(text(model.query(uploads)));
             }
         }
     }
@@ -214,18 +214,18 @@ final class ObjectListingTest {
     }
 
     private static void assertSame(Query.ObjectPage actual, Query.ObjectPage expected, Query.ListObjects list) {
-        String requested = "seed " + SEED + ": prefix '" + string(list.prefix()) + "', delimiter '"
+        String description = "seed " + SEED + ": prefix '" + string(list.prefix()) + "', delimiter '"
                 + string(list.delimiter()) + "', after '" + string(list.after()) + "', limit " + list.limit();
-        assertThat(actual.objects()).as(requested).isEqualTo(expected.objects());
+        assertThat(actual.objects()).as(description).isEqualTo(expected.objects());
         assertThat(actual.commonPrefixes().stream()
                         .map(ObjectListingTest::string)
                         .toList())
-                .as(requested)
+                .as(description)
                 .isEqualTo(expected.commonPrefixes().stream()
                         .map(ObjectListingTest::string)
                         .toList());
         assertThat(actual.next().map(ObjectListingTest::string))
-                .as(requested)
+                .as(description)
                 .isEqualTo(expected.next().map(ObjectListingTest::string));
     }
 

@@ -169,7 +169,7 @@ public final class RandomCommands {
                         ids.bucket(),
                         ids.key(),
                         attributes(),
-                        keys.maybe(extras()),
+                        keys.maybeEncrypted(extras()),
                         random.nextBoolean() ? Optional.of(ChecksumAlgorithm.CRC32) : Optional.empty(),
                         Checksum.Type.COMPOSITE);
             case 2, 3, 4, 5 -> putPart();
@@ -232,7 +232,7 @@ public final class RandomCommands {
     }
 
     private Command.NewKeys newKeys(long version) {
-        return new Command.NewKeys(Optional.of(keys.key()), keys.anew(version));
+        return new Command.NewKeys(Optional.of(keys.key()), keys.newKeys(version));
     }
 
     private UploadRef upload() {
@@ -247,30 +247,30 @@ public final class RandomCommands {
         UploadRef upload = upload();
         ModelUploads.Upload known = model.uploads.all.get(upload.id());
         boolean encrypted = known != null && known.info.extras().encryption().isPresent();
-        boolean sealed = encrypted != (random.nextInt(20) == 0);
+        boolean encryptContent = encrypted != (random.nextInt(20) == 0);
         int number = 1 + random.nextInt(4);
         String etag = "p" + random.nextInt(3);
         if (random.nextBoolean()) {
-            byte[] bytes = new byte[random.nextInt(6) + (sealed ? CiphertextSize.TAG_BYTES : 0)];
+            byte[] bytes = new byte[random.nextInt(6) + (encryptContent ? CiphertextSize.TAG_BYTES : 0)];
             random.nextBytes(bytes);
             Command.NewContent content = new Command.NewContent.Inline(bytes);
             return new Command.PutPart(
                     upload,
                     number,
-                    sealed ? bytes.length - CiphertextSize.TAG_BYTES : bytes.length,
+                    encryptContent ? bytes.length - CiphertextSize.TAG_BYTES : bytes.length,
                     etag,
                     extras().checksum(),
-                    sealed ? keys.sealed(content) : content);
+                    encryptContent ? keys.encrypted(content) : content);
         }
         Command.NewContent.Blob blob = newBlob(ids.session());
         long size = blob.chunks().stream().mapToLong(ChunkRecord::length).sum();
         return new Command.PutPart(
                 upload,
                 number,
-                sealed ? size - CiphertextSize.TAG_BYTES : size,
+                encryptContent ? size - CiphertextSize.TAG_BYTES : size,
                 etag,
                 Optional.empty(),
-                sealed ? keys.sealed(blob) : blob);
+                encryptContent ? keys.encrypted(blob) : blob);
     }
 
     private Command<?> copyPart() {
@@ -294,7 +294,7 @@ public final class RandomCommands {
                 range,
                 Optional.empty(),
                 Optional.empty(),
-                random.nextInt(3) > 0 ? List.of() : keys.anew(source.expectedVersion()));
+                random.nextInt(3) > 0 ? List.of() : keys.newKeys(source.expectedVersion()));
     }
 
     private Command<?> complete() {
@@ -363,7 +363,7 @@ public final class RandomCommands {
     }
 
     private Command.PutObject put(long size, Command.NewContent content) {
-        ObjectExtras extras = size > CiphertextSize.TAG_BYTES ? keys.maybe(extras()) : extras();
+        ObjectExtras extras = size > CiphertextSize.TAG_BYTES ? keys.maybeEncrypted(extras()) : extras();
         boolean encrypted = extras.encryption().isPresent();
         return new Command.PutObject(
                 ids.bucket(),
@@ -372,7 +372,7 @@ public final class RandomCommands {
                 "e" + random.nextInt(3),
                 attributes(),
                 extras,
-                encrypted ? keys.sealed(content) : content,
+                encrypted ? keys.encrypted(content) : content,
                 condition());
     }
 

@@ -43,16 +43,16 @@ final class RandomKeys {
     }
 
     /** Occasionally adds an encryption key to the extras. */
-    ObjectExtras maybe(ObjectExtras extras) {
+    ObjectExtras maybeEncrypted(ObjectExtras extras) {
         return random.nextInt(3) > 0 ? extras : extras.withEncryption(Optional.of(key()));
     }
 
-    NewContent sealed(NewContent stored) {
+    NewContent encrypted(NewContent stored) {
         return new NewContent.Encrypted(stored, Salt.random(random));
     }
 
     /** Returns replacement keys, usually as many as the source has. */
-    List<WrappedKey> anew(long version) {
+    List<WrappedKey> newKeys(long version) {
         int keys = model.buckets.all.values().stream()
                 .flatMap(bucket -> bucket.all().stream())
                 .filter(one -> one.info().version() == version)

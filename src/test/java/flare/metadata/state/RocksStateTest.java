@@ -39,7 +39,7 @@ class RocksStateTest {
 
         CompletableFuture<Void> closed = CompletableFuture.runAsync(state::close);
         assertThatThrownBy(() -> closed.get(300, TimeUnit.MILLISECONDS)).isInstanceOf(TimeoutException.class);
-        commands.goOn.countDown();
+        commands.proceed.countDown();
 
         assertThat(applied.get(10, TimeUnit.SECONDS)).hasSize(1).allMatch(Outcome.Accepted.class::isInstance);
         closed.get(10, TimeUnit.SECONDS);
@@ -68,13 +68,13 @@ class RocksStateTest {
     /** A list with one command, which blocks the reader until the test releases it. */
     private static final class HeldCommands extends AbstractList<Envelope> {
         private final CountDownLatch begun = new CountDownLatch(1);
-        private final CountDownLatch goOn = new CountDownLatch(1);
+        private final CountDownLatch proceed = new CountDownLatch(1);
 
         @Override
         public Envelope get(int place) {
             begun.countDown();
             try {
-                goOn.await();
+                proceed.await();
             } catch (InterruptedException e) {
                 throw new AssertionError(e);
             }

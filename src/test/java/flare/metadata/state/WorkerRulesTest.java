@@ -48,11 +48,11 @@ final class WorkerRulesTest {
         assertThat(apply(command)).isEqualTo(new Outcome.Accepted(new Command.Done()));
     }
 
-    private void reject(Fault fault, String description, Command<?> command) throws Exception {
+    private void reject(Fault fault, String messagePart, Command<?> command) throws Exception {
         Outcome outcome = apply(command);
         assertThat(outcome).isInstanceOf(Outcome.Rejected.class);
         assertThat(((Outcome.Rejected) outcome).fault()).isEqualTo(fault);
-        assertThat(((Outcome.Rejected) outcome).message()).contains(description);
+        assertThat(((Outcome.Rejected) outcome).message()).contains(messagePart);
     }
 
     private Query.WorkerState worker(String name) {
