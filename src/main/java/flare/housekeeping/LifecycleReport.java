@@ -3,7 +3,6 @@ package flare.housekeeping;
 import flare.housekeeping.LifecycleMetrics.Kind;
 import flare.metadata.WorkerCursor;
 import java.time.Instant;
-import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -43,16 +42,12 @@ public record LifecycleReport(State state, long buckets, List<String> waiting, I
             if (cursor.number(ENDED) == 0) {
                 return Optional.empty();
             }
-            Map<Kind, Long> expired = new EnumMap<>(Kind.class);
-            for (Kind kind : Kind.values()) {
-                expired.put(kind, cursor.number(kind.label));
-            }
             return Optional.of(new Pass(
                     Instant.ofEpochMilli(cursor.number(ENDED)),
-                    expired.getOrDefault(Kind.OBJECT, 0L),
-                    expired.getOrDefault(Kind.NONCURRENT, 0L),
-                    expired.getOrDefault(Kind.MARKER, 0L),
-                    expired.getOrDefault(Kind.UPLOAD, 0L)));
+                    cursor.number(Kind.OBJECT.label),
+                    cursor.number(Kind.NONCURRENT.label),
+                    cursor.number(Kind.MARKER.label),
+                    cursor.number(Kind.UPLOAD.label)));
         }
     }
 

@@ -65,6 +65,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -242,27 +243,27 @@ public final class Repair {
     }
 
     private List<Worker> leaderWorkers(long term) {
+        Predicate<NodeId> usable = nodesWhere(NodeView::usable);
+        Predicate<NodeId> unusable = nodesWhere(view -> view.health() != NodeView.Health.UNKNOWN && !view.usable());
+        Predicate<NodeId> responding = nodesWhere(NodeView::responding);
         Worker expiry = lifecycle.worker(metadata, settings.batch(), term);
         Copier copier = copier(term);
-        HealWorker heal = new HealWorker(metadata, copier, healNodeChecks(), settings, nanoTime);
-        RebalanceWorker.Conditions balance = new RebalanceWorker.Conditions(this::isUsable, heal::evacuatedCopies);
+        HealWorker heal =
+                new HealWorker(metadata, copier, new HealTargets.NodeChecks(responding, usable), settings, nanoTime);
+        RebalanceWorker.Conditions balance = new RebalanceWorker.Conditions(usable, heal::evacuatedCopies);
         return List.of(
                 new SessionExpiry(metadata, sessions, nanoTime, term),
                 new NodeWatch(
                         metadata,
                         new NodeWatch.NodeChecks(
-                                this::isResponding,
-                                this::diskFailed,
-                                this::isHealthy,
+                                responding,
+                                nodesWhere(NodeView::diskFailed),
+                                nodesWhere(Repair::isHealthy),
                                 node -> !distrusted.contains(node)),
                         settings,
                         nanoTime,
                         term),
-                new ReturnWatch(
-                        metadata,
-                        new ReturnWatch.NodeChecks(this::isUsable, this::isUnusable),
-                        settings.interval(),
-                        term),
+                new ReturnWatch(metadata, new ReturnWatch.NodeChecks(usable, unusable), settings.interval(), term),
                 upgrade(settings.finishUpgradeAfter()),
                 new UploadExpiry(metadata, settings, term),
                 // A restore brings back old lifecycle rules, which may have been changed since the backup.
@@ -315,13 +316,10 @@ public final class Repair {
     }
 
     private Copier copier(long term) {
-        return new Copier(
-                metadata,
-                dependencies.dataNodes(),
-                dependencies.placement(),
-                new Copier.Sources(this::isCopySource, this::isLeaving),
-                settings,
-                term);
+        Copier.Sources copySources = new Copier.Sources(
+                nodesWhere(view -> isHealthy(view) && view.node().state() != NodeState.LOST),
+                nodesWhere(view -> view.node().state() == NodeState.DRAINING));
+        return new Copier(metadata, dependencies.dataNodes(), dependencies.placement(), copySources, settings, term);
     }
 
     private OrphanSweep sweep(long term) {
@@ -334,54 +332,13 @@ public final class Repair {
                 term);
     }
 
-    private HealTargets.NodeChecks healNodeChecks() {
-        return new HealTargets.NodeChecks(this::isResponding, this::isUsable);
+    /** Returns a predicate that tests a node's current view, and is false for an unknown node. */
+    private Predicate<NodeId> nodesWhere(Predicate<NodeView> condition) {
+        return node -> dependencies.nodeMap().find(node).filter(condition).isPresent();
     }
 
-    private boolean isResponding(NodeId node) {
-        return dependencies.nodeMap().find(node).map(NodeView::responding).orElse(false);
-    }
-
-    private boolean diskFailed(NodeId node) {
-        return dependencies.nodeMap().find(node).map(NodeView::diskFailed).orElse(false);
-    }
-
-    /** Returns true if new writes avoid the node, which includes a full node. */
-    private boolean isUnusable(NodeId node) {
-        return dependencies
-                .nodeMap()
-                .find(node)
-                .map(view -> view.health() != NodeView.Health.UNKNOWN && !view.usable())
-                .orElse(false);
-    }
-
-    private boolean isHealthy(NodeId node) {
-        return dependencies
-                .nodeMap()
-                .find(node)
-                .map(view -> view.health() == NodeView.Health.HEALTHY)
-                .orElse(false);
-    }
-
-    /** Copies on a LOST node are treated as gone. */
-    private boolean isCopySource(NodeId node) {
-        return isHealthy(node) && !is(node, NodeState.LOST);
-    }
-
-    private boolean isLeaving(NodeId node) {
-        return is(node, NodeState.DRAINING);
-    }
-
-    private boolean is(NodeId node, NodeState state) {
-        return dependencies
-                .nodeMap()
-                .find(node)
-                .map(view -> view.node().state() == state)
-                .orElse(false);
-    }
-
-    private boolean isUsable(NodeId node) {
-        return dependencies.nodeMap().find(node).map(NodeView::usable).orElse(false);
+    private static boolean isHealthy(NodeView view) {
+        return view.health() == NodeView.Health.HEALTHY;
     }
 
     private NodeSync.Distrust distrust() {

@@ -10,7 +10,6 @@ import flare.model.NodeState;
 import flare.repair.copies.CopyRemoval;
 import flare.worker.BlockingMetadata;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -69,8 +68,7 @@ final class Evacuation {
 
     /** @param trimming true if healing is removing excess copies, which drops copies on leaving nodes first */
     Moved step(List<Query.NodeUsage> usages, HealTargets targets, boolean trimming) {
-        Map<NodeId, NodeInfo> nodes = new HashMap<>();
-        usages.forEach(usage -> nodes.put(usage.node().id(), usage.node()));
+        Map<NodeId, NodeInfo> nodes = HealWorker.nodes(usages);
         Set<NodeId> lostBefore = lost;
         lost = lost(usages);
         boolean any = usages.stream().anyMatch(usage -> isLeaving(usage.node()) && usage.copies() > 0);

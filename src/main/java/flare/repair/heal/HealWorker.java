@@ -255,7 +255,7 @@ public final class HealWorker implements Worker {
         return bytes;
     }
 
-    private static Map<NodeId, NodeInfo> nodes(List<Query.NodeUsage> usages) {
+    static Map<NodeId, NodeInfo> nodes(List<Query.NodeUsage> usages) {
         Map<NodeId, NodeInfo> nodes = new HashMap<>();
         usages.forEach(usage -> nodes.put(usage.node().id(), usage.node()));
         return nodes;

@@ -230,8 +230,7 @@ public final class RebalanceWorker implements Worker {
 
     /** Executes the moves and returns the bytes moved. */
     private long move(List<Move> moves, List<Query.NodeUsage> usages) {
-        Map<NodeId, NodeInfo> nodes = new HashMap<>();
-        usages.forEach(usage -> nodes.put(usage.node().id(), usage.node()));
+        Map<NodeId, NodeInfo> nodes = HealWorker.nodes(usages);
         Map<ChunkRecord, NodeId> targets = new LinkedHashMap<>();
         Map<ChunkRecord, NodeId> sources = new HashMap<>();
         for (Move move : moves) {

@@ -184,7 +184,7 @@ public final class NodeSync implements Worker {
         if (known.state() == NodeState.REMOVED) {
             notes.add("node " + known.id() + " at " + response.url() + " was removed and will not be added again");
         } else if (duplicate.isPresent()) {
-            distrust(known, duplicate(uuid, response, duplicate.get()));
+            distrusted.put(known.id(), duplicate(uuid, response, duplicate.get()));
         } else {
             if (responses.size() > 1) {
                 notes.add("node " + known.id() + " responds at "
@@ -257,8 +257,8 @@ public final class NodeSync implements Worker {
     }
 
     private void handleRestoredDisk(NodeInfo node, Response response) {
-        distrust(
-                node,
+        distrusted.put(
+                node.id(),
                 "restored disk: the node started with incarnation " + response.incarnation() + ", but incarnation "
                         + node.incarnation() + " was already recorded");
         // Read the state again, because an operator may have changed it during the probes.
@@ -277,10 +277,6 @@ public final class NodeSync implements Worker {
             heldBack.add(node.id());
             changes++;
         }
-    }
-
-    private void distrust(NodeInfo node, String reason) {
-        distrusted.put(node.id(), reason);
     }
 
     @Override
