@@ -173,11 +173,7 @@ public final class Repair {
         return lifecycle;
     }
 
-    /**
-     * Creates a check of the chunk records against the disks. Works in any API process.
-     *
-     * @param repairs true to rebuild missing copies
-     */
+    /** Creates a check of the chunk records against the disks. If {@code repairs}, it rebuilds missing copies. */
     public DiskFsck diskCheck(boolean repairs) {
         return new DiskFsck(
                 metadata,

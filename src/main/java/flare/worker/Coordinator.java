@@ -33,10 +33,7 @@ public final class Coordinator extends AbstractBehavior<Coordinator.Command> {
     /** Short, because session expiry and node monitoring wait for it after an election. A poll is cheap. */
     private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
 
-    /**
-     * @param always creates the workers that run whether or not this process is the leader
-     * @param leading creates the workers for one term as leader
-     */
+    /** Factories for the workers that always run, and for those that run during one term as leader. */
     public record Workers(Supplier<List<Worker>> always, LongFunction<List<Worker>> leading, WorkerActor.Pace pace) {}
 
     private final Supplier<RaftStatus> status;

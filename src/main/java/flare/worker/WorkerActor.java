@@ -37,10 +37,7 @@ public final class WorkerActor extends AbstractBehavior<WorkerActor.Command> {
     private record StepFinished(
             @Nullable Step step, @Nullable Throwable failure, Stats tally) implements Command {}
 
-    /**
-     * @param bytesPerSecond rate limit for the bytes that steps move
-     * @param retry backoff after a failed step
-     */
+    /** The rate limit for the bytes that steps move, and the backoff after a failed step. */
     public record Pace(long bytesPerSecond, Duration retry) {
 
         /** Returns the delay needed to stay within the rate limit, less the time that the step itself took. */

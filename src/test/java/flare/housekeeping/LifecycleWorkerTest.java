@@ -411,25 +411,25 @@ class LifecycleWorkerTest {
 
     @Test
     void reportsPendingBucketsAndTheLastPass() {
-        Lifecycle door =
+        Lifecycle lifecycle =
                 new Lifecycle(metadata, new LifecycleSettings(Duration.ofDays(1), 1_000), new SimpleMeterRegistry());
         put(KEY);
-        assertThat(ask.await(door.report()).buckets()).isZero();
+        assertThat(ask.await(lifecycle.report()).buckets()).isZero();
         rules(expire(Filter.prefix(""), 1));
-        LifecycleReport begun = ask.await(door.report());
+        LifecycleReport begun = ask.await(lifecycle.report());
         assertThat(begun.state()).isEqualTo(LifecycleReport.State.EXPIRING);
         assertThat(begun.waiting()).containsExactly("expiring");
         pass(2);
-        LifecycleReport done = ask.await(door.report());
+        LifecycleReport done = ask.await(lifecycle.report());
         assertThat(done.state()).isEqualTo(LifecycleReport.State.WAITING);
         assertThat(done.buckets()).isEqualTo(1);
         assertThat(done.midnight()).isEqualTo(LifecycleDays.REAL.after(metadata.now, 0));
         assertThat(done.last())
                 .hasValueSatisfying(last -> assertThat(last.objects()).isEqualTo(1));
-        assertThat(ask.await(door.pause(true)).state()).isEqualTo(LifecycleReport.State.PAUSED);
-        assertThat(ask.await(door.pause(false)).state()).isEqualTo(LifecycleReport.State.WAITING);
+        assertThat(ask.await(lifecycle.pause(true)).state()).isEqualTo(LifecycleReport.State.PAUSED);
+        assertThat(ask.await(lifecycle.pause(false)).state()).isEqualTo(LifecycleReport.State.WAITING);
         metadata.execute(new Command.ControlWorker(WorkerCursor.RECLAIM, Command.WorkerAction.PAUSE));
-        assertThat(ask.await(door.report()).state()).isEqualTo(LifecycleReport.State.RESTORED);
+        assertThat(ask.await(lifecycle.report()).state()).isEqualTo(LifecycleReport.State.RESTORED);
     }
 
     @Test

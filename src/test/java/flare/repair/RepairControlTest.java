@@ -82,7 +82,7 @@ class RepairControlTest {
         World.untilIdle(heal);
         assertThat(world.records().get(0).nodes()).containsExactly(new NodeId(1), new NodeId(2), new NodeId(3));
         assertThat(Objects.requireNonNull(world.node(3).copies.get(chunk)).generation())
-                .as("no deletion that was decided on before takes it")
+                .as("an earlier deletion must not remove the new copy")
                 .isPositive();
         assertThat(world.freed(3)).isEmpty();
     }

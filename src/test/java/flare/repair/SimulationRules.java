@@ -29,7 +29,7 @@ final class SimulationRules {
                 .read(new Query.ExplainCopies(new NodeId(node.number), List.of(chunk)))
                 .get(0);
         assertThat(standing)
-                .as("standing of chunk %s deleted on node %d", chunk, node.number)
+                .as("status of chunk %s deleted on node %d", chunk, node.number)
                 .isNotIn(CopyStatus.LOCATED, CopyStatus.PENDING, CopyStatus.IN_FLIGHT);
         assertThat(freedIndex)
                 .as("index of chunk %s deleted on node %d", chunk, node.number)

@@ -73,6 +73,6 @@ class SimulationTest {
                 return;
             }
         }
-        throw new AssertionError("the planted bug went unnoticed for " + SEEDS + " seeds");
+        throw new AssertionError("the injected bug was not detected in " + SEEDS + " seeds");
     }
 }

@@ -46,11 +46,7 @@ final class Bootstrap {
         this.rpc = rpc;
     }
 
-    /**
-     * Returns once this process may vote in the founders' group.
-     *
-     * @throws IOException if the group already exists and this peer has lost its log
-     */
+    /** Waits until this process may vote. Throws if the group exists and this peer has lost its log. */
     static void await(MetaDirectory directory, RaftMembers members, String bind, PeerRpc rpc, RaftTransport transport)
             throws IOException {
         Identity own = new Identity(members.own().id(), members.group());

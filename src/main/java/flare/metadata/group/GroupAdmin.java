@@ -109,10 +109,7 @@ public final class GroupAdmin implements RaftPeers, Closeable {
                 threads);
     }
 
-    /**
-     * Asks the leader to add this process as a listener. Returns true once the change is committed, and false while
-     * another change is in progress.
-     */
+    /** Joins as a listener. Returns true once that is committed, or false while a change is in progress. */
     boolean joinAsListener(RaftPeer own) throws IOException {
         GroupView view = fetchView();
         List<RaftPeer> listeners = new ArrayList<>(view.listeners());

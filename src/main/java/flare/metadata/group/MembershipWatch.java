@@ -19,11 +19,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class MembershipWatch implements Closeable {
 
-    /**
-     * The local peer and its state.
-     *
-     * @param routable true if other peers can reach this peer at its address
-     */
+    /** The local peer and its state. {@code routable} is true if other peers can reach its address. */
     public record Own(
             RaftPeer peer, boolean routable, BooleanSupplier isMember, BooleanSupplier hasLeader, LongSupplier term) {}
 

@@ -17,10 +17,7 @@ public interface CommandLog {
     /** Returns the recent average time to apply one command locally, excluding replication. */
     long nanosPerCommand();
 
-    /**
-     * Completes when the local state contains everything that was committed before the call. Fails if no leader
-     * confirms this.
-     */
+    /** Completes when all entries committed before the call are applied locally. Fails without a leader. */
     CompletionStage<Void> confirm();
 
     /** Returns true if {@link #confirm} would complete immediately, which requires a sole voter. */

@@ -38,11 +38,7 @@ final class LeaderClient implements Closeable {
         rpc = new GrpcFactory(transport.parameters()).newRaftClientRpc(id, properties);
     }
 
-    /**
-     * Fails after the request timeout, although the request may still take effect.
-     *
-     * @param peer the recipient, passed on every call because membership can change
-     */
+    /** Sends a request to the peer. Fails after the request timeout, although it may still take effect. */
     CompletableFuture<RaftClientReply> send(RaftClientRequest request, RaftPeer peer) {
         rpc.addRaftPeers(List.of(peer));
         Map<Long, CompletableFuture<RaftClientReply>> toPeer =

@@ -72,11 +72,7 @@ public final class DiskFsck {
     private final List<String> first = new ArrayList<>();
     private final LostChunks lostChunks = new LostChunks();
 
-    /**
-     * @param repair present in repair mode
-     * @param referents finds the objects that use lost chunks
-     * @param batch chunks per page
-     */
+    /** Creates a check that reads {@code batch} chunks per page, and repairs if {@code repair} is present. */
     public DiskFsck(
             BlockingMetadata metadata,
             DataNodes dataNodes,

@@ -31,17 +31,10 @@ public final class DiskRepair {
         this.pause = pause;
     }
 
-    /**
-     * @param repaired missing copies that were removed from their records
-     * @param damaged chunks without a good copy
-     */
+    /** The number of missing copies removed from their records, and the chunks without a good copy. */
     record Outcome(int repaired, Set<ChunkId> damaged) {}
 
-    /**
-     * Repairs the chunks. Safe to retry after a partial failure.
-     *
-     * @param missing for each chunk, the nodes whose copy is missing
-     */
+    /** Repairs each chunk, given the nodes whose copy is missing. Safe to retry after a partial failure. */
     Outcome repair(Map<ChunkRecord, List<NodeId>> missing) {
         long bytes = 0;
         Set<ChunkId> damaged = new HashSet<>();

@@ -4,23 +4,23 @@ import flare.metadata.Referent;
 import java.util.List;
 
 /**
- * What a comparison of the records with the disks came to, so far or in the end.
+ * The partial or final results of a {@link DiskFsck}.
  *
- * @param chunks looked at
- * @param ofChunks recorded when it began
- * @param copies recorded of them
- * @param onDisks copies met on disks
- * @param inFlight those of them whose upload's outcome is not known yet
- * @param missing recorded copies that their node does not have, or not whole
- * @param repaired those of the missing ones that healing makes again now
- * @param lost chunks of which no recorded copy is left
- * @param doubtful chunks none of whose copies was seen, while not all of their nodes could be asked
- * @param orphans copies on disks that nothing refers to
- * @param unlocated copies on disks of chunks that are counted on, whose records do not name the node
- * @param foreign copies on disks of sessions that were never issued
- * @param notAsked nodes of which not all was looked at, and why
- * @param first findings, a sentence each
- * @param damaged what refers to lost chunks; known at the end
+ * @param chunks chunks checked so far
+ * @param ofChunks total number of chunks when the check started
+ * @param copies recorded copies of the checked chunks
+ * @param onDisks copies found on the disks
+ * @param inFlight copies on the disks whose upload has not finished yet
+ * @param missing recorded copies that are missing or corrupt
+ * @param repaired missing copies that were handed to healing
+ * @param lost chunks with no recorded copy left
+ * @param doubtful chunks with no copy found, but with a node that could not be checked
+ * @param orphans copies on the disks that nothing refers to
+ * @param unlocated copies of live chunks on nodes that the chunk's record does not list
+ * @param foreign copies from unknown sessions
+ * @param notAsked the parts of the check that could not be completed, with the reasons
+ * @param first descriptions of the first findings
+ * @param damaged objects and parts with data in lost chunks; filled in by the last step
  */
 public record DiskReport(
         long chunks,

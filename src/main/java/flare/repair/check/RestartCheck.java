@@ -35,12 +35,7 @@ public final class RestartCheck implements Worker {
     /** Initial backoff, in intervals, before an incomplete check is repeated. A check reads all chunk records. */
     static final int RETRY_INTERVALS = 150;
 
-    /**
-     * Backoff for an incomplete check.
-     *
-     * @param until the poll number at which the check is repeated
-     * @param polls the length of the backoff in polls
-     */
+    /** An incomplete check, which is repeated at poll number {@code until} after a backoff of {@code polls}. */
     private record Wait(String start, long until, long polls) {}
 
     private record Called(DataNode node, CompletionStage<NodeHealth> health) {}

@@ -24,11 +24,7 @@ public final class UnlocatedCopies {
 
     private static final Logger LOG = LoggerFactory.getLogger(UnlocatedCopies.class);
 
-    /**
-     * @param spare the redundant copies, which may be deleted
-     * @param adopted number of copies that were added to their records
-     * @param bytes bytes read for verification
-     */
+    /** The redundant copies, the number of adopted copies, and the bytes read for verification. */
     record Resolution(List<ChunkId> spare, long adopted, long bytes) {}
 
     private final BlockingMetadata metadata;

@@ -23,11 +23,7 @@ import java.util.concurrent.CompletionStage;
  */
 public final class CopyRemoval {
 
-    /**
-     * A good copy that is no longer needed.
-     *
-     * @param others the nodes whose copies must still be recorded for this copy to be removed
-     */
+    /** A good copy that may be removed, provided that the copies on {@code others} are still recorded. */
     public record RedundantCopy(ChunkId chunk, NodeId node, List<NodeId> others) {
 
         public RedundantCopy {

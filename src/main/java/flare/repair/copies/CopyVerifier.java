@@ -59,11 +59,7 @@ public final class CopyVerifier {
     private final int perNode;
     private final Duration timeout;
 
-    /**
-     * @param mayRespond false for nodes that are known to be down
-     * @param perNode maximum number of concurrent checks per node
-     * @param timeout timeout for one check
-     */
+    /** Runs up to {@code perNode} checks per node at once, and skips nodes for which {@code mayRespond} is false. */
     public CopyVerifier(DataNodes dataNodes, Predicate<NodeId> mayRespond, int perNode, Duration timeout) {
         this.dataNodes = dataNodes;
         this.mayRespond = mayRespond;

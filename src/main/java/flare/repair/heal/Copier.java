@@ -347,7 +347,7 @@ public final class Copier {
         removal.dropBad(chunk.id(), source, checkedAt);
     }
 
-    /** Has the node read and verify every byte of its copy, and returns the verdict. */
+    /** Asks the node to read and verify every byte of its copy, and returns the verdict. */
     public Verdict verifyCopy(ChunkRecord chunk, NodeId id) {
         Optional<DataNode> node = dataNodes.find(id);
         if (node.isEmpty()) {

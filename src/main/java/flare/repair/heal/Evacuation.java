@@ -57,11 +57,7 @@ final class Evacuation {
     /** The state of the nodes that a scan is based on. */
     private record NodeSnapshot(Map<NodeId, NodeInfo> nodes, HealTargets targets) {}
 
-    /**
-     * @param bytes bytes moved
-     * @param changed copies dropped
-     * @param more true if the scan has not finished
-     */
+    /** The bytes moved and the copies dropped in one step, and whether the scan has more to do. */
     record Moved(long bytes, int changed, boolean more) {
         static final Moved NOTHING = new Moved(0, 0, false);
     }

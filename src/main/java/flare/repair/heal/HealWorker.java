@@ -190,7 +190,7 @@ public final class HealWorker implements Worker {
                 : Copier.Settled.PENDING;
     }
 
-    /** Returns true if so many nodes with copies are LOST that healing must stop. */
+    /** Returns true if more than a third of the nodes are LOST with copies, which stops healing. */
     static boolean exceedsLostLimit(long lost, long members) {
         return 3 * lost > members;
     }

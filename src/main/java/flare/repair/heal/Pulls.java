@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Has data nodes pull chunks from each other, a few at a time. Each pull tries its sources in order. */
+/** Instructs data nodes to pull chunks from each other, a few at a time. Each pull tries its sources in order. */
 final class Pulls {
 
     private static final Logger LOG = LoggerFactory.getLogger(Pulls.class);

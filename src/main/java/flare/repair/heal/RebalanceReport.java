@@ -15,12 +15,7 @@ public record RebalanceReport(State state, List<NodeFill> nodes) {
         CALLED_OFF
     }
 
-    /**
-     * The usage of one ACTIVE node.
-     *
-     * @param bytes total size of the node's copies
-     * @param shareBytes the node's fair share according to its weight
-     */
+    /** The bytes that an ACTIVE node stores, and its fair share according to its weight. */
     public record NodeFill(NodeId node, long bytes, long shareBytes) {}
 
     public RebalanceReport {

@@ -122,11 +122,7 @@ public final class NodeSync implements Worker {
 
     private record Response(URI url, long incarnation, UUID process) {}
 
-    /**
-     * The last observed start of a node.
-     *
-     * @param restored true if the node started from a restored disk
-     */
+    /** The last observed start of a node, and whether it was from a restored disk. */
     private record Start(UUID process, long incarnation, boolean restored) {}
 
     private Map<UUID, List<Response>> probe(Set<URI> urls, Optional<UUID> cluster) {

@@ -48,7 +48,7 @@ class ExportsTest {
         BackupSource first = exports.begin(this::backup);
         now += Duration.ofSeconds(9).toNanos();
         assertThatThrownBy(() -> exports.begin(this::backup))
-                .as("its answer is on its way")
+                .as("the response is still being sent")
                 .isInstanceOf(FlareException.class);
         assertThat(first.closed()).isFalse();
 

@@ -75,7 +75,7 @@ class LogDiskReserveTest {
     private double measure() throws IOException {
         measured++;
         if (broken) {
-            throw new IOException("planted");
+            throw new IOException("injected failure");
         }
         return free;
     }

@@ -87,7 +87,7 @@ final class ScriptedLog implements CommandLog {
         try {
             T element = queue.poll(10, TimeUnit.SECONDS);
             if (element == null) {
-                throw new AssertionError("nothing came within 10 s");
+                throw new AssertionError("no proposal within 10 s");
             }
             return element;
         } catch (InterruptedException e) {

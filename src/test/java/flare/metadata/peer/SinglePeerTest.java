@@ -119,7 +119,7 @@ public class SinglePeerTest {
         states().fill(false);
         cluster.stop(PEER);
 
-        assertThat(snapshots()).as("taken at the stop").hasSize(1);
+        assertThat(snapshots()).as("taken at shutdown").hasSize(1);
     }
 
     @Test
@@ -139,7 +139,7 @@ public class SinglePeerTest {
     void doesNotReportRemovalWhenRatisStopsAfterAFailure() throws Exception {
         cluster.snapshotEntries = 10;
         RaftMetadata metadata = startReady();
-        states().failCheckpoints(new IllegalStateException("planted"));
+        states().failCheckpoints(new IllegalStateException("injected failure"));
         for (int i = 1; i <= 20; i++) {
             var unused = create(metadata, i);
         }

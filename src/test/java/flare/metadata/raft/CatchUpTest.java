@@ -16,8 +16,8 @@ class CatchUpTest {
     @Test
     void waitsForAFollowerThatNeedsEntriesASnapshotWouldPurge() {
         assertThat(isUnderWay(0, 40)).as("gets the snapshot").isTrue();
-        assertThat(isUnderWay(SNAPSHOT + 1, 40)).as("has it").isTrue();
+        assertThat(isUnderWay(SNAPSHOT + 1, 40)).as("has the snapshot").isTrue();
         assertThat(isUnderWay(APPLIED - 20, 40)).as("keeps up").isFalse();
-        assertThat(isUnderWay(0, 60_000)).as("is away").isFalse();
+        assertThat(isUnderWay(0, 60_000)).as("is down").isFalse();
     }
 }

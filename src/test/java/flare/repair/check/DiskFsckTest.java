@@ -78,7 +78,7 @@ class DiskFsckTest {
 
         World.untilIdle(world.heal(world.metadata, world.placement()));
         DiskReport healed = compare();
-        assertThat(healed.missing()).as("those of the lost chunk").isEqualTo(2);
+        assertThat(healed.missing()).as("the copies of the lost chunk").isEqualTo(2);
         assertThat(healed.copies()).isEqualTo(14);
     }
 
@@ -88,7 +88,7 @@ class DiskFsckTest {
         ChunkId chunk = new ChunkId(blob, 1);
         world.node(1).copies.remove(chunk);
         world.node(2).copies.put(chunk, new MemoryNode.Copy(0, World.CHUNK_BYTES, 0));
-        assertThat(compare().lost()).as("names are compared, not bytes").isZero();
+        assertThat(compare().lost()).as("ids are compared, not contents").isZero();
         DiskReport report = run(world.repairingCheck(BATCH));
         assertThat(report.missing()).isEqualTo(1);
         assertThat(report.repaired()).isZero();
@@ -114,11 +114,11 @@ class DiskFsckTest {
         BlobId blob = world.put("a", 1, 1, 1);
         world.node(1).copies.remove(new ChunkId(blob, 0));
         world.referents = (chunks, limit) ->
-                CompletableFuture.failedStage(new FlareException(Fault.SLOW_DOWN, "a check is under way"));
+                CompletableFuture.failedStage(new FlareException(Fault.SLOW_DOWN, "a check is already running"));
         DiskReport report = compare();
         assertThat(report.lost()).isEqualTo(1);
         assertThat(report.notAsked())
-                .containsExactly("cannot determine which objects use the lost chunks: a check is under way");
+                .containsExactly("cannot determine which objects use the lost chunks: a check is already running");
     }
 
     @Test
@@ -154,7 +154,7 @@ class DiskFsckTest {
         world.node(2).up = true;
         world.blockingMetadata.submit(new Command.MarkLost(new NodeId(2), OptionalLong.empty()));
         assertThat(compare().onDisks())
-                .as("asked all the same in a world that finds it")
+                .as("a LOST node is still checked if it is reachable")
                 .isEqualTo(10);
     }
 

@@ -72,7 +72,7 @@ class OrphanSweepTest {
         copyToNode3(world, 2);
         world.node(2).up = false;
         World.untilIdle(sweep);
-        assertThat(sweep.adopted()).as("one of two can't be asked").isEqualTo(2);
+        assertThat(sweep.adopted()).as("one of the two nodes is unreachable").isEqualTo(2);
         World.untilIdle(sweep);
         assertThat(world.freed(3)).isEmpty();
         world.node(2).up = true;

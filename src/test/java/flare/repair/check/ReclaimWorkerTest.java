@@ -315,7 +315,9 @@ class ReclaimWorkerTest {
         ReclaimReport report = reclaimNow(world, World.CHUNK_BYTES, pauses).run(Duration.ofHours(1));
         assertThat(report.complete()).isTrue();
         assertThat(world.node(3).copies).isEmpty();
-        assertThat(pauses).as("three copies of two chunks at a copy a second").contains(Duration.ofSeconds(6));
+        assertThat(pauses)
+                .as("three copies of two chunks at one copy per second")
+                .contains(Duration.ofSeconds(6));
     }
 
     private ReclaimNow reclaimNow() {

@@ -55,7 +55,7 @@ class ScrubWorkerTest {
                 return;
             }
         }
-        throw new AssertionError("never rests: " + scrub.stats());
+        throw new AssertionError("the worker never becomes idle: " + scrub.stats());
     }
 
     /** Runs one step and returns true if more work remains. */

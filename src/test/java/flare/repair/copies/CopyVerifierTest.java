@@ -68,7 +68,7 @@ class CopyVerifierTest {
     }
 
     private static CompletionStage<CopyReceipt> fail(Kind kind) {
-        return CompletableFuture.failedStage(new DataNodeException(kind, "as the test wants"));
+        return CompletableFuture.failedStage(new DataNodeException(kind, "injected failure"));
     }
 
     @Test
@@ -80,7 +80,7 @@ class CopyVerifierTest {
         node(5, chunk -> fail(Kind.NOT_FOUND));
         node(6, chunk -> fail(Kind.BUSY));
         node(7, chunk -> {
-            throw new IllegalStateException("as the test wants");
+            throw new IllegalStateException("injected failure");
         });
         node(9, chunk -> {
             throw new AssertionError("a node that is down was asked");

@@ -45,7 +45,7 @@ class HealLeftoversTest {
         world.node(2).up = false;
         World.untilIdle(heal);
         assertThat(world.blockingMetadata.read(new Query.ListPending(1)))
-                .as("it can't be asked")
+                .as("the node is unreachable")
                 .hasSize(1);
         world.node(2).up = true;
         world.nowNanos += World.SETTINGS.interval().toNanos();

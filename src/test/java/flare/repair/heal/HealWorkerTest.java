@@ -132,7 +132,7 @@ class HealWorkerTest {
         world.put("key", 3, 2, 1, 2, 3);
         World.untilIdle(heal);
         assertThat(world.records())
-                .as("each time on the fullest node, of several the youngest copy")
+                .as("always the copy on the fullest node, and the newest copy on a tie")
                 .extracting(ChunkRecord::nodes)
                 .containsExactly(
                         List.of(new NodeId(1), new NodeId(2)),

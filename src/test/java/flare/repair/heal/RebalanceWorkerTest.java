@@ -86,7 +86,9 @@ class RebalanceWorkerTest {
         world.metadata.elect();
         Worker next = world.rebalance(world.metadata);
         World.untilIdle(next);
-        assertThat(next.stats().done()).as("another leader keeps to it").isZero();
+        assertThat(next.stats().done())
+                .as("the cancellation survives a leader change")
+                .isZero();
 
         world.blockingMetadata.submit(order(Command.WorkerAction.START));
         World.untilIdle(next);

@@ -40,7 +40,7 @@ class ReturnWatchTest {
         world.node(3).up = false;
         watch.step();
         assertThat(isBalanced())
-                .as("there is nothing to be done while it is away")
+                .as("no rebalance is needed while the node is down")
                 .isTrue();
         // A new leader continues from the state that this one saved.
         watch = watch();

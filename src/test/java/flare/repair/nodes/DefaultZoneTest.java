@@ -46,7 +46,9 @@ class DefaultZoneTest {
     void aNewMachineGetsNoZoneIfSeveralMachinesHaveNone() {
         add("http://10.0.0.1:9000", "", NodeState.ACTIVE);
         add("http://10.0.0.1:9001", "", NodeState.ACTIVE);
-        assertThat(zone("http://10.0.0.2:9000")).as("none is the other one's").isEqualTo("10.0.0.2");
+        assertThat(zone("http://10.0.0.2:9000"))
+                .as("the node does not get the other machine's zone")
+                .isEqualTo("10.0.0.2");
         add("http://10.0.0.2:9000", "", NodeState.ACTIVE);
         assertThat(zone("http://10.0.0.3:9000")).isEmpty();
         assertThat(zone("http://10.0.0.1:9002")).isEmpty();

@@ -51,7 +51,7 @@ class NodeSyncTest {
         assertThat(node().url()).isEqualTo(HERE);
         assertThat(node().incarnation()).isEqualTo(3);
         assertThat(node().state()).isEqualTo(NodeState.ACTIVE);
-        assertThat(node().zone()).as("its machine").isEqualTo("here");
+        assertThat(node().zone()).as("the zone of its machine").isEqualTo("here");
     }
 
     @Test
@@ -234,7 +234,7 @@ class NodeSyncTest {
         answer(HERE, NODE, 2);
         answer(THERE, NODE, 2);
         sync.step();
-        assertThat(node().url()).as("the recorded name stays").isEqualTo(HERE);
+        assertThat(node().url()).as("the registered address is kept").isEqualTo(HERE);
         assertThat(node().incarnation()).isEqualTo(2);
         assertThat(distrusted).isEmpty();
         assertThat(sync.stats().alarm()).isEmpty();
