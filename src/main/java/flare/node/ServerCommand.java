@@ -1,6 +1,7 @@
 package flare.node;
 
 import flare.StartFailedException;
+import flare.cli.ExitCode;
 import flare.config.InvalidSettingException;
 import flare.config.Settings;
 import flare.config.SettingsFile;
@@ -33,11 +34,6 @@ import picocli.CommandLine.Spec;
 public final class ServerCommand implements Callable<Integer> {
 
     private static final Logger LOG = LoggerFactory.getLogger(ServerCommand.class);
-    private static final int FAILED = 1;
-    /** Tells a supervisor that another start would end the same way (EX_CONFIG of sysexits.h). */
-    private static final int MISCONFIGURED = 78;
-
-    private static final int HALTED = 70;
 
     @Spec
     @SuppressWarnings("NullAway.Init") // set by picocli
@@ -72,21 +68,21 @@ public final class ServerCommand implements Callable<Integer> {
             return 0;
         } catch (InvalidSettingException e) {
             err.println("flare: " + e.getMessage());
-            return MISCONFIGURED;
+            return ExitCode.MISCONFIGURED;
         } catch (StartFailedException e) {
             err.println("flare: " + e.getMessage());
-            return e.isMisconfiguration() ? MISCONFIGURED : FAILED;
+            return e.isMisconfiguration() ? ExitCode.MISCONFIGURED : ExitCode.FAILURE;
         } catch (Error e) {
             // Rethrowing would end only this thread, and other threads would keep a useless process alive.
             LOG.error("Flare cannot start", e);
-            return FAILED;
+            return ExitCode.FAILURE;
         }
     }
 
     /** Halts the JVM at once, because its state cannot be trusted. A restart recovers from the Raft log. */
     private static void halt(Throwable failure) {
         LOG.error("Fatal error; Flare is exiting", failure);
-        Runtime.getRuntime().halt(HALTED);
+        Runtime.getRuntime().halt(ExitCode.HALTED);
     }
 
     /** Removes the hook so that the failure sets the exit status. Returns false if shutdown has already begun. */
