@@ -28,7 +28,7 @@ import org.slf4j.event.Level;
 
 /**
  * Sends requests to a scratch store in the same process, so that the JVM compiles the request path before clients need
- * it. A failure ends only the warm-up (docs/decisions/0038-a-server-warms-itself-up.md).
+ * it. A failure ends only the warm-up (docs/development/decisions/0038-jit-warm-up.md).
  */
 final class WarmUp {
 

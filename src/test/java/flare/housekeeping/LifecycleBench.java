@@ -29,7 +29,7 @@ import java.util.Optional;
 
 /**
  * Benchmark (not a test) that compares a lifecycle pass that expires 1 % of all objects with a full scan. Arguments:
- * number of buckets, objects per bucket. Results are in docs/decisions/0035-versions-expire-by-an-index-of-age.md.
+ * number of buckets, objects per bucket. Results are in docs/development/decisions/0035-age-index-for-lifecycle-expiry.md.
  */
 public final class LifecycleBench {
 

@@ -37,7 +37,7 @@ record Page(Path file, String prose, List<Block> blocks) {
 
     /** What users read: neither the decisions, which tell of their own time, nor the names of packages. */
     static List<Page> manual() {
-        return all().filter(page -> !page.file.startsWith("docs/decisions"))
+        return all().filter(page -> !page.file.startsWith("docs/development/decisions"))
                 .filter(page -> !page.file.endsWith("ARCHITECTURE.md"))
                 .toList();
     }

@@ -8,7 +8,7 @@ import java.util.Map;
 
 /**
  * Benchmark for signatures, run through {@code main}. The results are in
- * docs/decisions/0013-what-a-signature-covers.md.
+ * docs/development/decisions/0013-what-a-signature-covers.md.
  */
 public final class SignatureBench {
 

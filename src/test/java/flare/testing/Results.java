@@ -16,7 +16,7 @@ import java.util.stream.Collectors;
 
 /**
  * The figures of one test: printed, and added to target/results.jsonl, from which {@code bin/results} makes
- * docs/results.md. Tests record before they assert, so that the figures of a failure are seen, too.
+ * docs/development/results.md. Tests record before they assert, so that the figures of a failure are seen, too.
  */
 public final class Results {
 

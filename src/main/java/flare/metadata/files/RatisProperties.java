@@ -77,7 +77,8 @@ public final class RatisProperties {
     }
 
     private static void reads(RaftProperties properties, RaftSettings settings) {
-        // By default a deposed leader may serve reads. Flare reads through ReadIndex instead (docs/decisions), but no
+        // By default a deposed leader may serve reads. Flare reads through ReadIndex instead
+        // (docs/development/decisions), but no
         // Ratis read should be stale either.
         Read.setOption(properties, Read.Option.LINEARIZABLE);
         // Leases require clocks that never pause, so they are unsafe if a machine is suspended.

@@ -114,7 +114,7 @@ public final class Snapshots implements StateMachineStorage {
     /**
      * Takes a snapshot of the state, which must not change meanwhile. The snapshot is verified before it gets its final
      * name, because it allows the log to be purged. Files shared with the previous snapshot are only partly re-read
-     * (docs/decisions/0014-what-a-snapshot-proves.md). Throws {@link DamagedStateException} if a file is corrupt,
+     * (docs/development/decisions/0014-snapshot-integrity.md). Throws {@link DamagedStateException} if a file is corrupt,
      * because the state is hard-linked to the same file.
      */
     public void take(ReplicatedState state) throws IOException {

@@ -45,7 +45,7 @@ import org.rocksdb.WriteOptions;
  *
  * <p>The write-ahead log is disabled, because after a crash the entries that follow the stored position are replayed
  * from the Raft log. Flushes are atomic across all families, so that the position never gets ahead of the rows
- * (docs/decisions/0008-the-state-machines-store.md).
+ * (docs/development/decisions/0008-rocksdb-for-the-state-machine.md).
  */
 public final class Store implements AutoCloseable {
 
