@@ -66,7 +66,7 @@ class FairPoolTest {
     @Test
     void aFatalErrorEndsTheActorSystem() {
         system.dispatcher().execute(() -> {
-            throw new LinkageError("planted");
+            throw new LinkageError("injected");
         });
 
         assertThat(system.getWhenTerminated()).succeedsWithin(LIMIT);

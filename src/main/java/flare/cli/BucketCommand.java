@@ -26,7 +26,7 @@ import picocli.CommandLine.Spec;
             "  flare bucket list",
             "  flare bucket show photos",
             "  flare bucket set photos versioning on",
-            "  flare bucket set logs lifecycle 14d               Expire objects after 14 days",
+            "  flare bucket set logs lifecycle 14d               Expire after 14 days",
             "  flare bucket set photos policy photos.json",
             "  flare bucket quota photos --max-bytes 50GiB",
             "  flare bucket quota photos --max-bytes 50GiB --max-objects 100000",

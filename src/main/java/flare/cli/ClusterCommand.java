@@ -35,7 +35,7 @@ import picocli.CommandLine.Spec;
             "  flare cluster kill data-2 --dir /tmp/c       Simulate a crash with SIGKILL",
             "  flare cluster start data-2 --dir /tmp/c",
             "  flare cluster forget api-3 --dir /tmp/c      Drop a node after 'raft remove'",
-            "  flare cluster down --dir /tmp/c              Stop the cluster; 'up' resumes it"
+            "  flare cluster down --dir /tmp/c              Stop it; 'up' resumes it"
         })
 @SuppressWarnings("NullAway.Init") // set by picocli
 final class ClusterCommand implements Runnable {

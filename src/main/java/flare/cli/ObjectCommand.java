@@ -24,7 +24,7 @@ import picocli.CommandLine.Spec;
         footer = {
             "  flare object locate a/key",
             "  flare object locate cat.jpg --bucket photos --verify",
-            "  flare object locate cat.jpg --bucket photos --version-id 00000000000a1b2c --json",
+            "  flare object locate cat.jpg --version-id 00000000000a1b2c --json",
         })
 @SuppressWarnings("NullAway.Init") // set by picocli
 final class ObjectCommand implements Runnable {

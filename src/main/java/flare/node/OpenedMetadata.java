@@ -157,7 +157,7 @@ final class OpenedMetadata {
     }
 
     /**
-     * Waits for a leader and creates the cluster if it does not exist. There is no timeout: after a power outage the
+     * Waits for a leader and creates the cluster if it does not exist. It waits indefinitely, because after a power outage the
      * other hosts may take an hour to return, and a process that had given up would need a manual restart.
      */
     private ClusterState initialize() {

@@ -26,10 +26,10 @@ class ShutdownStackTest {
     void closesInReverseOrderDespiteFailures() {
         shutdown.add("first", () -> closed.add("first"));
         shutdown.add("second", () -> {
-            throw new IllegalStateException("planted");
+            throw new IllegalStateException("injected");
         });
         shutdown.add("third", () -> {
-            throw new LinkageError("planted");
+            throw new LinkageError("injected");
         });
         shutdown.add("fourth", () -> closed.add("fourth"));
         shutdown.close();
