@@ -122,7 +122,7 @@ final class AdminConnection {
 
     /** Prints a response as text. */
     interface Printer<T> {
-        void print(T answer, PrintWriter out);
+        void print(T body, PrintWriter out);
     }
 
     /** Sends a GET request and prints the response as text or JSON. */
@@ -151,12 +151,12 @@ final class AdminConnection {
 
     /** Like {@link #post}, for slow operations. They send status 200 early, so the body may still be an error. */
     <T> T postAndWait(String path, Class<T> type, Printer<T> printer) {
-        byte[] answer = post(path);
-        String error = read(answer, ErrorBody.class).error();
+        byte[] body = post(path);
+        String error = read(body, ErrorBody.class).error();
         if (error != null) {
             throw new CommandFailedException(ExitCode.FAILURE, error);
         }
-        return show(answer, type, printer);
+        return show(body, type, printer);
     }
 
     private byte[] post(String path) {
@@ -216,11 +216,11 @@ final class AdminConnection {
     }
 
     /** Prints a response that has already been received. */
-    <T> T show(byte[] answer, Class<T> type, Printer<T> printer) {
-        T read = read(answer, type);
+    <T> T show(byte[] body, Class<T> type, Printer<T> printer) {
+        T read = read(body, type);
         PrintWriter out = command.commandLine().getOut();
         if (json) {
-            Text.json(out, answer);
+            Text.json(out, body);
         } else {
             printer.print(read, out);
         }
@@ -229,9 +229,9 @@ final class AdminConnection {
     }
 
     /** Prints a response after replacing some of its fields with values from another server. */
-    <T> T show(byte[] answer, Map<String, Object> fields, Class<T> type, Printer<T> printer) {
+    <T> T show(byte[] body, Map<String, Object> fields, Class<T> type, Printer<T> printer) {
         try {
-            return show(AdminJson.with(answer, fields), type, printer);
+            return show(AdminJson.with(body, fields), type, printer);
         } catch (IOException e) {
             throw notAdminApi();
         }
@@ -264,8 +264,8 @@ final class AdminConnection {
                         command.commandLine().getErr(), "Waiting for the server", !json && ProgressLine.onTerminal())
                 .ticking();
         try (shown;
-                InputStream answer = open(path, request)) {
-            return answer.readAllBytes();
+                InputStream body = open(path, request)) {
+            return body.readAllBytes();
         } catch (IOException e) {
             throw new CommandFailedException(
                     ExitCode.UNREACHABLE,
@@ -276,14 +276,14 @@ final class AdminConnection {
     private InputStream open(String path, HttpRequest.Builder request) throws IOException {
         HttpClient client = client();
         HttpResponse<InputStream> response = exchange(client, path, request);
-        InputStream answer = new ResponseStream(response.body(), client, admin, IDLE_TIMEOUT);
+        InputStream body = new ResponseStream(response.body(), client, admin, IDLE_TIMEOUT);
         if (response.statusCode() != 200) {
-            try (answer) {
+            try (body) {
                 throw new CommandFailedException(
-                        ExitCode.FAILURE, errorMessage(response.statusCode(), answer.readNBytes(MAX_ERROR_BYTES)));
+                        ExitCode.FAILURE, errorMessage(response.statusCode(), body.readNBytes(MAX_ERROR_BYTES)));
             }
         }
-        return answer;
+        return body;
     }
 
     private HttpClient client() {
@@ -354,9 +354,9 @@ final class AdminConnection {
     }
 
     /** Parses a response. Throws {@link CommandFailedException} if it is not the expected JSON. */
-    <T> T read(byte[] answer, Class<T> type) {
+    <T> T read(byte[] body, Class<T> type) {
         try {
-            return AdminJson.read(answer, type);
+            return AdminJson.read(body, type);
         } catch (IOException e) {
             throw notAdminApi();
         }

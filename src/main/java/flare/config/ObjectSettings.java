@@ -75,18 +75,18 @@ public record ObjectSettings(
     }
 
     /** Returns {@code upload-memory}, which defaults to a quarter of the heap. */
-    public ByteSize roomForUploads() {
+    public ByteSize uploadBudget() {
         long quarter = Runtime.getRuntime().maxMemory() / 4;
         return uploadMemory.bytes() > 0 ? uploadMemory : new ByteSize(Math.max(MIN_UPLOAD_MEMORY.bytes(), quarter));
     }
 
     /** Returns the memory budget for connections, uploads and downloads together. It exceeds the download budget. */
     public ByteSize clientBudget() {
-        return new ByteSize(Math.max(heapForClients(), roomForDownloads().bytes() + MIN_UPLOAD_MEMORY.bytes()));
+        return new ByteSize(Math.max(heapForClients(), downloadBudget().bytes() + MIN_UPLOAD_MEMORY.bytes()));
     }
 
     /** Returns {@code download-memory}, which defaults to five eighths of the heap, or less if the heap is small. */
-    public ByteSize roomForDownloads() {
+    public ByteSize downloadBudget() {
         long share = Math.min(Runtime.getRuntime().maxMemory() / 8 * 5, heapForClients() - MIN_UPLOAD_MEMORY.bytes());
         return downloadMemory.bytes() > 0 ? downloadMemory : new ByteSize(Math.max(MIN_DOWNLOAD_MEMORY.bytes(), share));
     }

@@ -72,7 +72,7 @@ public record RaftSettings(
     }
 
     /** Returns true if this process bootstraps a group by itself when its directory is empty. Others may join later. */
-    public boolean foundsAlone() {
+    public boolean bootstrapsAlone() {
         return peers.size() <= 1 && !join;
     }
 }

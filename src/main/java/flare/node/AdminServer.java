@@ -74,7 +74,7 @@ final class AdminServer {
         scrape = new MetricsExporter(metrics, settings.admin().bucketMetrics(), disks::status);
         port.set(new AdminPort(system, access(), process, doctor, scrape));
         String bind = settings.node().bind();
-        HttpServer bound = ListenPort.ADMIN.bound(
+        HttpServer bound = ListenPort.ADMIN.awaitBound(
                 settings.admin().port(),
                 HttpServer.bind(
                         system,
@@ -90,8 +90,8 @@ final class AdminServer {
         history = system.scheduler()
                 .scheduleWithFixedDelay(
                         Duration.ZERO,
-                        MetricsHistory.PACE,
-                        () -> metrics.history().take(Instant.now()),
+                        MetricsHistory.SAMPLE_INTERVAL,
+                        () -> metrics.history().sample(Instant.now()),
                         system.dispatchers().lookup(DispatcherSelector.blocking()));
         return URI.create("http://" + Hosts.reachable(bind) + ":" + bound.port());
     }
@@ -107,7 +107,7 @@ final class AdminServer {
     }
 
     /** Starts to serve calls from other API processes and, if it is enabled, the console. */
-    void serveConsole(ApiRole.Started api, Supplier<UUID> cluster, ClusterSecret secret, ShutdownStack closing) {
+    void serveConsole(ApiRole.Started api, Supplier<UUID> cluster, ClusterSecret secret, ShutdownStack shutdown) {
         PeerCalls peers = new PeerCalls(secret, cluster, api.peer());
         peerCalls = peers;
         if (settings.console().enabled()) {
@@ -121,7 +121,7 @@ final class AdminServer {
                             cluster,
                             api.objectPort()));
             Duration limit = settings.node().shutdownLimit();
-            closing.add("console", () -> Await.stopped(created.stop(limit), limit.plus(limit)));
+            shutdown.add("console", () -> Await.stopped(created.stop(limit), limit.plus(limit)));
             console = created;
         }
     }

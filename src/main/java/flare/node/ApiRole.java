@@ -247,7 +247,9 @@ final class ApiRole {
                 new EncryptionSource(
                         settings.encryption().keyFileIn(settings.node().dataDir()),
                         settings.encryption().markerIn(settings.node().dataDir()),
-                        local.places().stream().map(CheckedDirectory::directory).toList(),
+                        local.checkedDirectories().stream()
+                                .map(CheckedDirectory::directory)
+                                .toList(),
                         KeyAdministration.others(
                                 metadata,
                                 new PeerCalls(
@@ -302,7 +304,7 @@ final class ApiRole {
     }
 
     private int bind(S3Endpoint port, RequestTelemetry telemetry, MemoryBudget heap) {
-        HttpServer server = ListenPort.OBJECTS.bound(
+        HttpServer server = ListenPort.OBJECTS.awaitBound(
                 settings.http().port(),
                 HttpServer.bind(
                         system,

@@ -47,7 +47,7 @@ public final class Await {
      * calling thread is interrupted or {@code failure} completes, closes everything started so far, which aborts the
      * startup.
      */
-    public static <T> T interruptible(Supplier<T> start, ShutdownStack closing, CompletableFuture<Throwable> failure) {
+    public static <T> T interruptible(Supplier<T> start, ShutdownStack shutdown, CompletableFuture<Throwable> failure) {
         CompletableFuture<T> started =
                 CompletableFuture.supplyAsync(start, running -> new Thread(running, "flare-start").start());
         try {
@@ -55,11 +55,11 @@ public final class Await {
             if (started.isDone()) {
                 return started.get();
             }
-            abort(started, closing);
+            abort(started, shutdown);
             Throwable cause = failure.join();
             throw new StartFailedException(String.valueOf(cause.getMessage()), cause);
         } catch (InterruptedException e) {
-            abort(started, closing);
+            abort(started, shutdown);
             Thread.currentThread().interrupt();
             throw new StartFailedException("Startup was interrupted", e);
         } catch (ExecutionException e) {
@@ -70,8 +70,8 @@ public final class Await {
         }
     }
 
-    private static void abort(CompletableFuture<?> started, ShutdownStack closing) {
-        closing.close();
+    private static void abort(CompletableFuture<?> started, ShutdownStack shutdown) {
+        shutdown.close();
         started.handle((result, failure) -> true).join();
     }
 

@@ -42,7 +42,7 @@ final class DataRole {
     private final LocalDisks disks = new LocalDisks();
     private final List<HttpServer> ports = new CopyOnWriteArrayList<>();
     private final List<URI> urls = new ArrayList<>();
-    private final List<CheckedDirectory> places = new ArrayList<>();
+    private final List<CheckedDirectory> checkedDirectories = new ArrayList<>();
     private final Map<Path, UUID> identities = new LinkedHashMap<>();
 
     private DataRole() {}
@@ -58,24 +58,24 @@ final class DataRole {
             ClusterIdentity cluster,
             DataNodeClients peers,
             NodesTls tls,
-            ShutdownStack closing) {
+            ShutdownStack shutdown) {
         DataRole role = new DataRole();
         List<LocalDataNode> opened = new ArrayList<>();
         for (Path directory : directories(settings)) {
             LocalDataNode node = open(system, settings, directory, cluster, peers);
-            closing.add("data node in " + directory, node);
+            shutdown.add("data node in " + directory, node);
             opened.add(node);
             role.nodes.put(node.uuid(), node);
             role.disks.add(node);
             role.identities.put(StoreIdentity.file(directory), node.uuid());
-            role.places.add(new CheckedDirectory(
+            role.checkedDirectories.add(new CheckedDirectory(
                     "data node " + node.uuid(),
                     directory,
                     "flare.data.reserve",
                     settings.data().reserve()));
         }
         Duration limit = settings.node().shutdownLimit();
-        closing.add("data node ports", () -> role.stopPorts(limit));
+        shutdown.add("data node ports", () -> role.stopPorts(limit));
         int port = settings.data().port();
         for (LocalDataNode node : opened) {
             DataNodeServer server = new DataNodeServer(
@@ -89,7 +89,7 @@ final class DataRole {
                     },
                     settings.data(),
                     new SteadyClock());
-            HttpServer bound = ListenPort.DATA.bound(
+            HttpServer bound = ListenPort.DATA.awaitBound(
                     port, server.bind(settings.node().bind(), port, tls.certificate()), BIND_LIMIT);
             role.ports.add(bound);
             role.urls.add(URI.create(settings.nodesTls().scheme() + "://"
@@ -151,8 +151,8 @@ final class DataRole {
                 .toList();
     }
 
-    List<CheckedDirectory> places() {
-        return List.copyOf(places);
+    List<CheckedDirectory> checkedDirectories() {
+        return List.copyOf(checkedDirectories);
     }
 
     /** Returns the identity file of each data node, with the node's id. */

@@ -60,7 +60,8 @@ final class DoctorFactory {
             NodesTls tls,
             DataRole data,
             ProcessStatus process) {
-        return new Doctor(localChecks(system, settings, secret, tls, data.places(), process), CHECK_TIMEOUT);
+        return new Doctor(
+                localChecks(system, settings, secret, tls, data.checkedDirectories(), process), CHECK_TIMEOUT);
     }
 
     static Doctor ofCluster(
@@ -77,10 +78,10 @@ final class DoctorFactory {
                 settings.node().dataDir().resolve("meta"),
                 "flare.raft.reserve",
                 settings.raft().reserve()));
-        directories.addAll(data.places());
+        directories.addAll(data.checkedDirectories());
         List<Check> checks = localChecks(system, settings, secret, tls, directories, process);
         checks.add(new RaftCheck(
-                services.metadata(), services.renamesDurable(), settings.raft().foundsAlone()));
+                services.metadata(), services.renamesDurable(), settings.raft().bootstrapsAlone()));
         checks.add(new NodesCheck(
                 services.metadata(),
                 () -> services.nodeMap().nodes().stream()

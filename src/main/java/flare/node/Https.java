@@ -21,7 +21,7 @@ final class Https {
         this.certificate = certificate;
     }
 
-    static Https start(ActorSystem<?> system, Settings settings, Metrics metrics, ShutdownStack closing) {
+    static Https start(ActorSystem<?> system, Settings settings, Metrics metrics, ShutdownStack shutdown) {
         TlsSettings tls = settings.http().tls();
         Https https = new Https(load(tls));
         https.certificate.ifPresent(served -> {
@@ -31,7 +31,7 @@ final class Https {
                             tls.reloadInterval(),
                             served::refresh,
                             system.dispatchers().lookup(DispatcherSelector.blocking()));
-            closing.add("certificate", checks::cancel);
+            shutdown.add("certificate", checks::cancel);
             metrics.gauge(
                     "flare.tls.certificate.not.after",
                     "Unix time at which the certificate of the S3 endpoint expires",

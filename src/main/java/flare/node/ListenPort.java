@@ -28,7 +28,7 @@ enum ListenPort {
     }
 
     /** Waits for the bind. If the port is in use, the {@link StartFailedException} names the setting to change. */
-    <T> T bound(int port, CompletionStage<T> binding, Duration limit) {
+    <T> T awaitBound(int port, CompletionStage<T> binding, Duration limit) {
         try {
             return Await.started(name + " " + port, binding, limit);
         } catch (StartFailedException e) {
@@ -36,7 +36,7 @@ enum ListenPort {
         }
     }
 
-    /** Checks the port in advance, because Ratis exits the JVM if it cannot bind. Throws like {@link #bound}. */
+    /** Checks the port in advance, because Ratis exits the JVM if it cannot bind. Throws like {@link #awaitBound}. */
     void requireFree(String host, int port) {
         try (ServerSocket socket = new ServerSocket()) {
             // Bind as a server would, so that connections in TIME_WAIT do not count.

@@ -100,8 +100,8 @@ final class LocalDisks {
 
         /** Returns the latest chunk count, and starts a recount in the background if it is out of date. */
         private synchronized long chunks(boolean countable) {
-            boolean old = chunks < 0 || System.nanoTime() - countedNanos > COUNT_EVERY.toNanos();
-            if (countable && old && !counting) {
+            boolean stale = chunks < 0 || System.nanoTime() - countedNanos > COUNT_EVERY.toNanos();
+            if (countable && stale && !counting) {
                 counting = true;
                 node.store().count().whenComplete(this::counted);
             }

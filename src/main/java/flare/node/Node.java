@@ -52,41 +52,41 @@ public final class Node implements AutoCloseable {
     /**
      * Starts a process's components.
      *
-     * @param closing an empty stack. Closing it from another thread aborts the startup, which may otherwise wait hours
+     * @param shutdown an empty stack. Closing it from another thread aborts the startup, which may otherwise wait hours
      *     for other processes
      * @param onFailure called on a fatal error, after which this process's state cannot be trusted
      */
-    public static Node start(Settings settings, ShutdownStack closing, Consumer<Throwable> onFailure) {
-        return start(settings, closing, onFailure, metrics -> {});
+    public static Node start(Settings settings, ShutdownStack shutdown, Consumer<Throwable> onFailure) {
+        return start(settings, shutdown, onFailure, metrics -> {});
     }
 
     /** @param warmUp called on an API node once it is wired; the node is not ready until the call returns */
     public static Node start(
-            Settings settings, ShutdownStack closing, Consumer<Throwable> onFailure, Consumer<Metrics> warmUp) {
+            Settings settings, ShutdownStack shutdown, Consumer<Throwable> onFailure, Consumer<Metrics> warmUp) {
         try {
-            return wire(settings, closing, onFailure, warmUp);
+            return wire(settings, shutdown, onFailure, warmUp);
         } catch (RuntimeException | Error e) {
-            closing.close();
+            shutdown.close();
             throw e;
         }
     }
 
     private static Node wire(
-            Settings settings, ShutdownStack closing, Consumer<Throwable> onFailure, Consumer<Metrics> warmUp) {
+            Settings settings, ShutdownStack shutdown, Consumer<Throwable> onFailure, Consumer<Metrics> warmUp) {
         DataDirectory.create(settings.node().dataDir());
         Secrets.Loaded secret = Secrets.load(settings);
         Metrics metrics = new Metrics();
-        closing.add("metrics", metrics);
+        shutdown.add("metrics", metrics);
         ActorSystem<Void> system = ActorSystem.create(Behaviors.empty(), "flare", pekko(settings));
-        closing.add("actor system", () -> {
+        shutdown.add("actor system", () -> {
             system.terminate();
             Await.stopped(system.getWhenTerminated(), SYSTEM_STOP_LIMIT);
         });
-        reportTermination(system, closing, onFailure);
-        secret.watch(system, settings.node().clusterSecretReloadInterval(), metrics, closing);
+        reportTermination(system, shutdown, onFailure);
+        secret.watch(system, settings.node().clusterSecretReloadInterval(), metrics, shutdown);
         AdminServer admin = new AdminServer(system, settings, metrics);
-        closing.add("admin port", admin::close);
-        NodesTls tls = NodesTls.start(system, settings, metrics, closing);
+        shutdown.add("admin port", admin::close);
+        NodesTls tls = NodesTls.start(system, settings, metrics, shutdown);
         ClusterIdentity cluster = new ClusterIdentity();
         DataNodeClients clients = new DataNodeClients(
                 system,
@@ -94,21 +94,21 @@ public final class Node implements AutoCloseable {
                         secret.secret(), cluster::get, settings.data().tokenTtl(), new SteadyClock(), cluster::level),
                 settings.data(),
                 tls.certificate());
-        closing.add("connections to data nodes", clients);
+        shutdown.add("connections to data nodes", clients);
         DataRole data = settings.node().isData()
-                ? DataRole.start(system, settings, secret.secret(), cluster, clients, tls, closing)
+                ? DataRole.start(system, settings, secret.secret(), cluster, clients, tls, shutdown)
                 : DataRole.none();
-        RequiredFilesCheck files = RequiredFiles.start(system, metrics, closing);
+        RequiredFilesCheck files = RequiredFiles.start(system, metrics, shutdown);
         RequiredFiles.add(files, settings, secret, data);
         if (!settings.node().isApi()) {
             LocalProcess process = LocalProcess.dataOnly(data.disks()::notReadyReasons);
             Doctor doctor = DoctorFactory.ofProcess(system, settings, secret, tls, data, process)
                     .with(files);
             URI adminPort = admin.open(process, doctor, data.disks(), Optional.empty());
-            closing.add("readiness", admin::stopping);
-            return new Node(closing, Optional.empty(), adminPort, data.urls(), files);
+            shutdown.add("readiness", admin::stopping);
+            return new Node(shutdown, Optional.empty(), adminPort, data.urls(), files);
         }
-        ApiRole api = new ApiRole(system, settings, metrics, tls, closing);
+        ApiRole api = new ApiRole(system, settings, metrics, tls, shutdown);
         AtomicBoolean warming = new AtomicBoolean();
         LocalProcess starting = LocalProcess.starting(() -> warming.get() ? "is warming up" : api.step());
         URI adminPort = admin.open(
@@ -121,11 +121,12 @@ public final class Node implements AutoCloseable {
         warming.set(true);
         warmUp.accept(metrics);
         admin.serve(started.admin(), started.doctor().with(files));
-        admin.serveConsole(started, cluster::get, secret.secret(), closing);
-        closing.add("readiness", admin::stopping);
+        admin.serveConsole(started, cluster::get, secret.secret(), shutdown);
+        shutdown.add("readiness", admin::stopping);
         started.awaitReady();
         started.warn();
-        return new Node(closing, Optional.of(objectUrl(settings, started.objectPort())), adminPort, data.urls(), files);
+        return new Node(
+                shutdown, Optional.of(objectUrl(settings, started.objectPort())), adminPort, data.urls(), files);
     }
 
     /**
@@ -133,10 +134,10 @@ public final class Node implements AutoCloseable {
      * termination, because the system waits forever for the failed actor to stop.
      */
     private static void reportTermination(
-            ActorSystem<Void> system, ShutdownStack closing, Consumer<Throwable> onFailure) {
+            ActorSystem<Void> system, ShutdownStack shutdown, Consumer<Throwable> onFailure) {
         CoordinatedShutdown.get(system)
                 .addTask(CoordinatedShutdown.PhaseBeforeServiceUnbind(), "report-fatal-error", () -> {
-                    if (!closing.hasBegun()) {
+                    if (!shutdown.hasBegun()) {
                         onFailure.accept(new IllegalStateException(
                                 "A fatal error terminated Flare's actor system; see the log"));
                     }

@@ -15,7 +15,7 @@ import org.apache.pekko.actor.typed.DispatcherSelector;
 /** The optional certificate for TLS between nodes. It is loaded at startup and reloaded when its files change. */
 record NodesTls(Optional<NodeCertificate> certificate) {
 
-    static NodesTls start(ActorSystem<?> system, Settings settings, Metrics metrics, ShutdownStack closing) {
+    static NodesTls start(ActorSystem<?> system, Settings settings, Metrics metrics, ShutdownStack shutdown) {
         NodeTlsSettings set = settings.nodesTls();
         NodesTls tls = new NodesTls(load(set));
         tls.certificate.ifPresent(used -> {
@@ -25,7 +25,7 @@ record NodesTls(Optional<NodeCertificate> certificate) {
                             set.reloadInterval(),
                             used::refresh,
                             system.dispatchers().lookup(DispatcherSelector.blocking()));
-            closing.add("certificate between nodes", checks::cancel);
+            shutdown.add("certificate between nodes", checks::cancel);
             metrics.gauge(
                     "flare.nodes.tls.certificate.not.after",
                     "Unix time at which this process's certificate for connections between nodes expires",

@@ -103,7 +103,7 @@ final class OpenedMetadata {
 
     /** Refuses to bootstrap empty metadata again, because existing peers would mistake it for the lost peer. */
     private void rejectSecondBootstrap(UUID cluster) {
-        if (settings.raft().foundsAlone() && !RaftMetadata.isUsed(metaDirectory())) {
+        if (settings.raft().bootstrapsAlone() && !RaftMetadata.isUsed(metaDirectory())) {
             throw new StartFailedException("The data directories of this process belong to cluster " + cluster
                     + ", but its metadata is not in " + metaDirectory()
                     + ". Put it back, restore a backup with 'flare metadata import', or, if other peers still"

@@ -50,11 +50,11 @@ final class RequiredFiles {
 
     private RequiredFiles() {}
 
-    static RequiredFilesCheck start(ActorSystem<?> system, Metrics metrics, ShutdownStack closing) {
+    static RequiredFilesCheck start(ActorSystem<?> system, Metrics metrics, ShutdownStack shutdown) {
         ExecutionContextExecutor blocking = system.dispatchers().lookup(DispatcherSelector.blocking());
         RequiredFilesCheck files = new RequiredFilesCheck(blocking);
         Cancellable checks = system.scheduler().scheduleWithFixedDelay(PERIOD, PERIOD, files::check, blocking);
-        closing.add("required files", checks::cancel);
+        shutdown.add("required files", checks::cancel);
         metrics.gauge(
                 "flare.required.files.problems",
                 "Files that the next start needs and that are missing, unreadable or changed in a risky way",

@@ -45,7 +45,7 @@ final class Secrets {
     record Loaded(ClusterSecret secret, Optional<ClusterSecretFile> file) {
 
         /** Starts reloading the secret when its file changes. */
-        void watch(ActorSystem<?> system, Duration interval, Metrics metrics, ShutdownStack closing) {
+        void watch(ActorSystem<?> system, Duration interval, Metrics metrics, ShutdownStack shutdown) {
             file.ifPresent(watched -> {
                 Cancellable checks = system.scheduler()
                         .scheduleWithFixedDelay(
@@ -53,7 +53,7 @@ final class Secrets {
                                 interval,
                                 watched::refresh,
                                 system.dispatchers().lookup(DispatcherSelector.blocking()));
-                closing.add("cluster secret", checks::cancel);
+                shutdown.add("cluster secret", checks::cancel);
                 metrics.gauge(
                         "flare.cluster.secret.stale",
                         "1 if the cluster secret file has changed but cannot be loaded",

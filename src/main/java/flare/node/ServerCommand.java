@@ -49,14 +49,14 @@ public final class ServerCommand implements Callable<Integer> {
             Settings settings = Settings.load();
             Logging.configure(settings.log());
             warnings.forEach(LOG::warn);
-            ShutdownStack closing = new ShutdownStack();
+            ShutdownStack shutdown = new ShutdownStack();
             CountDownLatch stopped = new CountDownLatch(1);
-            Thread stop = new Thread(() -> stop(closing, stopped, err), "shutdown");
+            Thread stop = new Thread(() -> stop(shutdown, stopped, err), "shutdown");
             // Register the hook first, because startup may wait hours for other processes.
             Runtime.getRuntime().addShutdownHook(stop);
             try {
                 Node node = Node.start(
-                        settings, closing, ServerCommand::halt, metrics -> WarmUp.begin(settings, metrics, closing));
+                        settings, shutdown, ServerCommand::halt, metrics -> WarmUp.begin(settings, metrics, shutdown));
                 RequiredFiles.addSettingsFile(node.requiredFiles(), settings);
                 Banner.print(out, settings, node, Duration.ofNanos(System.nanoTime() - begin));
             } catch (RuntimeException | Error e) {
@@ -94,10 +94,10 @@ public final class ServerCommand implements Callable<Integer> {
         }
     }
 
-    private static void stop(ShutdownStack closing, CountDownLatch stopped, PrintWriter err) {
+    private static void stop(ShutdownStack shutdown, CountDownLatch stopped, PrintWriter err) {
         err.println("flare: Stopping; waiting for transfers in flight to finish");
         err.flush();
-        closing.close();
+        shutdown.close();
         stopped.countDown();
         // A requested, graceful stop is a success. The JVM would otherwise report termination by a signal.
         Runtime.getRuntime().halt(0);

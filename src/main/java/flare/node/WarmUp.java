@@ -69,11 +69,11 @@ final class WarmUp {
     }
 
     /** Starts the warm-up; the server must already have locked its data directory. Blocks only in mode START. */
-    static void begin(Settings settings, Metrics metrics, ShutdownStack closing) {
+    static void begin(Settings settings, Metrics metrics, ShutdownStack shutdown) {
         WarmUp warmUp = new WarmUp(settings, metrics);
         Thread thread = new Thread(warmUp::run, "flare-warm-up");
         thread.setDaemon(true);
-        closing.add("warm-up", () -> {
+        shutdown.add("warm-up", () -> {
             warmUp.stopping.countDown();
             warmUp.scratch.close();
             thread.join(STOP_LIMIT.toMillis());

@@ -1,6 +1,6 @@
 package flare.telemetry;
 
-import flare.telemetry.MetricsHistory.Told;
+import flare.telemetry.MetricsHistory.History;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -30,32 +30,32 @@ public final class MergedMetrics {
     }
 
     /** @param all at least one history */
-    public static Told of(List<Told> all) {
-        List<Told> nonEmpty =
+    public static History of(List<History> all) {
+        List<History> nonEmpty =
                 all.stream().filter(history -> history.end() != null).toList();
         if (nonEmpty.size() < 2) {
             return nonEmpty.isEmpty() ? all.get(0) : nonEmpty.get(0);
         }
-        long step = nonEmpty.stream().mapToLong(Told::stepSeconds).max().orElseThrow();
+        long step = nonEmpty.stream().mapToLong(History::stepSeconds).max().orElseThrow();
         Instant end = nonEmpty.stream()
                 .map(MergedMetrics::end)
                 .max(Instant::compareTo)
                 .orElseThrow();
         MergedMetrics merged = new MergedMetrics(step, end);
-        Map<String, List<@Nullable Float>> figures = new LinkedHashMap<>();
+        Map<String, List<@Nullable Float>> byName = new LinkedHashMap<>();
         for (String name : nonEmpty.get(0).figures().keySet()) {
-            figures.put(name, merged.merge(name, nonEmpty));
+            byName.put(name, merged.merge(name, nonEmpty));
         }
-        return new Told(end.toString(), step, figures);
+        return new History(end.toString(), step, byName);
     }
 
-    private static Instant end(Told history) {
+    private static Instant end(History history) {
         return Instant.parse(Objects.requireNonNull(history.end()));
     }
 
-    private List<@Nullable Float> merge(String name, List<Told> all) {
+    private List<@Nullable Float> merge(String name, List<History> all) {
         List<double[]> sums = new ArrayList<>();
-        for (Told history : all) {
+        for (History history : all) {
             double[] means = steps(history, history.figures().getOrDefault(name, List.of()));
             for (int i = 0; i < means.length; i++) {
                 if (i == sums.size()) {
@@ -76,7 +76,7 @@ public final class MergedMetrics {
     }
 
     /** Returns one process's mean for each step, newest first, with NaN for steps without data. */
-    private double[] steps(Told history, List<@Nullable Float> points) {
+    private double[] steps(History history, List<@Nullable Float> points) {
         long late = Duration.between(end(history), end).toSeconds();
         long oldest = late + Math.max(0, points.size() - 1) * history.stepSeconds();
         double[] sums = new double[points.isEmpty() ? 0 : (int) (oldest / stepSeconds) + 1];

@@ -25,8 +25,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class MetricsHistory {
 
-    public static final Duration PACE = Duration.ofSeconds(10);
-    static final int MAX_SAMPLES = (int) (Duration.ofDays(1).toMillis() / PACE.toMillis());
+    public static final Duration SAMPLE_INTERVAL = Duration.ofSeconds(10);
+    static final int MAX_SAMPLES = (int) (Duration.ofDays(1).toMillis() / SAMPLE_INTERVAL.toMillis());
 
     /** The most points that a chart can show. If there are more samples, adjacent ones are averaged. */
     static final int MAX_POINTS = 720;
@@ -55,7 +55,7 @@ public final class MetricsHistory {
      * @param stepSeconds the interval between two points
      * @param figures the points of each metric by name, oldest first; a point is null if there was no data
      */
-    public record Told(@Nullable String end, long stepSeconds, Map<String, List<@Nullable Float>> figures) {}
+    public record History(@Nullable String end, long stepSeconds, Map<String, List<@Nullable Float>> figures) {}
 
     private final MeterRegistry registry;
     private final List<Series> series;
@@ -127,7 +127,7 @@ public final class MetricsHistory {
     }
 
     /** Takes a sample. The first call only records a baseline, because rates need two readings. */
-    public synchronized void take(Instant now) {
+    public synchronized void sample(Instant now) {
         Reading reading = new Reading(
                 now,
                 series.stream()
@@ -159,7 +159,7 @@ public final class MetricsHistory {
     }
 
     /** Returns the history after the given time. */
-    public synchronized Told since(Instant since) {
+    public synchronized History since(Instant since) {
         List<Sample> selected =
                 samples.stream().filter(sample -> sample.at().isAfter(since)).toList();
         int step = Math.max(1, (selected.size() + MAX_POINTS - 1) / MAX_POINTS);
@@ -167,11 +167,11 @@ public final class MetricsHistory {
         for (int i = 0; i < series.size(); i++) {
             byName.put(series.get(i).name(), points(selected, i, step));
         }
-        return new Told(
+        return new History(
                 selected.isEmpty()
                         ? null
                         : selected.get(selected.size() - 1).at().toString(),
-                step * PACE.toSeconds(),
+                step * SAMPLE_INTERVAL.toSeconds(),
                 byName);
     }
 

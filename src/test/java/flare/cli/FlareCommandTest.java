@@ -77,9 +77,9 @@ class FlareCommandTest extends FlareCommandFixture {
         HttpClient client = HttpClient.newHttpClient();
         InputStream body = client.send(HttpRequest.newBuilder(still).build(), BodyHandlers.ofInputStream())
                 .body();
-        try (InputStream answer = new ResponseStream(body, client, "the server", Duration.ofSeconds(1))) {
-            assertThat(answer.read()).isEqualTo('a');
-            assertThatThrownBy(answer::readAllBytes)
+        try (InputStream stream = new ResponseStream(body, client, "the server", Duration.ofSeconds(1))) {
+            assertThat(stream.read()).isEqualTo('a');
+            assertThatThrownBy(stream::readAllBytes)
                     .isInstanceOf(CommandFailedException.class)
                     .hasMessageStartingWith("the server started to respond but has sent nothing for 1 s");
         } finally {

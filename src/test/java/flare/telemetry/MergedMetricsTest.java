@@ -2,7 +2,7 @@ package flare.telemetry;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import flare.telemetry.MetricsHistory.Told;
+import flare.telemetry.MetricsHistory.History;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -11,13 +11,13 @@ import org.junit.jupiter.api.Test;
 
 class MergedMetricsTest {
 
-    private static Told told(String end, long step, String name, @Nullable Float... points) {
-        return new Told("2026-01-31T12:" + end + "Z", step, Map.of(name, Arrays.asList(points)));
+    private static History told(String end, long step, String name, @Nullable Float... points) {
+        return new History("2026-01-31T12:" + end + "Z", step, Map.of(name, Arrays.asList(points)));
     }
 
     @Test
     void sumsSimultaneousPoints() {
-        Told joined = MergedMetrics.of(List.of(
+        History joined = MergedMetrics.of(List.of(
                 told("00:37", 10, "requestsPerSecond", 1f, 2f, 3f),
                 told("00:41", 10, "requestsPerSecond", 10f, null, 30f, 40f)));
 
@@ -28,7 +28,7 @@ class MergedMetricsTest {
 
     @Test
     void averagesLatencies() {
-        Told joined = MergedMetrics.of(List.of(
+        History joined = MergedMetrics.of(List.of(
                 told("00:40", 10, "requestMillis", null, null, 4f), told("00:40", 10, "requestMillis", null, 7f, 8f)));
 
         assertThat(joined.figures().get("requestMillis")).containsExactly(null, 7f, 6f);
@@ -36,7 +36,7 @@ class MergedMetricsTest {
 
     @Test
     void usesLongestStep() {
-        Told joined = MergedMetrics.of(List.of(
+        History joined = MergedMetrics.of(List.of(
                 told("01:00", 30, "uploads", 5f, 6f), told("00:59", 10, "uploads", 1f, 1f, 1f, 2f, 2f, 2f, 3f)));
 
         assertThat(joined.stepSeconds()).isEqualTo(30);
@@ -48,8 +48,8 @@ class MergedMetricsTest {
 
     @Test
     void returnsOnlyNonEmptyHistory() {
-        Told young = new Told(null, 10, Map.of("uploads", List.of()));
-        Told old = told("00:40", 10, "uploads", 1f);
+        History young = new History(null, 10, Map.of("uploads", List.of()));
+        History old = told("00:40", 10, "uploads", 1f);
 
         assertThat(MergedMetrics.of(List.of(young, old))).isEqualTo(old);
         assertThat(MergedMetrics.of(List.of(young))).isEqualTo(young);

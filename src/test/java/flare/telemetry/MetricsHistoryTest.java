@@ -2,7 +2,7 @@ package flare.telemetry;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import flare.telemetry.MetricsHistory.Told;
+import flare.telemetry.MetricsHistory.History;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.time.Duration;
 import java.time.Instant;
@@ -25,8 +25,8 @@ class MetricsHistoryTest {
 
     private void pass(int samples) {
         for (int i = 0; i < samples; i++) {
-            metrics.history().take(now);
-            now = now.plus(MetricsHistory.PACE);
+            metrics.history().sample(now);
+            now = now.plus(MetricsHistory.SAMPLE_INTERVAL);
         }
     }
 
@@ -43,7 +43,7 @@ class MetricsHistoryTest {
         }
         pass(2);
 
-        Told told = metrics.history().since(START);
+        History told = metrics.history().since(START);
 
         assertThat(told.stepSeconds()).isEqualTo(10);
         assertThat(told.end()).isEqualTo("2026-01-31T12:00:20Z");
@@ -60,11 +60,11 @@ class MetricsHistoryTest {
     void keepsOneDayAndLimitsNumberOfPoints() {
         MetricsHistory history = new MetricsHistory(new SimpleMeterRegistry());
         for (int i = 0; i < MetricsHistory.MAX_SAMPLES + 500; i++) {
-            history.take(now);
-            now = now.plus(MetricsHistory.PACE);
+            history.sample(now);
+            now = now.plus(MetricsHistory.SAMPLE_INTERVAL);
         }
 
-        Told day = history.since(Instant.MIN);
+        History day = history.since(Instant.MIN);
 
         assertThat(day.stepSeconds()).isEqualTo(120);
         assertThat(day.figures().values()).allMatch(points -> points.size() == MetricsHistory.MAX_POINTS);

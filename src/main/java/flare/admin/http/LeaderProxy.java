@@ -130,7 +130,7 @@ public final class LeaderProxy {
 
     private static HttpResponse mergeHistories(byte[] own, List<byte[]> others) {
         return json(AdminJson.bytes(MergedMetrics.of(Stream.concat(Stream.of(own), others.stream())
-                .map(json -> read(json, MetricsHistory.Told.class))
+                .map(json -> read(json, MetricsHistory.History.class))
                 .toList())));
     }
 

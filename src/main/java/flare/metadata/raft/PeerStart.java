@@ -92,7 +92,7 @@ public final class PeerStart {
     private RatisNode open(MetaDirectory directory, RaftMembers members, Membership membership) throws IOException {
         RaftProperties properties = RatisProperties.of(
                 settings,
-                settings.foundsAlone()
+                settings.bootstrapsAlone()
                         && directory.recordedVoters(membership.identity()).orElse(1) == 1,
                 directory.raft(),
                 bind,

@@ -53,7 +53,7 @@ public final class StreamingObjectService implements ObjectService {
         this.buckets = new Buckets(environment.metadata());
         this.keys = new KeyRing(environment.metadata(), environment.encryption(), Clock.systemUTC());
         TransferAdmission admission =
-                new TransferAdmission(environment.heap(), environment.settings().roomForDownloads());
+                new TransferAdmission(environment.heap(), environment.settings().downloadBudget());
         metrics.watch(admission);
         this.writes = new WritePath(environment, metrics, buckets, keys, admission);
         this.damage = new CopyDropper(environment, metrics);

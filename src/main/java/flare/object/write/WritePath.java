@@ -63,7 +63,7 @@ public final class WritePath {
         this.environment = environment;
         this.metrics = metrics;
         this.buckets = buckets;
-        this.copyBuffers = new MemoryBudget(environment.settings().roomForUploads());
+        this.copyBuffers = new MemoryBudget(environment.settings().uploadBudget());
     }
 
     public CompletionStage<ObjectInfo> put(PutRequest request, Source<ByteString, ?> body) {
