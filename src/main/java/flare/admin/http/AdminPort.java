@@ -1,7 +1,16 @@
 package flare.admin.http;
 
+import static org.apache.pekko.http.javadsl.server.Directives.complete;
+import static org.apache.pekko.http.javadsl.server.Directives.concat;
+import static org.apache.pekko.http.javadsl.server.Directives.extractRequest;
+import static org.apache.pekko.http.javadsl.server.Directives.extractUri;
+import static org.apache.pekko.http.javadsl.server.Directives.handleExceptions;
+import static org.apache.pekko.http.javadsl.server.Directives.handleRejections;
+import static org.apache.pekko.http.javadsl.server.Directives.reject;
+
 import flare.admin.ApiProcess;
 import flare.admin.LocalProcess;
+import flare.admin.ProcessStatus;
 import flare.admin.doctor.Doctor;
 import flare.admin.http.AdminAccess.Verdict;
 import flare.http.GuardHeaders;
@@ -11,6 +20,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.apache.pekko.http.javadsl.model.AttributeKey;
@@ -19,7 +29,6 @@ import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.javadsl.model.StatusCodes;
 import org.apache.pekko.http.javadsl.model.headers.RawHeader;
-import org.apache.pekko.http.javadsl.server.AllDirectives;
 import org.apache.pekko.http.javadsl.server.Route;
 
 /**
@@ -28,46 +37,50 @@ import org.apache.pekko.http.javadsl.server.Route;
  * <p>To add a call, add a route to the {@link AdminRoutes} subclass of its subject, a method to the service that the
  * subclass uses, and a record to {@code flare.admin.json}. A new subject also needs an entry in {@link #clusterRoutes}.
  */
-public final class AdminPort extends AllDirectives {
+public final class AdminPort {
     private static final AttributeKey<Verdict> ACCESS = AttributeKey.create("access", Verdict.class);
 
     private final ActorSystem<?> system;
     private final AdminAccess access;
-    private final HealthRoutes health;
-    private final org.apache.pekko.japi.function.Function<HttpRequest, CompletionStage<HttpResponse>> handler;
+    private final CompletableFuture<Function<HttpRequest, CompletionStage<HttpResponse>>> handler;
+    private volatile boolean stopping;
 
     /** Creates the admin API of a running API process. */
     public AdminPort(
             ActorSystem<?> system, AdminAccess access, ApiProcess api, Doctor doctor, MetricsExporter metrics) {
-        this(
-                system,
-                access,
-                new ProcessRoutes(api.status(), doctor, metrics, blocking(system)),
-                clusterRoutes(api, system));
+        this(system, access, api.status(), doctor, metrics, () -> clusterRoutes(api, system));
     }
 
     /** Creates the admin API of a process without metadata, which rejects every request about the cluster. */
     public AdminPort(
             ActorSystem<?> system, AdminAccess access, LocalProcess local, Doctor doctor, MetricsExporter metrics) {
-        this(
-                system,
-                access,
-                new ProcessRoutes(local, doctor, metrics, blocking(system)),
-                List.of(new NoMetadataRoute(local)));
+        this(system, access, local, doctor, metrics, () -> List.of(new NoMetadataRoute(local)));
     }
 
-    private AdminPort(ActorSystem<?> system, AdminAccess access, ProcessRoutes process, List<AdminRoutes> cluster) {
+    private AdminPort(
+            ActorSystem<?> system,
+            AdminAccess access,
+            ProcessStatus process,
+            Doctor doctor,
+            MetricsExporter metrics,
+            Supplier<List<AdminRoutes>> cluster) {
         this.system = system;
         this.access = access;
-        this.health = new HealthRoutes(process.status(), request -> verdict(request) == Verdict.GRANTED);
-        Route subjects = cluster.stream().map(this::mount).reduce(mount(process), Route::orElse);
+        // The routing DSL and Jackson load about a thousand classes, for which the startup should not wait.
+        this.handler = CompletableFuture.supplyAsync(
+                () -> toHandler(route(process, doctor, metrics, cluster.get())), blocking(system));
+    }
+
+    private Route route(ProcessStatus process, Doctor doctor, MetricsExporter metrics, List<AdminRoutes> cluster) {
+        Route health = mount(new HealthRoutes(process, () -> stopping, request -> verdict(request) == Verdict.GRANTED));
+        Route local = mount(new ProcessRoutes(process, doctor, metrics, blocking(system)));
+        Route restricted = cluster.stream().map(AdminPort::mount).reduce(local, Route::orElse);
         Route all = concat(
-                extractRequest(this::applyGuardHeaders),
-                mount(health),
-                extractRequest(request -> checkAccess(request, subjects)),
+                extractRequest(AdminPort::applyGuardHeaders),
+                health,
+                extractRequest(request -> checkAccess(request, restricted)),
                 complete(ErrorResponses.notFound()));
-        this.handler = extractUri(uri -> handleExceptions(ErrorResponses.exceptions(uri.path()), () -> all))
-                .handler(system);
+        return extractUri(uri -> handleExceptions(ErrorResponses.exceptions(uri.path()), () -> all));
     }
 
     private static List<AdminRoutes> clusterRoutes(ApiProcess api, ActorSystem<?> system) {
@@ -84,13 +97,24 @@ public final class AdminPort extends AllDirectives {
                 new EncryptionRoutes(api.keys(), blocking(system)));
     }
 
+    private Function<HttpRequest, CompletionStage<HttpResponse>> toHandler(Route route) {
+        var function = route.handler(system);
+        return request -> {
+            try {
+                return function.apply(request);
+            } catch (Exception e) {
+                return CompletableFuture.failedStage(e);
+            }
+        };
+    }
+
     private static Executor blocking(ActorSystem<?> system) {
         return system.dispatchers().lookup(DispatcherSelector.blocking());
     }
 
     /** Reports the process as not ready from now on, so that load balancers avoid it while its transfers finish. */
     public void stopping() {
-        health.stopping();
+        stopping = true;
     }
 
     /** Handles a request and consumes its entity. The result never fails. */
@@ -104,25 +128,20 @@ public final class AdminPort extends AllDirectives {
     }
 
     private CompletionStage<HttpResponse> handle(HttpRequest request, Function<HttpRequest, Verdict> check) {
-        try {
-            // Every response has a fixed media type, so Accept must not lead to content negotiation and a 406.
-            return handler.apply(AdminBody.attach(request, system)
-                    .removeHeader("Accept")
-                    .addAttribute(ACCESS, check.apply(request)));
-        } catch (Exception e) {
-            return CompletableFuture.completedStage(
-                    ErrorResponses.of(request.getUri().path(), e));
-        }
+        // Every response has a fixed media type, so Accept must not lead to content negotiation and a 406.
+        HttpRequest prepared = AdminBody.attach(request, system).removeHeader("Accept");
+        return handler.thenCompose(routes -> routes.apply(prepared.addAttribute(ACCESS, check.apply(request))))
+                .exceptionally(failure -> ErrorResponses.of(request.getUri().path(), failure));
     }
 
     /** A wrong method on one of the subject's paths ends the search, so that no later route handles the request. */
-    private Route mount(AdminRoutes subject) {
+    private static Route mount(AdminRoutes subject) {
         Route route = subject.route();
         return handleRejections(ErrorResponses.REJECTIONS, () -> route);
     }
 
     /** Fails a request that the server's guard has marked as malformed or as exceeding a limit. */
-    private Route applyGuardHeaders(HttpRequest request) {
+    private static Route applyGuardHeaders(HttpRequest request) {
         Optional<HttpHeader> violation = request.getHeader(GuardHeaders.VIOLATION);
         if (violation.isPresent()) {
             return complete(
@@ -135,7 +154,7 @@ public final class AdminPort extends AllDirectives {
                 : reject();
     }
 
-    private Route checkAccess(HttpRequest request, Route inner) {
+    private static Route checkAccess(HttpRequest request, Route inner) {
         return switch (verdict(request)) {
             case GRANTED -> inner;
             case TOKEN_REQUIRED ->

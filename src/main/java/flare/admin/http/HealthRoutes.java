@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.StatusCodes;
@@ -16,15 +17,12 @@ import org.apache.pekko.http.javadsl.server.Route;
 final class HealthRoutes extends AdminRoutes {
     private final ProcessStatus process;
     private final Predicate<HttpRequest> isAdministrator;
-    private volatile boolean stopping;
+    private final BooleanSupplier stopping;
 
-    HealthRoutes(ProcessStatus process, Predicate<HttpRequest> isAdministrator) {
+    HealthRoutes(ProcessStatus process, BooleanSupplier stopping, Predicate<HttpRequest> isAdministrator) {
         this.process = process;
+        this.stopping = stopping;
         this.isAdministrator = isAdministrator;
-    }
-
-    void stopping() {
-        stopping = true;
     }
 
     @Override
@@ -43,7 +41,7 @@ final class HealthRoutes extends AdminRoutes {
     }
 
     private CompletionStage<List<String>> notReadyReasons() {
-        if (stopping) {
+        if (stopping.getAsBoolean()) {
             return CompletableFuture.completedFuture(List.of("this process is stopping"));
         }
         return process.notReadyReasons()

@@ -29,10 +29,6 @@ final class ProcessRoutes extends AdminRoutes {
         this.blocking = blocking;
     }
 
-    ProcessStatus status() {
-        return process;
-    }
-
     @Override
     Route route() {
         return concat(
