@@ -10,11 +10,9 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 @Command(
         name = "bucket",
@@ -32,19 +30,10 @@ import picocli.CommandLine.Spec;
             "  flare bucket quota photos --max-bytes 50GiB --max-objects 100000",
             "  flare bucket quota photos --none                  Remove the quota"
         })
-@SuppressWarnings("NullAway.Init") // set by picocli
-final class BucketCommand implements Runnable {
+final class BucketCommand extends CommandGroup {
 
     private static final Pattern SIZE = Pattern.compile("([0-9]{1,15})(?:([KMGTP])(i?))?B?", Pattern.CASE_INSENSITIVE);
     private static final String UNITS = "KMGTP";
-
-    @Spec
-    private CommandSpec spec;
-
-    @Override
-    public void run() {
-        throw new ParameterException(spec.commandLine(), FlareCommand.missingSubcommand(spec));
-    }
 
     @Command(name = "list", mixinStandardHelpOptions = true, description = "List buckets with their usage and quotas.")
     void list(

@@ -18,11 +18,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 @Command(
         name = "cluster",
@@ -38,7 +35,7 @@ import picocli.CommandLine.Spec;
             "  flare cluster down --dir /tmp/c              Stop it; 'up' resumes it"
         })
 @SuppressWarnings("NullAway.Init") // set by picocli
-final class ClusterCommand implements Runnable {
+final class ClusterCommand extends CommandGroup {
 
     private static final String DEFAULT_WAIT_SECONDS = "180";
     private static final int DEFAULT_NODES = 3;
@@ -46,9 +43,6 @@ final class ClusterCommand implements Runnable {
     private static final int DEFAULT_HEAP_MEBIBYTES = 256;
     private static final String NODES = "Node names, such as api-1 or data-2.";
     private static final String REPLACEABLE = " Can be changed while the cluster is stopped.";
-
-    @Spec
-    private CommandSpec spec;
 
     /** Options shared by all cluster commands. */
     static final class CommonOptions {
@@ -170,11 +164,6 @@ final class ClusterCommand implements Runnable {
         private static int or(@Nullable Integer given, int otherwise) {
             return given == null ? otherwise : given;
         }
-    }
-
-    @Override
-    public void run() {
-        throw new ParameterException(spec.commandLine(), FlareCommand.missingSubcommand(spec));
     }
 
     @Command(

@@ -7,10 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 
 @Command(
         name = "encryption",
@@ -22,16 +19,7 @@ import picocli.CommandLine.Spec;
             "  flare encryption rotate-key    Use a new master key for new objects",
             "  flare encryption restore-key   Restore a lost key file from server memory"
         })
-@SuppressWarnings("NullAway.Init") // set by picocli
-final class EncryptionCommand implements Runnable {
-
-    @Spec
-    private CommandSpec spec;
-
-    @Override
-    public void run() {
-        throw new ParameterException(spec.commandLine(), FlareCommand.missingSubcommand(spec));
-    }
+final class EncryptionCommand extends CommandGroup {
 
     @Command(
             name = "status",

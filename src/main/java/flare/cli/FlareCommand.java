@@ -2,7 +2,6 @@ package flare.cli;
 
 import flare.telemetry.BuildInfo;
 import java.io.PrintWriter;
-import java.util.List;
 import java.util.stream.Stream;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -121,15 +120,6 @@ public final class FlareCommand implements Runnable {
     @Override
     public void run() {
         throw new ParameterException(spec.commandLine(), "Missing command.");
-    }
-
-    /** Returns the error message for a command that was run without one of its subcommands. */
-    static String missingSubcommand(CommandSpec command) {
-        List<String> names = command.subcommands().values().stream()
-                .map(CommandLine::getCommandName)
-                .distinct()
-                .toList();
-        return "Missing subcommand: expected one of " + String.join(", ", names) + ".";
     }
 
     static final class Version implements IVersionProvider {

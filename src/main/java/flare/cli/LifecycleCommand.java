@@ -4,9 +4,6 @@ import flare.admin.json.LifecycleStatus;
 import java.io.PrintWriter;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 
 @Command(
         name = "lifecycle",
@@ -18,18 +15,9 @@ import picocli.CommandLine.Spec;
             "  flare lifecycle pause      Stop expiring objects in all buckets",
             "  flare lifecycle resume"
         })
-@SuppressWarnings("NullAway.Init") // set by picocli
-final class LifecycleCommand implements Runnable {
+final class LifecycleCommand extends CommandGroup {
 
     private static final String PATH = "/admin/lifecycle";
-
-    @Spec
-    private CommandSpec spec;
-
-    @Override
-    public void run() {
-        throw new ParameterException(spec.commandLine(), FlareCommand.missingSubcommand(spec));
-    }
 
     @Command(
             name = "status",

@@ -25,7 +25,6 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 @Command(
         name = "metadata",
@@ -42,14 +41,10 @@ import picocli.CommandLine.Spec;
             "",
             "A backup contains the secret keys of all users. Protect it like the data directory."
         })
-@SuppressWarnings("NullAway.Init") // set by picocli
-final class MetadataCommand implements Runnable {
+final class MetadataCommand extends CommandGroup {
 
     private static final String EXPORT = "/admin/metadata/export";
     private static final String STDIO = "-";
-
-    @Spec
-    private CommandSpec spec;
 
     /** The summary of a backup, which is also printed as JSON. */
     record BackupSummary(
@@ -75,11 +70,6 @@ final class MetadataCommand implements Runnable {
                     report.files(),
                     report.bytes());
         }
-    }
-
-    @Override
-    public void run() {
-        throw new ParameterException(spec.commandLine(), FlareCommand.missingSubcommand(spec));
     }
 
     @Command(

@@ -9,11 +9,9 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 @Command(
         name = "node",
@@ -27,8 +25,7 @@ import picocli.CommandLine.Spec;
             "  flare node drain 3 --wait          Move all copies off node 3",
             "  flare node remove 3                Remove it once its copies are deleted"
         })
-@SuppressWarnings("NullAway.Init") // set by picocli
-final class NodeCommand implements Runnable {
+final class NodeCommand extends CommandGroup {
 
     private static final String NUMBER = "Node id, as shown by 'flare node list'.";
 
@@ -39,14 +36,6 @@ final class NodeCommand implements Runnable {
             "Share of the data relative to other nodes (default: 1). Use twice the weight for twice the disk size.";
 
     private static final int MAX_ID = 999_999_999;
-
-    @Spec
-    private CommandSpec spec;
-
-    @Override
-    public void run() {
-        throw new ParameterException(spec.commandLine(), FlareCommand.missingSubcommand(spec));
-    }
 
     @Command(name = "list", mixinStandardHelpOptions = true, description = "List the data nodes.")
     void list(@Mixin AdminConnection server) {

@@ -9,11 +9,8 @@ import java.util.NoSuchElementException;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 @Command(
         name = "object",
@@ -26,8 +23,7 @@ import picocli.CommandLine.Spec;
             "  flare object locate cat.jpg --bucket photos --verify",
             "  flare object locate cat.jpg --version-id 00000000000a1b2c --json",
         })
-@SuppressWarnings("NullAway.Init") // set by picocli
-final class ObjectCommand implements Runnable {
+final class ObjectCommand extends CommandGroup {
 
     /** The number of chunks per request. */
     private static final int PAGE = 256;
@@ -37,14 +33,6 @@ final class ObjectCommand implements Runnable {
 
     /** The timeout for a verified page. The server allows a minute per copy and checks half a page at a time. */
     private static final Duration VERIFY_TIMEOUT = Duration.ofMinutes(3);
-
-    @Spec
-    private CommandSpec spec;
-
-    @Override
-    public void run() {
-        throw new ParameterException(spec.commandLine(), FlareCommand.missingSubcommand(spec));
-    }
 
     @Command(
             name = "locate",

@@ -8,11 +8,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 @Command(
         name = "raft",
@@ -26,8 +23,7 @@ import picocli.CommandLine.Spec;
             "  flare raft remove api-5-0a1b2c3d",
             "  flare raft transfer api-1"
         })
-@SuppressWarnings("NullAway.Init") // set by picocli
-final class RaftCommand implements Runnable {
+final class RaftCommand extends CommandGroup {
 
     private static final String PEERS = "Peer ids, as shown by 'flare raft status'. The random suffix may be omitted.";
     private static final String EVEN =
@@ -36,14 +32,6 @@ final class RaftCommand implements Runnable {
     private static final String STOPS =
             "A removed peer's process stops, including its data nodes. To keep using those, restart it with"
                     + " flare.roles = [data].";
-
-    @Spec
-    private CommandSpec spec;
-
-    @Override
-    public void run() {
-        throw new ParameterException(spec.commandLine(), FlareCommand.missingSubcommand(spec));
-    }
 
     @Command(name = "status", mixinStandardHelpOptions = true, description = "Show the current state of each peer.")
     void status(@Mixin AdminConnection server) {

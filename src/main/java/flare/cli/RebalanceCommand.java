@@ -6,10 +6,7 @@ import java.util.List;
 import java.util.Locale;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 
 @Command(
         name = "rebalance",
@@ -24,18 +21,9 @@ import picocli.CommandLine.Spec;
             "  flare rebalance cancel     Stop until 'flare rebalance start'",
             "  flare rebalance start      Resume, or start a new rebalance"
         })
-@SuppressWarnings("NullAway.Init") // set by picocli
-final class RebalanceCommand implements Runnable {
+final class RebalanceCommand extends CommandGroup {
 
     private static final String PATH = "/admin/rebalance";
-
-    @Spec
-    private CommandSpec spec;
-
-    @Override
-    public void run() {
-        throw new ParameterException(spec.commandLine(), FlareCommand.missingSubcommand(spec));
-    }
 
     @Command(
             name = "status",

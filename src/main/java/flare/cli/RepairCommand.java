@@ -4,10 +4,7 @@ import flare.admin.json.RepairStatus;
 import java.io.PrintWriter;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 
 @Command(
         name = "repair",
@@ -20,18 +17,9 @@ import picocli.CommandLine.Spec;
             "  flare repair resume",
             "  flare repair resume --orphans   Also resume a stopped orphan sweep"
         })
-@SuppressWarnings("NullAway.Init") // set by picocli
-final class RepairCommand implements Runnable {
+final class RepairCommand extends CommandGroup {
 
     private static final String PATH = "/admin/repair";
-
-    @Spec
-    private CommandSpec spec;
-
-    @Override
-    public void run() {
-        throw new ParameterException(spec.commandLine(), FlareCommand.missingSubcommand(spec));
-    }
 
     @Command(
             name = "status",

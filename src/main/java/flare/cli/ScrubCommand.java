@@ -5,10 +5,7 @@ import java.io.PrintWriter;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 
 @Command(
         name = "scrub",
@@ -22,18 +19,9 @@ import picocli.CommandLine.Spec;
             "  flare scrub pause      Pause the current pass",
             "  flare scrub resume"
         })
-@SuppressWarnings("NullAway.Init") // set by picocli
-final class ScrubCommand implements Runnable {
+final class ScrubCommand extends CommandGroup {
 
     private static final String PATH = "/admin/scrub";
-
-    @Spec
-    private CommandSpec spec;
-
-    @Override
-    public void run() {
-        throw new ParameterException(spec.commandLine(), FlareCommand.missingSubcommand(spec));
-    }
 
     @Command(
             name = "status",

@@ -7,10 +7,7 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 @Command(
         name = "settings",
@@ -26,18 +23,9 @@ import picocli.CommandLine.Spec;
             "  flare settings set strategy=consistent-hash   Triggers a rebalance",
             "  flare settings set feature-level=2            Finish an upgrade; no rollback"
         })
-@SuppressWarnings("NullAway.Init") // set by picocli
-final class SettingsCommand implements Runnable {
+final class SettingsCommand extends CommandGroup {
 
     private static final String PATH = "/admin/settings";
-
-    @Spec
-    private CommandSpec spec;
-
-    @Override
-    public void run() {
-        throw new ParameterException(spec.commandLine(), FlareCommand.missingSubcommand(spec));
-    }
 
     @Command(name = "show", mixinStandardHelpOptions = true, description = "Show the cluster-wide settings.")
     void show(@Mixin AdminConnection server) {

@@ -11,11 +11,9 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 @Command(
         name = "uploads",
@@ -28,21 +26,12 @@ import picocli.CommandLine.Spec;
             "  flare uploads abort 00000000000a1b2c",
             "  flare uploads abort --older-than 1d --yes",
         })
-@SuppressWarnings("NullAway.Init") // set by picocli
-final class UploadsCommand implements Runnable {
+final class UploadsCommand extends CommandGroup {
 
     private static final Pattern AGE = Pattern.compile("([0-9]{1,6})([smhd])");
 
     private static final String BUCKET = "Only uploads in this bucket.";
     private static final String OLDER = "Only uploads older than this, such as 90s, 30m, 12h or 7d.";
-
-    @Spec
-    private CommandSpec spec;
-
-    @Override
-    public void run() {
-        throw new ParameterException(spec.commandLine(), FlareCommand.missingSubcommand(spec));
-    }
 
     @Command(name = "list", mixinStandardHelpOptions = true, description = "List incomplete uploads.")
     void list(

@@ -13,11 +13,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 @Command(
         name = "user",
@@ -39,19 +36,10 @@ import picocli.CommandLine.Spec;
             "  flare user policy put anna photos --file photos.json",
             "  flare user disable anna",
         })
-@SuppressWarnings("NullAway.Init") // set by picocli
-final class UserCommand implements Runnable {
+final class UserCommand extends CommandGroup {
 
     static final String USERS = "/admin/users";
     static final String NAME = "User name.";
-
-    @Spec
-    private CommandSpec spec;
-
-    @Override
-    public void run() {
-        throw new ParameterException(spec.commandLine(), FlareCommand.missingSubcommand(spec));
-    }
 
     @Command(
             name = "add",

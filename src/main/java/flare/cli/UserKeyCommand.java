@@ -6,10 +6,7 @@ import flare.admin.json.UserStatus;
 import flare.cli.AdminConnection.Body;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 @Command(
         name = "key",
@@ -22,18 +19,9 @@ import picocli.CommandLine.Spec;
             "  flare user key disable anna OLDACCESSKEY  Check that nothing breaks",
             "  flare user key remove anna OLDACCESSKEY",
         })
-@SuppressWarnings("NullAway.Init") // set by picocli
-final class UserKeyCommand implements Runnable {
+final class UserKeyCommand extends CommandGroup {
 
     private static final String KEY = "Access key.";
-
-    @Spec
-    private CommandSpec spec;
-
-    @Override
-    public void run() {
-        throw new ParameterException(spec.commandLine(), FlareCommand.missingSubcommand(spec));
-    }
 
     @Command(
             name = "add",

@@ -10,11 +10,9 @@ import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 @Command(
         name = "policy",
@@ -28,18 +26,9 @@ import picocli.CommandLine.Spec;
             "  flare user policy show anna photos",
             "  flare user policy remove anna readwrite",
         })
-@SuppressWarnings("NullAway.Init") // set by picocli
-final class UserPolicyCommand implements Runnable {
+final class UserPolicyCommand extends CommandGroup {
 
     private static final String POLICY = "Policy name.";
-
-    @Spec
-    private CommandSpec spec;
-
-    @Override
-    public void run() {
-        throw new ParameterException(spec.commandLine(), FlareCommand.missingSubcommand(spec));
-    }
 
     @Command(
             name = "put",

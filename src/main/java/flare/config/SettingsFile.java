@@ -55,7 +55,7 @@ public final class SettingsFile {
     }
 
     /**
-     * Returns a warning for each ignored setting. A file that can't be read is left for {@link Settings#load} to report.
+     * Returns a warning for each ignored setting. A file that cannot be read is left for {@link Settings#load} to report.
      *
      * @throws InvalidSettingException if credentials or TLS settings would be ignored, or the line endings hide settings
      */

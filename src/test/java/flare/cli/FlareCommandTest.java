@@ -132,6 +132,12 @@ class FlareCommandTest extends FlareCommandFixture {
     }
 
     @Test
+    void listsSubcommandsWhenNoneIsGiven() {
+        assertThat(runWithoutAdmin("bucket")).isEqualTo(2);
+        assertThat(err.toString()).contains("Missing subcommand: expected one of list, quota, set, show.");
+    }
+
+    @Test
     void suggestsSimilarCommand() {
         FlareCommand.create().setErr(new PrintWriter(err, true)).execute("statsu");
 

@@ -99,7 +99,7 @@ class LocalClusterTest {
     }
 
     @Test
-    void refusesToChangeAClusterByResumingIt() {
+    void rejectsConflictingOptionsOnResume() {
         ClusterPlan plan = new ClusterPlan(1, 1, 1, 1, 21_000, 160, Map.of(), List.of(), Network.LOOPBACK);
         new ClusterDirectory(directory).write(plan);
 
