@@ -129,38 +129,7 @@ public interface DataNode {
             long reserveBytes,
             long trashBytes,
             String volume,
-            boolean packsReady) {
-
-        /** Creates the report of a node whose packs are ready or that has no packs. */
-        public NodeHealth(
-                UUID uuid,
-                Optional<UUID> clusterId,
-                long incarnation,
-                UUID process,
-                long totalBytes,
-                long freeBytes,
-                DiskState disk,
-                long clockMillis,
-                long setAside,
-                long reserveBytes,
-                long trashBytes,
-                String volume) {
-            this(
-                    uuid,
-                    clusterId,
-                    incarnation,
-                    process,
-                    totalBytes,
-                    freeBytes,
-                    disk,
-                    clockMillis,
-                    setAside,
-                    reserveBytes,
-                    trashBytes,
-                    volume,
-                    true);
-        }
-    }
+            boolean packsReady) {}
 
     enum DiskState {
         OK,

@@ -239,7 +239,7 @@ public final class MemoryDataNode implements DataNode {
     @Override
     public CompletionStage<NodeHealth> health() {
         return CompletableFuture.completedFuture(
-                new NodeHealth(uuid, Optional.empty(), 1, uuid, 100, 50, disk, 0, 0, 0, 0, ""));
+                new NodeHealth(uuid, Optional.empty(), 1, uuid, 100, 50, disk, 0, 0, 0, 0, "", true));
     }
 
     @Override

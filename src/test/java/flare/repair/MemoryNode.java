@@ -140,7 +140,7 @@ public final class MemoryNode implements DataNode {
         return answer(
                 "health",
                 () -> new NodeHealth(
-                        uuid(), Optional.empty(), incarnation, process, 100, 50, DiskState.OK, 0, 0, 0, 0, ""));
+                        uuid(), Optional.empty(), incarnation, process, 100, 50, DiskState.OK, 0, 0, 0, 0, "", true));
     }
 
     private <T> CompletionStage<T> answer(String call, Supplier<T> body) {

@@ -52,7 +52,19 @@ public final class DataTargets {
 
     private static Target nodeWire() {
         DataNode.NodeHealth health = new DataNode.NodeHealth(
-                NODE, Optional.of(new UUID(1, 1)), 3, new UUID(2, 2), 100, 50, DataNode.DiskState.OK, 9, 0, 0, 0, "v");
+                NODE,
+                Optional.of(new UUID(1, 1)),
+                3,
+                new UUID(2, 2),
+                100,
+                50,
+                DataNode.DiskState.OK,
+                9,
+                0,
+                0,
+                0,
+                "v",
+                true);
         return Target.ofText(
                 "data-node-wire",
                 Set.of(IllegalArgumentException.class),

@@ -211,6 +211,7 @@ final class FakeDataNode implements DataNode {
                 2,
                 0,
                 0,
-                ""));
+                "",
+                true));
     }
 }

@@ -78,7 +78,8 @@ class NodeSyncTest {
     void ignoresANodeOfAnotherCluster() {
         named.add(HERE);
         answering.put(
-                HERE, new NodeHealth(NODE, Optional.of(new UUID(9, 9)), 1, NODE, 1, 1, DiskState.OK, 0, 0, 0, 0, ""));
+                HERE,
+                new NodeHealth(NODE, Optional.of(new UUID(9, 9)), 1, NODE, 1, 1, DiskState.OK, 0, 0, 0, 0, "", true));
         sync.step();
         assertThat(nodes()).isEmpty();
         assertThat(sync.stats().note()).contains("http://here:1 belongs to another cluster");
@@ -252,7 +253,8 @@ class NodeSyncTest {
 
     private void answer(URI url, UUID uuid, long incarnation, UUID process) {
         answering.put(
-                url, new NodeHealth(uuid, Optional.empty(), incarnation, process, 1, 1, DiskState.OK, 0, 0, 0, 0, ""));
+                url,
+                new NodeHealth(uuid, Optional.empty(), incarnation, process, 1, 1, DiskState.OK, 0, 0, 0, 0, "", true));
     }
 
     private CompletionStage<NodeHealth> identify(URI url) {
