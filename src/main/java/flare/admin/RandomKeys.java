@@ -14,7 +14,7 @@ final class RandomKeys {
 
     private final SecureRandom random = new SecureRandom();
 
-    AccessCredentials pair() {
+    AccessCredentials credentials() {
         return new AccessCredentials(text(CAPITALS, ACCESS_KEY_LENGTH), text(LETTERS, SECRET_LENGTH));
     }
 

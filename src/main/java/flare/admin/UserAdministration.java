@@ -48,17 +48,17 @@ public final class UserAdministration {
         return user(name).thenApply(UserStatus::of);
     }
 
-    public CompletionStage<IssuedKey> add(UserName name, NewUser wanted) {
-        String wantedId = wanted.id();
-        CanonicalId id = wantedId == null ? random.id() : validated(() -> new CanonicalId(wantedId));
+    public CompletionStage<IssuedKey> add(UserName name, NewUser request) {
+        String requestedId = request.id();
+        CanonicalId id = requestedId == null ? random.id() : validated(() -> new CanonicalId(requestedId));
         if (id.value().equals(root.rootId())) {
             throw new FlareException(
                     Fault.INVALID_ARGUMENT, "Canonical id " + id + " belongs to the root account. Choose another one");
         }
-        AccessCredentials pair = pair(wanted.accessKey(), wanted.secretKey());
+        AccessCredentials credentials = credentials(request.accessKey(), request.secretKey());
         UserProfile profile = validated(() -> new UserProfile(
-                id, name, Optional.ofNullable(wanted.displayName()), Optional.ofNullable(wanted.email())));
-        return users.create(profile, Optional.of(pair)).thenApply(done -> issued(name, id, pair));
+                id, name, Optional.ofNullable(request.displayName()), Optional.ofNullable(request.email())));
+        return users.create(profile, Optional.of(credentials)).thenApply(done -> issued(name, id, credentials));
     }
 
     /** Returns the user as it was before the removal. */
@@ -67,21 +67,22 @@ public final class UserAdministration {
     }
 
     public CompletionStage<UserStatus> enable(UserName name, boolean enabled) {
-        return changed(name, user -> users.enable(user.id(), enabled));
+        return update(name, user -> users.enable(user.id(), enabled));
     }
 
-    public CompletionStage<IssuedKey> addKey(UserName name, NewKey wanted) {
-        AccessCredentials pair = pair(wanted.accessKey(), wanted.secretKey());
+    public CompletionStage<IssuedKey> addKey(UserName name, NewKey request) {
+        AccessCredentials credentials = credentials(request.accessKey(), request.secretKey());
         return user(name)
-                .thenCompose(user -> users.addKey(user.id(), pair).thenApply(done -> issued(name, user.id(), pair)));
+                .thenCompose(user ->
+                        users.addKey(user.id(), credentials).thenApply(done -> issued(name, user.id(), credentials)));
     }
 
     public CompletionStage<UserStatus> removeKey(UserName name, String accessKey) {
-        return changed(name, user -> users.removeKey(user.id(), accessKey));
+        return update(name, user -> users.removeKey(user.id(), accessKey));
     }
 
     public CompletionStage<UserStatus> enableKey(UserName name, String accessKey, boolean enabled) {
-        return changed(name, user -> users.enableKey(user.id(), accessKey, enabled));
+        return update(name, user -> users.enableKey(user.id(), accessKey, enabled));
     }
 
     /** Returns the policy document exactly as it was stored. */
@@ -95,16 +96,16 @@ public final class UserAdministration {
 
     /** @param json the policy, or empty for the built-in policy of that name */
     public CompletionStage<UserStatus> setPolicy(UserName name, PolicyName policy, byte[] json) {
-        UserPolicies.Checked checked = UserPolicies.checked(policy, json);
-        return changed(name, user -> users.setPolicy(user.id(), policy, Optional.of(checked.document())))
+        UserPolicies.Checked checked = UserPolicies.validate(policy, json);
+        return update(name, user -> users.setPolicy(user.id(), policy, Optional.of(checked.document())))
                 .thenApply(user -> user.withWarnings(checked.warnings()));
     }
 
     public CompletionStage<UserStatus> removePolicy(UserName name, PolicyName policy) {
-        return changed(name, user -> users.setPolicy(user.id(), policy, Optional.empty()));
+        return update(name, user -> users.setPolicy(user.id(), policy, Optional.empty()));
     }
 
-    private CompletionStage<UserStatus> changed(UserName name, Function<UserInfo, CompletionStage<Void>> change) {
+    private CompletionStage<UserStatus> update(UserName name, Function<UserInfo, CompletionStage<Void>> change) {
         return user(name).thenCompose(change).thenCompose(done -> show(name));
     }
 
@@ -114,9 +115,9 @@ public final class UserAdministration {
                         () -> new FlareException(Fault.NO_SUCH_USER, "User '" + name + "' does not exist")));
     }
 
-    private AccessCredentials pair(@Nullable String accessKey, @Nullable String secretKey) {
+    private AccessCredentials credentials(@Nullable String accessKey, @Nullable String secretKey) {
         if (accessKey == null && secretKey == null) {
-            return random.pair();
+            return random.credentials();
         }
         if (accessKey == null || secretKey == null) {
             throw new FlareException(
@@ -134,8 +135,8 @@ public final class UserAdministration {
         return validated(() -> new AccessCredentials(accessKey, secretKey));
     }
 
-    private static IssuedKey issued(UserName name, CanonicalId id, AccessCredentials pair) {
-        return new IssuedKey(name.value(), id.value(), pair.accessKey(), pair.secret());
+    private static IssuedKey issued(UserName name, CanonicalId id, AccessCredentials credentials) {
+        return new IssuedKey(name.value(), id.value(), credentials.accessKey(), credentials.secret());
     }
 
     /** Constructs a value, and turns the constructor's {@link IllegalArgumentException} into INVALID_ARGUMENT. */

@@ -23,7 +23,7 @@ final class UserPolicies {
      *
      * @param json the policy, or empty for the built-in policy of that name
      */
-    static Checked checked(PolicyName name, byte[] json) {
+    static Checked validate(PolicyName name, byte[] json) {
         byte[] document = json.length > 0 ? json : builtin(name).getBytes(StandardCharsets.UTF_8);
         try {
             return new Checked(document, Policy.ofNewUserPolicy(document).warnings());

@@ -48,7 +48,7 @@ final class AdminServer {
     /** Generous, because proxies and monitors hold connections open and a health check must always get one. */
     private static final int MAX_CONNECTIONS = 2048;
 
-    private static final Duration SILENCE = Duration.ofSeconds(10);
+    private static final Duration SILENCE_TIMEOUT = Duration.ofSeconds(10);
     /** Slow responses send keep-alive bytes, so they do not reach this timeout. */
     private static final Duration IDLE_TIMEOUT = Duration.ofMinutes(10);
 
@@ -58,7 +58,7 @@ final class AdminServer {
     private final AtomicReference<@Nullable AdminPort> port = new AtomicReference<>();
     private Optional<HttpServer> server = Optional.empty();
     private Cancellable history = Cancellable.alreadyCancelled();
-    private volatile @Nullable MetricsExporter scrape;
+    private volatile @Nullable MetricsExporter exporter;
     private volatile @Nullable Console console;
     private volatile @Nullable PeerCalls peerCalls;
 
@@ -71,8 +71,8 @@ final class AdminServer {
     /** @param certificate if present, the port also accepts HTTPS */
     URI open(LocalProcess process, Doctor doctor, LocalDisks disks, Optional<ServedCertificate> certificate) {
         // Created only once, because a gauge stays bound to the instance that registered it first.
-        scrape = new MetricsExporter(metrics, settings.admin().bucketMetrics(), disks::status);
-        port.set(new AdminPort(system, access(), process, doctor, scrape));
+        exporter = new MetricsExporter(metrics, settings.admin().bucketMetrics(), disks::status);
+        port.set(new AdminPort(system, access(), process, doctor, exporter));
         String bind = settings.node().bind();
         HttpServer bound = ListenPort.ADMIN.awaitBound(
                 settings.admin().port(),
@@ -80,7 +80,7 @@ final class AdminServer {
                         system,
                         new HttpServer.Listening(
                                 new InetSocketAddress(bind, settings.admin().port()),
-                                new HttpServer.Limits(MAX_CONNECTIONS, IDLE_TIMEOUT, SILENCE),
+                                new HttpServer.Limits(MAX_CONNECTIONS, IDLE_TIMEOUT, SILENCE_TIMEOUT),
                                 S3EndpointSettings.withRawHeaders(ServerSettings.create(system.classicSystem()))
                                         .withParsingErrorHandler(UnreadableRequests.class.getName()),
                                 certificate.map(OptionalTls::new)),
@@ -98,7 +98,7 @@ final class AdminServer {
 
     /** Replaces the startup routes with those of the running API process. */
     void serve(ApiProcess api, Doctor doctor) {
-        port.set(new AdminPort(system, access(), api, doctor, Objects.requireNonNull(scrape)));
+        port.set(new AdminPort(system, access(), api, doctor, Objects.requireNonNull(exporter)));
     }
 
     private AdminAccess access() {

@@ -195,7 +195,7 @@ final class ApiRole {
                 nodesTls,
                 local,
                 admin.status(),
-                new DoctorFactory.Reach(
+                new DoctorFactory.ClusterServices(
                         metadata, opened.raft().renamesDurable(), nodes.map(), nodes.connected(), objects.keys()));
         return new Started(
                 metadata.status().peer(),

@@ -4,10 +4,10 @@ import flare.admin.ProcessStatus;
 import flare.admin.doctor.ApiClocksCheck;
 import flare.admin.doctor.Check;
 import flare.admin.doctor.CheckedDirectory;
+import flare.admin.doctor.DataNodeReport;
 import flare.admin.doctor.DiskCheck;
 import flare.admin.doctor.Doctor;
 import flare.admin.doctor.EncryptionKeyCheck;
-import flare.admin.doctor.NodeAnswer;
 import flare.admin.doctor.NodeCertificateCheck;
 import flare.admin.doctor.NodesCheck;
 import flare.admin.doctor.OpenFilesCheck;
@@ -50,7 +50,7 @@ final class DoctorFactory {
     private DoctorFactory() {}
 
     /** @param renamesDurable whether renames in the Raft peer's directory are durable without an fsync */
-    record Reach(
+    record ClusterServices(
             Metadata metadata, boolean renamesDurable, NodeMap nodeMap, DataNodes dataNodes, EncryptionKeys keys) {}
 
     static Doctor ofProcess(
@@ -71,7 +71,7 @@ final class DoctorFactory {
             NodesTls tls,
             DataRole data,
             ProcessStatus process,
-            Reach services) {
+            ClusterServices services) {
         List<CheckedDirectory> directories = new ArrayList<>();
         directories.add(new CheckedDirectory(
                 "metadata",
@@ -124,11 +124,11 @@ final class DoctorFactory {
         return clients + nodes * settings.data().maxConnections() + OTHER_FILES;
     }
 
-    private static NodeAnswer.Node node(NodeView view, DataNodes dataNodes) {
+    private static DataNodeReport.Node node(NodeView view, DataNodes dataNodes) {
         Optional<String> unusable = view.usable()
                 ? Optional.empty()
                 : Optional.of(view.reason().isEmpty() ? "the node is not active" : view.reason());
-        return new NodeAnswer.Node(
+        return new DataNodeReport.Node(
                 view.node(),
                 unusable,
                 () -> queryHealth(view, dataNodes),
@@ -137,10 +137,10 @@ final class DoctorFactory {
                         : Optional.of(() -> find(view, dataNodes).measureSyncs()));
     }
 
-    private static CompletionStage<NodeAnswer> queryHealth(NodeView view, DataNodes dataNodes) {
+    private static CompletionStage<DataNodeReport> queryHealth(NodeView view, DataNodes dataNodes) {
         return find(view, dataNodes)
                 .health()
-                .thenApply(health -> new NodeAnswer(
+                .thenApply(health -> new DataNodeReport(
                         health.clockMillis(),
                         disk(health, dataNodes.isLocal(view.node().id())),
                         health.setAside()))
@@ -158,11 +158,11 @@ final class DoctorFactory {
     /** Never reports a local disk as filling, because {@link DiskCheck} already does. */
     private static String disk(DataNode.NodeHealth health, boolean local) {
         if (!health.packsReady()) {
-            return NodeAnswer.PACKS_NOT_READY;
+            return DataNodeReport.PACKS_NOT_READY;
         }
         boolean isFilling =
                 !local && health.disk() == DataNode.DiskState.OK && health.freeBytes() < 2 * health.reserveBytes();
-        return isFilling ? NodeAnswer.FILLING : health.disk().name().toLowerCase(Locale.ROOT);
+        return isFilling ? DataNodeReport.FILLING : health.disk().name().toLowerCase(Locale.ROOT);
     }
 
     private static DataNode find(NodeView view, DataNodes dataNodes) {

@@ -33,12 +33,12 @@ public final class NodesCheck implements Check {
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
     private final Metadata metadata;
-    private final Supplier<List<NodeAnswer.Node>> nodes;
+    private final Supplier<List<DataNodeReport.Node>> nodes;
     private final int writeQuorum;
     private final Clock clock;
 
     /** @param writeQuorum the configured write quorum, or 0 for a majority of the wanted copies */
-    public NodesCheck(Metadata metadata, Supplier<List<NodeAnswer.Node>> nodes, int writeQuorum, Clock clock) {
+    public NodesCheck(Metadata metadata, Supplier<List<DataNodeReport.Node>> nodes, int writeQuorum, Clock clock) {
         this.metadata = metadata;
         this.nodes = nodes;
         this.writeQuorum = writeQuorum;
@@ -52,7 +52,7 @@ public final class NodesCheck implements Check {
 
     @Override
     public CompletionStage<List<Finding>> run() {
-        List<NodeAnswer.Node> all = nodes.get().stream()
+        List<DataNodeReport.Node> all = nodes.get().stream()
                 .filter(node -> node.info().state() != NodeState.REMOVED)
                 .toList();
         CompletionStage<List<Finding>> findings = metadata.read(new Query.GetCluster())
@@ -61,7 +61,7 @@ public final class NodesCheck implements Check {
                     cluster.ifPresent(state -> found.add(copies(state.settings().wantedCopies(), all)));
                     return found;
                 });
-        for (NodeAnswer.Node node : all) {
+        for (DataNodeReport.Node node : all) {
             findings = findings.thenCombine(checkNode(node), (before, added) -> {
                 before.addAll(added);
                 return before;
@@ -70,8 +70,8 @@ public final class NodesCheck implements Check {
         return findings.thenApply(List::copyOf);
     }
 
-    private Finding copies(int wanted, List<NodeAnswer.Node> all) {
-        List<NodeAnswer.Node> usable =
+    private Finding copies(int wanted, List<DataNodeReport.Node> all) {
+        List<DataNodeReport.Node> usable =
                 all.stream().filter(node -> node.unusable().isEmpty()).toList();
         Set<String> zones = usable.stream().map(node -> node.info().zone()).collect(Collectors.toSet());
         int quorum = Quorum.of(wanted, writeQuorum);
@@ -111,9 +111,9 @@ public final class NodesCheck implements Check {
     }
 
     /** Returns true if the nodes without a zone span several machines and some share one, as placement cannot tell. */
-    private static boolean machinesMayHoldSeveralCopies(List<NodeAnswer.Node> usable) {
+    private static boolean machinesMayHoldSeveralCopies(List<DataNodeReport.Node> usable) {
         List<Machine> machines = usable.stream()
-                .map(NodeAnswer.Node::info)
+                .map(DataNodeReport.Node::info)
                 .filter(node -> node.zone().isEmpty())
                 .map(node -> Machine.of(node.url()))
                 .toList();
@@ -121,7 +121,7 @@ public final class NodesCheck implements Check {
         return different > 1 && different < machines.size();
     }
 
-    private CompletionStage<List<Finding>> checkNode(NodeAnswer.Node node) {
+    private CompletionStage<List<Finding>> checkNode(DataNodeReport.Node node) {
         String subject = node.info().id() + " at " + node.info().url();
         if (node.info().state() == NodeState.LOST) {
             return CompletableFuture.completedFuture(List.of(Finding.warn(
@@ -182,7 +182,8 @@ public final class NodesCheck implements Check {
         }
     }
 
-    private static List<Finding> findings(NodeAnswer.Node node, String subject, NodeAnswer report, long offsetMillis) {
+    private static List<Finding> findings(
+            DataNodeReport.Node node, String subject, DataNodeReport report, long offsetMillis) {
         List<Finding> findings = new ArrayList<>();
         findings.add(state(node, subject, report));
         findings.add(ClockFinding.of(subject, offsetMillis));
@@ -196,22 +197,22 @@ public final class NodesCheck implements Check {
         return findings;
     }
 
-    private static Finding state(NodeAnswer.Node node, String subject, NodeAnswer report) {
+    private static Finding state(DataNodeReport.Node node, String subject, DataNodeReport report) {
         String state = node.info().state().name().toLowerCase(Locale.ROOT) + ", disk " + report.disk();
         return switch (report.disk()) {
             case "failed" -> Finding.fail(NAME, subject, state, failedDiskRemedy(node.info()));
             case "full" -> Finding.fail(NAME, subject, state, "Add a node, or delete objects and run 'flare reclaim'");
-            case NodeAnswer.PACKS_NOT_READY ->
+            case DataNodeReport.PACKS_NOT_READY ->
                 Finding.fail(
                         NAME,
                         subject,
                         state,
                         "Wait until the node has loaded its pack index. If this persists, see the node's log");
-            default -> usability(node, subject, state, report.disk().equals(NodeAnswer.FILLING));
+            default -> usability(node, subject, state, report.disk().equals(DataNodeReport.FILLING));
         };
     }
 
-    private static Finding usability(NodeAnswer.Node node, String subject, String state, boolean filling) {
+    private static Finding usability(DataNodeReport.Node node, String subject, String state, boolean filling) {
         if (node.info().state() != NodeState.ACTIVE) {
             return Finding.ok(NAME, subject, state);
         }

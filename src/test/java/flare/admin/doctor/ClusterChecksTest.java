@@ -42,11 +42,11 @@ class ClusterChecksTest {
     private static final long NOW = 1_000_000_000;
 
     private final Clock clock = Clock.fixed(Instant.ofEpochMilli(NOW), ZoneOffset.UTC);
-    private final Known metadata = new Known();
-    private final List<NodeAnswer.Node> nodes = new ArrayList<>();
+    private final FakeMetadata metadata = new FakeMetadata();
+    private final List<DataNodeReport.Node> nodes = new ArrayList<>();
 
     /** Fake metadata that serves the test's peers and nodes. */
-    private final class Known implements Metadata {
+    private final class FakeMetadata implements Metadata {
 
         private int copies = 3;
         private Optional<String> leader = Optional.of("a");
@@ -103,8 +103,8 @@ class ClusterChecksTest {
         metadata.peers.add(new RaftPeerView(id, "127.0.0.1:8010", role, voter, 3, 9, 9, lag));
     }
 
-    private void node(int id, String zone, NodeState state, Optional<String> unusable, NodeAnswer answer) {
-        nodes.add(new NodeAnswer.Node(
+    private void node(int id, String zone, NodeState state, Optional<String> unusable, DataNodeReport answer) {
+        nodes.add(new DataNodeReport.Node(
                 info(id, zone, state), unusable, () -> CompletableFuture.completedStage(answer), Optional.empty()));
     }
 
@@ -118,7 +118,7 @@ class ClusterChecksTest {
     }
 
     private void healthy(int id, String zone) {
-        node(id, zone, NodeState.ACTIVE, Optional.empty(), new NodeAnswer(NOW, "ok", 0));
+        node(id, zone, NodeState.ACTIVE, Optional.empty(), new DataNodeReport(NOW, "ok", 0));
     }
 
     private static List<Finding> look(Check check) throws Exception {
@@ -246,8 +246,8 @@ class ClusterChecksTest {
         for (int id = 1; id <= usable; id++) {
             healthy(id, "");
         }
-        node(9, "", NodeState.DRAINING, Optional.of("it is draining"), new NodeAnswer(NOW, "ok", 0));
-        node(10, "", NodeState.REMOVED, Optional.of("removed"), new NodeAnswer(NOW, "ok", 0));
+        node(9, "", NodeState.DRAINING, Optional.of("it is draining"), new DataNodeReport(NOW, "ok", 0));
+        node(10, "", NodeState.REMOVED, Optional.of("removed"), new DataNodeReport(NOW, "ok", 0));
 
         List<Finding> findings = nodes();
 
@@ -283,10 +283,10 @@ class ClusterChecksTest {
     }
 
     private void healthyOn(String host, int id, String zone) {
-        nodes.add(new NodeAnswer.Node(
+        nodes.add(new DataNodeReport.Node(
                 info(id, host, zone, NodeState.ACTIVE),
                 Optional.empty(),
-                () -> CompletableFuture.completedStage(new NodeAnswer(NOW, "ok", 0)),
+                () -> CompletableFuture.completedStage(new DataNodeReport(NOW, "ok", 0)),
                 Optional.empty()));
     }
 
@@ -294,19 +294,19 @@ class ClusterChecksTest {
     void reportsUnresponsiveAndLostNodes() throws Exception {
         metadata.copies = 1;
         healthy(1, "");
-        nodes.add(new NodeAnswer.Node(
+        nodes.add(new DataNodeReport.Node(
                 info(2, "", NodeState.ACTIVE),
                 Optional.of("no answer"),
                 () -> CompletableFuture.failedStage(new IllegalStateException("connection refused")),
                 Optional.of(() -> CompletableFuture.failedStage(new IllegalStateException("connection refused")))));
-        nodes.add(new NodeAnswer.Node(
+        nodes.add(new DataNodeReport.Node(
                 info(3, "", NodeState.ACTIVE),
                 Optional.of("unknown"),
                 () -> {
                     throw new IllegalStateException("not connected");
                 },
                 Optional.empty()));
-        node(4, "", NodeState.LOST, Optional.of("lost"), new NodeAnswer(NOW, "ok", 0));
+        node(4, "", NodeState.LOST, Optional.of("lost"), new DataNodeReport(NOW, "ok", 0));
 
         assertThat(bad(nodes()))
                 .extracting(Finding::severity, Finding::value)
@@ -320,7 +320,7 @@ class ClusterChecksTest {
     void suggestsCheckingSecretIfNodeRejectsRequest() throws Exception {
         metadata.copies = 1;
         healthy(1, "");
-        nodes.add(new NodeAnswer.Node(
+        nodes.add(new DataNodeReport.Node(
                 info(2, "", NodeState.ACTIVE),
                 Optional.of("no answer"),
                 () -> CompletableFuture.failedStage(new FlareException(Fault.ACCESS_DENIED, "401 TOKEN_REFUSED")),
@@ -333,7 +333,7 @@ class ClusterChecksTest {
     void reportsDiskStateOfNode(String disk, Severity severity) throws Exception {
         metadata.copies = 1;
         healthy(1, "");
-        node(2, "", NodeState.ACTIVE, Optional.empty(), new NodeAnswer(NOW, disk, 0));
+        node(2, "", NodeState.ACTIVE, Optional.empty(), new DataNodeReport(NOW, disk, 0));
 
         assertThat(nodes().get(3).severity()).isEqualTo(severity);
     }
@@ -342,12 +342,12 @@ class ClusterChecksTest {
     void suggestsRemedyForFailedDisk() throws Exception {
         metadata.copies = 1;
         healthy(1, "");
-        node(2, "", NodeState.ACTIVE, Optional.of("its disk failed"), new NodeAnswer(NOW, "failed", 0));
+        node(2, "", NodeState.ACTIVE, Optional.of("its disk failed"), new DataNodeReport(NOW, "failed", 0));
         assertThat(onlyBad(nodes()).wayOut())
                 .contains(
                         "'flare node drain 2'; when it has no copies left, run 'flare node lost 2', then 'flare node remove 2'");
         nodes.remove(1);
-        node(2, "", NodeState.DRAINING, Optional.of("its disk failed"), new NodeAnswer(NOW, "failed", 0));
+        node(2, "", NodeState.DRAINING, Optional.of("its disk failed"), new DataNodeReport(NOW, "failed", 0));
         assertThat(onlyBad(nodes()).wayOut())
                 .startsWith(
                         "Its copies are being recreated on other nodes; when it has no copies left, run 'flare node lost 2'");
@@ -357,7 +357,7 @@ class ClusterChecksTest {
     @CsvSource({"0, OK", "-4999, OK", "5001, WARN", "-900001, FAIL"})
     void reportsClockSkewOfNode(long offsetMillis, Severity severity) throws Exception {
         metadata.copies = 1;
-        node(1, "", NodeState.ACTIVE, Optional.empty(), new NodeAnswer(NOW + offsetMillis, "ok", 0));
+        node(1, "", NodeState.ACTIVE, Optional.empty(), new DataNodeReport(NOW + offsetMillis, "ok", 0));
 
         Finding finding = nodes().get(2);
 
@@ -370,10 +370,10 @@ class ClusterChecksTest {
     void reportsFsyncLatencyOfRemoteNode(String fileSystem, long millis, Severity severity) throws Exception {
         metadata.copies = 1;
         SyncTimes times = new SyncTimes(millis * 1_000_000, millis * 2_000_000, 50, fileSystem);
-        nodes.add(new NodeAnswer.Node(
+        nodes.add(new DataNodeReport.Node(
                 info(1, "", NodeState.ACTIVE),
                 Optional.empty(),
-                () -> CompletableFuture.completedStage(new NodeAnswer(NOW, "ok", 0)),
+                () -> CompletableFuture.completedStage(new DataNodeReport(NOW, "ok", 0)),
                 Optional.of(() -> CompletableFuture.completedStage(times))));
 
         Finding finding = nodes().get(3);
@@ -386,10 +386,10 @@ class ClusterChecksTest {
     @Test
     void warnsIfRemoteNodeCannotMeasureFsync() throws Exception {
         metadata.copies = 1;
-        nodes.add(new NodeAnswer.Node(
+        nodes.add(new DataNodeReport.Node(
                 info(1, "", NodeState.ACTIVE),
                 Optional.empty(),
-                () -> CompletableFuture.completedStage(new NodeAnswer(NOW, "ok", 0)),
+                () -> CompletableFuture.completedStage(new DataNodeReport(NOW, "ok", 0)),
                 Optional.of(() -> CompletableFuture.failedStage(new IllegalStateException("no such route")))));
 
         assertThat(onlyBad(nodes()).value()).isEqualTo("not measured: no such route");
@@ -398,7 +398,7 @@ class ClusterChecksTest {
     @Test
     void warnsOfQuarantinedCopies() throws Exception {
         metadata.copies = 1;
-        node(1, "", NodeState.ACTIVE, Optional.empty(), new NodeAnswer(NOW, "ok", 3));
+        node(1, "", NodeState.ACTIVE, Optional.empty(), new DataNodeReport(NOW, "ok", 3));
         assertThat(onlyBad(nodes()).value()).isEqualTo("3 corrupt copies are quarantined");
     }
 }

@@ -72,7 +72,7 @@ abstract class AdminPortFixture {
     }
 
     AdminPort port(AdminAccess access) {
-        return new AdminPort(kit.system(), access, process(users), doctor, scrape());
+        return new AdminPort(kit.system(), access, process(users), doctor, exporter());
     }
 
     ApiProcess process(UserAdministration userAdministration) {
@@ -96,7 +96,7 @@ abstract class AdminPortFixture {
         return CompletableFuture.failedStage(new UnsupportedOperationException("no object to locate: " + question));
     }
 
-    MetricsExporter scrape() {
+    MetricsExporter exporter() {
         return new MetricsExporter(
                 metrics(),
                 2,

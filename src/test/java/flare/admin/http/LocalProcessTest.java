@@ -21,7 +21,7 @@ class LocalProcessTest extends AdminPortFixture {
                 LOOPBACK,
                 LocalProcess.dataOnly(() -> CompletableFuture.completedStage(List.of("data-1: its disk failed"))),
                 doctor,
-                scrape());
+                exporter());
 
         HttpResponse ready = await(port.handle(HttpRequest.GET("/health/ready")));
         HttpResponse reclaim = await(port.handle(HttpRequest.POST("/admin/reclaim")));
@@ -34,7 +34,11 @@ class LocalProcessTest extends AdminPortFixture {
     @Test
     void reportsCurrentStartupStep() {
         AdminPort port = new AdminPort(
-                kit.system(), LOOPBACK, LocalProcess.starting(() -> "waits for the other founders"), doctor, scrape());
+                kit.system(),
+                LOOPBACK,
+                LocalProcess.starting(() -> "waits for the other founders"),
+                doctor,
+                exporter());
 
         HttpResponse ready = await(port.handle(HttpRequest.GET("/health/ready")));
         HttpResponse status = await(port.handle(HttpRequest.GET("/admin/status")));
@@ -60,7 +64,7 @@ class LocalProcessTest extends AdminPortFixture {
                 LOOPBACK,
                 LocalProcess.dataOnly(() -> CompletableFuture.completedStage(List.copyOf(reasons))),
                 doctor,
-                scrape());
+                exporter());
         JsonNode healthy = json(await(port.handle(HttpRequest.GET("/admin/status"))));
         reasons.add("data-1: its disk failed");
         JsonNode failing = json(await(port.handle(HttpRequest.GET("/admin/status"))));

@@ -57,7 +57,7 @@ class MetricsExporterTest extends AdminPortFixture {
                 LOOPBACK,
                 LocalProcess.dataOnly(() -> CompletableFuture.completedStage(List.of())),
                 doctor,
-                scrape());
+                exporter());
 
         String scraped = text(await(port.handle(HttpRequest.GET("/metrics"))));
 

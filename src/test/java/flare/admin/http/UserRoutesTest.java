@@ -30,7 +30,7 @@ class UserRoutesTest extends AdminPortFixture {
     private final Settings settings =
             Settings.load("flare.s3 { root-access-key = ROOT, root-secret-key = rootsecret }");
     private final AdminPort port = new AdminPort(
-            kit.system(), LOOPBACK, process(new UserAdministration(users, settings.s3())), doctor, scrape());
+            kit.system(), LOOPBACK, process(new UserAdministration(users, settings.s3())), doctor, exporter());
     private int status;
 
     private JsonNode send(String method, String path, String body) throws Exception {
@@ -62,9 +62,9 @@ class UserRoutesTest extends AdminPortFixture {
         return send("PUT", "/admin/users/" + name, fields);
     }
 
-    private String refused(int expected, JsonNode answer) {
-        assertThat(status).as("%s", answer).isEqualTo(expected);
-        return answer.path("error").asText();
+    private String errorOf(int expected, JsonNode response) {
+        assertThat(status).as("%s", response).isEqualTo(expected);
+        return response.path("error").asText();
     }
 
     @Test
@@ -83,7 +83,7 @@ class UserRoutesTest extends AdminPortFixture {
         assertThat(send("DELETE", "/admin/users/anna", "").toString())
                 .contains("anna")
                 .doesNotContain(secret);
-        assertThat(refused(404, send("GET", "/admin/users/anna", ""))).isEqualTo("User 'anna' does not exist");
+        assertThat(errorOf(404, send("GET", "/admin/users/anna", ""))).isEqualTo("User 'anna' does not exist");
     }
 
     @Test
@@ -115,9 +115,9 @@ class UserRoutesTest extends AdminPortFixture {
                 "{'secretKey':['a secret of anna']} | The request body must be a JSON object with only these optional string fields: id, displayName, email,",
                 "{'email':' '} | Invalid email address ' '",
             })
-    void rejectsInvalidUser(String body, String saying) throws Exception {
-        assertThat(refused(400, add("anna", body.replace('\'', '"'))))
-                .startsWith(saying)
+    void rejectsInvalidUser(String body, String message) throws Exception {
+        assertThat(errorOf(400, add("anna", body.replace('\'', '"'))))
+                .startsWith(message)
                 .doesNotContain(SECRET);
         assertThat(users.find(new UserName("anna")).toCompletableFuture().join())
                 .isEmpty();
@@ -125,16 +125,16 @@ class UserRoutesTest extends AdminPortFixture {
 
     @Test
     void rejectsRootIdAndRootAccessKey() throws Exception {
-        assertThat(refused(400, add("anna", "{\"id\":\"" + settings.s3().rootId() + "\"}")))
+        assertThat(errorOf(400, add("anna", "{\"id\":\"" + settings.s3().rootId() + "\"}")))
                 .contains("belongs to the root account");
-        assertThat(refused(409, add("anna", "{\"accessKey\":\"ROOT\",\"secretKey\":\"" + SECRET + "\"}")))
+        assertThat(errorOf(409, add("anna", "{\"accessKey\":\"ROOT\",\"secretKey\":\"" + SECRET + "\"}")))
                 .contains("Access key ROOT belongs to the root account");
     }
 
     @Test
     void rejectsDuplicateName() throws Exception {
         add("anna", "{}");
-        assertThat(refused(409, add("anna", "{}"))).isNotEmpty();
+        assertThat(errorOf(409, add("anna", "{}"))).isNotEmpty();
     }
 
     @Test
@@ -147,7 +147,7 @@ class UserRoutesTest extends AdminPortFixture {
         assertThat(isEnabled("A1", send("PUT", "/admin/users/anna/keys/A1/enable", "")))
                 .isTrue();
         assertThat(send("DELETE", "/admin/users/anna/keys/A1", "").path("keys")).hasSize(1);
-        assertThat(refused(404, send("DELETE", "/admin/users/anna/keys/A1", "")))
+        assertThat(errorOf(404, send("DELETE", "/admin/users/anna/keys/A1", "")))
                 .isNotEmpty();
     }
 
@@ -171,7 +171,7 @@ class UserRoutesTest extends AdminPortFixture {
                 .contains("admin:*");
         assertThat(send("PUT", "/admin/users/anna/policies/readwrite", "").has("warnings"))
                 .isFalse();
-        assertThat(refused(400, send("PUT", "/admin/users/anna/policies/minio", policy.replace("Allow", "Deny"))))
+        assertThat(errorOf(400, send("PUT", "/admin/users/anna/policies/minio", policy.replace("Allow", "Deny"))))
                 .contains("'admin:*' in a Deny");
     }
 
@@ -192,11 +192,11 @@ class UserRoutesTest extends AdminPortFixture {
                 .contains("s3:*");
         assertThat(send("DELETE", "/admin/users/anna/policies/photos", "").path("policies"))
                 .hasSize(1);
-        assertThat(refused(404, send("GET", "/admin/users/anna/policies/photos", "")))
+        assertThat(errorOf(404, send("GET", "/admin/users/anna/policies/photos", "")))
                 .isEqualTo("User 'anna' has no policy 'photos'");
-        assertThat(refused(400, send("PUT", "/admin/users/anna/policies/photos", "[]")))
+        assertThat(errorOf(400, send("PUT", "/admin/users/anna/policies/photos", "[]")))
                 .contains("photos");
-        assertThat(refused(400, send("PUT", "/admin/users/anna/policies/nonesuch", "")))
+        assertThat(errorOf(400, send("PUT", "/admin/users/anna/policies/nonesuch", "")))
                 .contains("Unknown built-in policy 'nonesuch'", "readwrite");
     }
 
@@ -205,13 +205,13 @@ class UserRoutesTest extends AdminPortFixture {
         add("anna", "{}");
         HttpRequest plain = HttpRequest.POST("/admin/users/anna/keys")
                 .withEntity(HttpEntities.create(ContentTypes.TEXT_PLAIN_UTF8, "{}"));
-        assertThat(refused(400, send(plain))).contains("Content-Type: application/json");
-        assertThat(refused(405, send("POST", "/admin/users/anna", "{}"))).contains("GET, PUT, DELETE");
-        assertThat(refused(405, send("POST", "/admin/users", "{}"))).contains("GET");
-        assertThat(refused(405, send("GET", "/admin/users/anna/disable", ""))).contains("PUT");
-        assertThat(refused(404, send("GET", "/admin/users/anna/photos", ""))).contains("no such path");
-        assertThat(refused(400, send("GET", "/admin/users/anna%20b", ""))).contains("user name");
-        assertThat(refused(400, send("PUT", "/admin/users/bob", "{\"email\":\"" + "x".repeat(70_000) + "\"}")))
+        assertThat(errorOf(400, send(plain))).contains("Content-Type: application/json");
+        assertThat(errorOf(405, send("POST", "/admin/users/anna", "{}"))).contains("GET, PUT, DELETE");
+        assertThat(errorOf(405, send("POST", "/admin/users", "{}"))).contains("GET");
+        assertThat(errorOf(405, send("GET", "/admin/users/anna/disable", ""))).contains("PUT");
+        assertThat(errorOf(404, send("GET", "/admin/users/anna/photos", ""))).contains("no such path");
+        assertThat(errorOf(400, send("GET", "/admin/users/anna%20b", ""))).contains("user name");
+        assertThat(errorOf(400, send("PUT", "/admin/users/bob", "{\"email\":\"" + "x".repeat(70_000) + "\"}")))
                 .contains("longer than");
     }
 

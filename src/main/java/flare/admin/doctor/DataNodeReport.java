@@ -12,7 +12,7 @@ import java.util.function.Supplier;
  * @param disk ok, filling, full, failed, or {@link #PACKS_NOT_READY}
  * @param quarantined the number of corrupt copies that the node has quarantined
  */
-public record NodeAnswer(long clockMillis, String disk, long quarantined) {
+public record DataNodeReport(long clockMillis, String disk, long quarantined) {
 
     /** The disk's free space is less than twice its reserve. */
     public static final String FILLING = "filling";
@@ -29,6 +29,6 @@ public record NodeAnswer(long clockMillis, String disk, long quarantined) {
     public record Node(
             NodeInfo info,
             Optional<String> unusable,
-            Supplier<CompletionStage<NodeAnswer>> health,
+            Supplier<CompletionStage<DataNodeReport>> health,
             Optional<Supplier<CompletionStage<SyncTimes>>> measure) {}
 }

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-class MetadataTimeTest {
+class MetadataAdministrationTest {
 
     private static final Instant RIGHT = Instant.parse("2026-12-26T07:00:00Z");
     private static final Instant AHEAD = RIGHT.plus(Duration.ofDays(400));
