@@ -69,8 +69,7 @@ public sealed interface Query<R> {
     /** Lists the space used by each bucket, in name order. */
     record ListBucketSpace(String after, int limit) implements Query<BucketSpacePage> {}
 
-    // ---- buckets and objects
-    // ------------------------------------------------------------------------------------------
+    // ---- buckets and objects ----------------------------------------------------------------------------------------
 
     /** Returns the id of the bucket, or empty if it does not exist. */
     record FindBucket(BucketName name) implements Query<Optional<BucketId>> {}

@@ -35,13 +35,7 @@ final class FsckAges {
                 found += bucket.getAged() ? bucket(bucket) : 0;
             }
         }
-        long all = 0;
-        try (RowScan scan = rows.scan(Family.AGE, Keys.FIRST, Keys.LAST)) {
-            while (scan.next()) {
-                all++;
-            }
-        }
-        findings.compare("age index rows", all, found);
+        findings.compare("age index rows", rows.count(Family.AGE), found);
     }
 
     /** Checks one bucket and returns the number of its index rows. */

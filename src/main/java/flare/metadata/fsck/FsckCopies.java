@@ -316,7 +316,7 @@ final class FsckCopies {
                 counters.getRepairs(),
                 repairs,
                 batch -> batch.counters().setRepairs(repairs));
-        findings.compare("length of the dead blob queue", count(Family.DEAD), dead);
+        findings.compare("length of the dead blob queue", rows.count(Family.DEAD), dead);
         findings.compare(
                 "dead blobs",
                 counters.getDeadBlobs(),
@@ -343,15 +343,5 @@ final class FsckCopies {
                             + " copies, but is queued for repair as having " + queuedCopies,
                     batch -> batch.delete(Family.REPAIR, key));
         }
-    }
-
-    private long count(Family family) {
-        long count = 0;
-        try (RowScan scan = rows.scan(family, Keys.FIRST, Keys.LAST)) {
-            while (scan.next()) {
-                count++;
-            }
-        }
-        return count;
     }
 }

@@ -62,12 +62,12 @@ final class FsckVersions {
                 counters.getObjects(),
                 inBuckets,
                 batch -> batch.counters().setObjects(inBuckets));
-        findings.compare("object rows", count(Family.OBJECT), objects);
-        findings.compare("noncurrent version rows", count(Family.VERSION), versions);
-        findings.compare("bucket name rows", count(Family.BUCKET_NAME), buckets);
-        findings.compare("content rows", count(Family.EXTENTS), contents);
-        findings.compare("null version index rows", count(Family.NULL_VERSION), nullVersions);
-        long users = count(Family.USER);
+        findings.compare("object rows", rows.count(Family.OBJECT), objects);
+        findings.compare("noncurrent version rows", rows.count(Family.VERSION), versions);
+        findings.compare("bucket name rows", rows.count(Family.BUCKET_NAME), buckets);
+        findings.compare("content rows", rows.count(Family.EXTENTS), contents);
+        findings.compare("null version index rows", rows.count(Family.NULL_VERSION), nullVersions);
+        long users = rows.count(Family.USER);
         findings.compare(
                 "users", counters.getUsers(), users, batch -> batch.counters().setUsers(users));
         openUploads();
@@ -277,7 +277,7 @@ final class FsckVersions {
                 }
             }
         }
-        findings.compare("open uploads", count(Family.UPLOAD), open);
+        findings.compare("open uploads", rows.count(Family.UPLOAD), open);
     }
 
     /** Checks that every part belongs to an open upload, and returns the total size of all parts. */
@@ -303,15 +303,5 @@ final class FsckVersions {
         return row != null
                 && !EntryBatch.parse(Family.UPLOAD_ID, row, UploadIdRow.parser())
                         .hasCompleted();
-    }
-
-    private long count(Family family) {
-        long count = 0;
-        try (RowScan scan = rows.scan(family, Keys.FIRST, Keys.LAST)) {
-            while (scan.next()) {
-                count++;
-            }
-        }
-        return count;
     }
 }

@@ -80,11 +80,6 @@ public final class EntryBatch implements RowReader, AutoCloseable {
         }
     }
 
-    private <T> @Nullable T read(Family family, byte[] key, Parser<T> parser) {
-        byte[] row = get(family, key);
-        return row == null ? null : parse(family, row, parser);
-    }
-
     public static <T> T parse(Family family, byte[] row, Parser<T> parser) {
         try {
             return parser.parseFrom(row);

@@ -1,5 +1,6 @@
 package flare.metadata.rows;
 
+import com.google.protobuf.Parser;
 import org.jspecify.annotations.Nullable;
 
 /** A consistent view of the rows: either a snapshot, or the store with the writes of the entry being applied. */
@@ -9,4 +10,21 @@ public interface RowReader {
 
     /** Scans the rows from {@code from} (inclusive) to {@code to} (exclusive) in key order. */
     RowScan scan(Family family, byte[] from, byte[] to);
+
+    /** Returns the decoded row, or null if it does not exist. */
+    default <T> @Nullable T read(Family family, byte[] key, Parser<T> parser) {
+        byte[] row = get(family, key);
+        return row == null ? null : EntryBatch.parse(family, row, parser);
+    }
+
+    /** Counts all rows of a family by scanning it. */
+    default long count(Family family) {
+        long count = 0;
+        try (RowScan scan = scan(family, Keys.FIRST, Keys.LAST)) {
+            while (scan.next()) {
+                count++;
+            }
+        }
+        return count;
+    }
 }

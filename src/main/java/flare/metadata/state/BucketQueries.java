@@ -2,7 +2,6 @@ package flare.metadata.state;
 
 import flare.metadata.Query;
 import flare.metadata.codec.LockCodec;
-import flare.metadata.rows.EntryBatch;
 import flare.metadata.rows.Family;
 import flare.metadata.rows.Keys;
 import flare.metadata.rows.RowReader;
@@ -91,8 +90,7 @@ final class BucketQueries {
 
     @Nullable
     BucketRow row(BucketId id) {
-        byte[] row = rows.get(Family.BUCKET, Keys.bucket(id));
-        return row == null ? null : EntryBatch.parse(Family.BUCKET, row, BucketRow.parser());
+        return rows.read(Family.BUCKET, Keys.bucket(id), BucketRow.parser());
     }
 
     private BucketInfo info(BucketRow row, boolean withDocuments) {

@@ -340,8 +340,7 @@ final class ClusterCommands {
 
     @Nullable
     NodeRow find(NodeId id) {
-        byte[] row = batch.get(Family.NODE, Keys.node(id));
-        return row == null ? null : EntryBatch.parse(Family.NODE, row, NodeRow.parser());
+        return batch.read(Family.NODE, Keys.node(id), NodeRow.parser());
     }
 
     /** Returns true if the node exists and was not removed, so that rows may refer to it. */

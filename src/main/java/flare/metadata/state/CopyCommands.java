@@ -166,7 +166,7 @@ final class CopyCommands {
     Command.Done clearFreed(Command.ClearFreed clear) {
         for (Command.FreedCopy copy : clear.copies()) {
             byte[] key = Keys.copy(copy.node(), copy.chunk());
-            CopyRow row = copyRow(Family.FREED, key);
+            CopyRow row = batch.read(Family.FREED, key, CopyRow.parser());
             if (row != null && row.getIndex() == copy.index()) {
                 batch.delete(Family.FREED, key);
                 batch.counters().setFreed(batch.counters().getFreed() - 1);
@@ -332,8 +332,7 @@ final class CopyCommands {
 
     @Nullable
     BlobRow blob(BlobId id) {
-        byte[] row = batch.get(Family.BLOB, Keys.blob(id));
-        return row == null ? null : EntryBatch.parse(Family.BLOB, row, BlobRow.parser());
+        return batch.read(Family.BLOB, Keys.blob(id), BlobRow.parser());
     }
 
     private BlobRow liveBlob(ChunkId chunk) {
@@ -354,17 +353,12 @@ final class CopyCommands {
 
     private byte[] pending(NodeId node, ChunkId chunk, long index) {
         byte[] key = Keys.copy(node, chunk);
-        CopyRow row = copyRow(Family.PENDING, key);
+        CopyRow row = batch.read(Family.PENDING, key, CopyRow.parser());
         ApplyContext.require(
                 row != null && row.getIndex() == index,
                 Fault.CONFLICT,
                 () -> "no copy of chunk " + chunk + " on node " + node + " is pending with index " + index);
         return key;
-    }
-
-    private @Nullable CopyRow copyRow(Family family, byte[] key) {
-        byte[] row = batch.get(family, key);
-        return row == null ? null : EntryBatch.parse(family, row, CopyRow.parser());
     }
 
     /** Returns the chunk's length, or 0 if the chunk has no row and its length is therefore unknown. */

@@ -26,7 +26,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import org.jspecify.annotations.Nullable;
 
 /** Runs queries about chunks and their copies on one snapshot. The cost of each is proportional to its result. */
 final class CopyQueries {
@@ -195,7 +194,6 @@ final class CopyQueries {
     }
 
     private Optional<SessionRow> session(long id) {
-        byte @Nullable [] row = rows.get(Family.SESSION, Keys.number(id));
-        return row == null ? Optional.empty() : Optional.of(EntryBatch.parse(Family.SESSION, row, SessionRow.parser()));
+        return Optional.ofNullable(rows.read(Family.SESSION, Keys.number(id), SessionRow.parser()));
     }
 }

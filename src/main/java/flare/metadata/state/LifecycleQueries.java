@@ -75,8 +75,7 @@ public final class LifecycleQueries {
     }
 
     private @Nullable BucketRow bucket(BucketId id) {
-        byte[] row = rows.get(Family.BUCKET, Keys.bucket(id));
-        return row == null ? null : EntryBatch.parse(Family.BUCKET, row, BucketRow.parser());
+        return rows.read(Family.BUCKET, Keys.bucket(id), BucketRow.parser());
     }
 
     /** Returns the last midnight for which the bucket's rules were applied. */

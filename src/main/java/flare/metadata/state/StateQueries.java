@@ -1,6 +1,5 @@
 package flare.metadata.state;
 
-import com.google.protobuf.Parser;
 import flare.metadata.ClusterState;
 import flare.metadata.Extent;
 import flare.metadata.Query;
@@ -44,7 +43,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
-import org.jspecify.annotations.Nullable;
 
 /** Dispatches queries to their handlers on one snapshot. Contains the handlers for objects and the cluster. */
 final class StateQueries {
@@ -116,13 +114,8 @@ final class StateQueries {
     }
 
     private Optional<ClusterState> cluster() {
-        return Optional.ofNullable(read(Family.META, Keys.CLUSTER, ClusterValue.parser()))
+        return Optional.ofNullable(rows.read(Family.META, Keys.CLUSTER, ClusterValue.parser()))
                 .map(ValueCodec::decode);
-    }
-
-    private <T> @Nullable T read(Family family, byte[] key, Parser<T> parser) {
-        byte[] row = rows.get(family, key);
-        return row == null ? null : EntryBatch.parse(family, row, parser);
     }
 
     private BucketRow bucket(BucketId id) {
@@ -152,12 +145,12 @@ final class StateQueries {
     }
 
     private Query.OpenedObject open(Query.OpenObject open) {
-        SessionRow session = read(Family.SESSION, Keys.number(open.session()), SessionRow.parser());
+        SessionRow session = rows.read(Family.SESSION, Keys.number(open.session()), SessionRow.parser());
         if (session == null || session.getClosed()) {
             throw SessionCommands.notLive(open.session());
         }
         ObjectInfo info = object(open.bucket(), open.key(), open.version());
-        PositionRow position = read(Family.META, Keys.POSITION, PositionRow.parser());
+        PositionRow position = rows.read(Family.META, Keys.POSITION, PositionRow.parser());
         ExtentsRow extents = extents(info);
         return new Query.OpenedObject(
                 info,
@@ -180,7 +173,7 @@ final class StateQueries {
     }
 
     private ExtentsRow extents(ObjectInfo info) {
-        ExtentsRow extents = read(Family.EXTENTS, Keys.number(info.version()), ExtentsRow.parser());
+        ExtentsRow extents = rows.read(Family.EXTENTS, Keys.number(info.version()), ExtentsRow.parser());
         if (extents == null) {
             throw new IllegalStateException("Version " + info.version() + " of " + info.key() + " has no extents");
         }
@@ -206,11 +199,11 @@ final class StateQueries {
     /** Starts with point reads, because most objects have a single chunk and then need no iterator. */
     private List<ChunkRecord> firstChunks(BlobId blob) {
         ChunkId first = new ChunkId(blob, 0);
-        ChunkRow row = read(Family.CHUNK, Keys.chunk(first), ChunkRow.parser());
+        ChunkRow row = rows.read(Family.CHUNK, Keys.chunk(first), ChunkRow.parser());
         if (row == null) {
             throw new IllegalStateException("Chunk " + first + " has no row, although an object refers to it");
         }
-        if (read(Family.CHUNK, Keys.chunk(blob, 1), ChunkRow.parser()) == null) {
+        if (rows.read(Family.CHUNK, Keys.chunk(blob, 1), ChunkRow.parser()) == null) {
             return List.of(CopyQueries.record(first, row));
         }
         return copies.chunks(blob, 0, FIRST_CHUNKS);
@@ -222,7 +215,7 @@ final class StateQueries {
             while (scan.next()) {
                 NodeId id = Keys.nodeOf(scan.key());
                 NodeRow node = EntryBatch.parse(Family.NODE, scan.value(), NodeRow.parser());
-                UsageRow usage = read(Family.USAGE, scan.key(), UsageRow.parser());
+                UsageRow usage = rows.read(Family.USAGE, scan.key(), UsageRow.parser());
                 nodes.add(new Query.NodeUsage(
                         new NodeInfo(
                                 id,
@@ -242,7 +235,7 @@ final class StateQueries {
 
     private Query.Sessions sessions() {
         List<Query.SessionInfo> live = new ArrayList<>();
-        PositionRow position = read(Family.META, Keys.POSITION, PositionRow.parser());
+        PositionRow position = rows.read(Family.META, Keys.POSITION, PositionRow.parser());
         // No read mark is higher than this, and a session that is opened later starts reading here.
         long lowest = position == null ? 0 : position.getIndex() + 1;
         try (RowScan scan = rows.scan(Family.SESSION, Keys.FIRST, Keys.LAST)) {
@@ -266,14 +259,14 @@ final class StateQueries {
 
     private Query.WorkerState worker(String name) {
         CommandCheck.worker(name);
-        WorkerRow row = read(Family.META, Keys.worker(name), WorkerRow.parser());
+        WorkerRow row = rows.read(Family.META, Keys.worker(name), WorkerRow.parser());
         return row == null
                 ? new Query.WorkerState(WorkerCursor.NONE, 0, false)
                 : new Query.WorkerState(ValueCodec.decode(row.getCursor()), row.getStarted(), row.getPaused());
     }
 
     private Query.Counts counts() {
-        CountersRow row = read(Family.META, Keys.COUNTERS, CountersRow.parser());
+        CountersRow row = rows.read(Family.META, Keys.COUNTERS, CountersRow.parser());
         CountersRow counters = row == null ? CountersRow.getDefaultInstance() : row;
         return new Query.Counts(
                 counters.getObjects(),

@@ -47,8 +47,7 @@ public final class UploadRows {
 
     @Nullable
     UploadIdRow byId(UploadId id) {
-        byte[] row = rows.get(Family.UPLOAD_ID, Keys.number(id.number()));
-        return row == null ? null : EntryBatch.parse(Family.UPLOAD_ID, row, UploadIdRow.parser());
+        return rows.read(Family.UPLOAD_ID, Keys.number(id.number()), UploadIdRow.parser());
     }
 
     /** Returns the row of an open upload. Fails with NO_SUCH_UPLOAD if the upload is unknown or completed. */

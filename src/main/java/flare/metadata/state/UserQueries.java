@@ -2,7 +2,6 @@ package flare.metadata.state;
 
 import flare.metadata.Query;
 import flare.metadata.codec.UserCodec;
-import flare.metadata.rows.EntryBatch;
 import flare.metadata.rows.Family;
 import flare.metadata.rows.Keys;
 import flare.metadata.rows.RowReader;
@@ -108,8 +107,7 @@ final class UserQueries {
     }
 
     private @Nullable UserRow row(byte[] id) {
-        byte[] row = rows.get(Family.USER, id);
-        return row == null ? null : EntryBatch.parse(Family.USER, row, UserRow.parser());
+        return rows.read(Family.USER, id, UserRow.parser());
     }
 
     private static UserInfo info(UserRow row) {
