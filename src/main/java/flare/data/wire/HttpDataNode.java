@@ -103,13 +103,12 @@ final class HttpDataNode implements DataNode {
                 .toMat(
                         Sink.<ByteString>asPublisher(AsPublisher.WITHOUT_FANOUT).addAttributes(NO_SUBSCRIPTION_TIMEOUT),
                         Keep.both())
-                .mapMaterializedValue(
-                        running -> send(new NodeCall.Put(chunk), length, running.second(), running.first()));
+                .mapMaterializedValue(running -> send(NodeCall.put(chunk), length, running.second(), running.first()));
     }
 
     @Override
     public CompletionStage<CopyReceipt> put(ChunkId chunk, ByteString whole, Materializer unused) {
-        NodeCall call = new NodeCall.Put(chunk);
+        NodeCall call = NodeCall.put(chunk);
         HttpRequest request =
                 request(call).withEntity(HttpEntities.create(ContentTypes.APPLICATION_OCTET_STREAM, whole));
         return translateErrors(call, sendOnce(call, request, stallTimeout).thenApply(this::receipt));
@@ -117,7 +116,7 @@ final class HttpDataNode implements DataNode {
 
     /** Sends a PUT. An error response stops the upload immediately and cancels the sink's upstream. */
     private CompletionStage<CopyReceipt> send(
-            NodeCall.Put call, long length, Publisher<ByteString> bytes, UniqueKillSwitch stop) {
+            NodeCall call, long length, Publisher<ByteString> bytes, UniqueKillSwitch stop) {
         // The timeout before the publisher cannot see a stall once the last pieces are buffered, so add one here.
         Source<ByteString, NotUsed> source =
                 Source.fromPublisher(bytes).backpressureTimeout(stallTimeout).withAttributes(PIECES_AHEAD);
@@ -149,7 +148,7 @@ final class HttpDataNode implements DataNode {
 
     @Override
     public CompletionStage<CopyContent> get(ChunkId chunk, int firstBlock, int blocks) {
-        NodeCall.Get call = new NodeCall.Get(chunk, firstBlock, blocks);
+        NodeCall call = NodeCall.get(chunk);
         long from = (long) firstBlock * BlockCrcs.BLOCK_BYTES;
         long to = from + (long) blocks * BlockCrcs.BLOCK_BYTES;
         HttpRequest request = request(call).addHeader(RawHeader.create("Range", "bytes=" + from + "-" + (to - 1)));
@@ -187,14 +186,14 @@ final class HttpDataNode implements DataNode {
 
     @Override
     public CompletionStage<CopyReceipt> verify(ChunkId chunk) {
-        NodeCall call = new NodeCall.Verify(chunk);
+        NodeCall call = NodeCall.verify(chunk);
         return translateErrors(
                 call, sendWithRetry(call, request(call), stallTimeout).thenApply(this::receipt));
     }
 
     @Override
     public CompletionStage<Boolean> delete(ChunkId chunk, long freedIndex) {
-        NodeCall call = new NodeCall.Delete(chunk, freedIndex);
+        NodeCall call = NodeCall.delete(chunk, freedIndex);
         return translateErrors(
                 call, sendWithRetry(call, request(call), stallTimeout).handle((response, failure) -> {
                     if (failure != null) {
@@ -211,7 +210,7 @@ final class HttpDataNode implements DataNode {
 
     @Override
     public CompletionStage<CopyReceipt> pull(ChunkId chunk, PullRequest pull) {
-        NodeCall call = new NodeCall.Pull(chunk, pull);
+        NodeCall call = NodeCall.pull(chunk, pull);
         return translateErrors(
                 call,
                 sendOnce(call, request(call), stallTimeout.multipliedBy(PULL_STALLS))
@@ -220,7 +219,7 @@ final class HttpDataNode implements DataNode {
 
     @Override
     public CompletionStage<List<ChunkId>> inventory(Optional<ChunkId> after, int limit) {
-        NodeCall call = new NodeCall.Inventory(after, limit);
+        NodeCall call = NodeCall.inventory(after, limit);
         return translateErrors(
                 call,
                 sendWithRetry(call, request(call), stallTimeout)
@@ -230,7 +229,7 @@ final class HttpDataNode implements DataNode {
 
     @Override
     public CompletionStage<Done> emptyTrash() {
-        NodeCall call = new NodeCall.EmptyTrash();
+        NodeCall call = NodeCall.EMPTY_TRASH;
         return translateErrors(
                 call, sendWithRetry(call, request(call), stallTimeout).thenApply(response -> {
                     response.discardEntityBytes(system);
@@ -240,7 +239,7 @@ final class HttpDataNode implements DataNode {
 
     @Override
     public CompletionStage<SyncTimes> measureSyncs() {
-        NodeCall call = new NodeCall.MeasureSyncs();
+        NodeCall call = NodeCall.MEASURE_SYNCS;
         return translateErrors(
                 call,
                 sendWithRetry(call, request(call), stallTimeout)
@@ -251,7 +250,7 @@ final class HttpDataNode implements DataNode {
     /** Sends a token with the health check, so that a node with a different secret is not reported as healthy. */
     @Override
     public CompletionStage<NodeHealth> health() {
-        NodeCall call = new NodeCall.Health();
+        NodeCall call = NodeCall.HEALTH;
         return translateErrors(
                 call,
                 retryOnce(() -> signed(call, request(call)).thenCompose(this::requestHealth))
@@ -260,7 +259,7 @@ final class HttpDataNode implements DataNode {
 
     /** Requests the health without a token, because issuing a token requires the node's clock. */
     private CompletionStage<HealthResponse> identifiedHealth() {
-        return translateErrors(new NodeCall.Health(), unsignedHealth().thenApply(this::checkIdentity));
+        return translateErrors(NodeCall.HEALTH, unsignedHealth().thenApply(this::checkIdentity));
     }
 
     private HealthResponse checkIdentity(HealthResponse response) {
@@ -277,7 +276,7 @@ final class HttpDataNode implements DataNode {
     }
 
     private CompletionStage<HealthResponse> unsignedHealth() {
-        return retryOnce(() -> requestHealth(request(new NodeCall.Health())));
+        return retryOnce(() -> requestHealth(request(NodeCall.HEALTH)));
     }
 
     /** @param offsetMillis the node's monotonic clock minus the local one */
@@ -307,9 +306,8 @@ final class HttpDataNode implements DataNode {
 
     private CompletionStage<HttpResponse> sendOnce(NodeCall call, HttpRequest request, Duration timeout) {
         return signed(call, request)
-                .thenCompose(signed -> call instanceof NodeCall.Get
-                        ? connections.read(signed, timeout)
-                        : connections.call(signed, timeout))
+                .thenCompose(signed ->
+                        call.isChunkRead() ? connections.read(signed, timeout) : connections.call(signed, timeout))
                 .thenCompose(this::checkStatus);
     }
 

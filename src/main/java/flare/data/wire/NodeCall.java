@@ -6,142 +6,47 @@ import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 
-/** A request to a data node, with its HTTP method and request target. */
-sealed interface NodeCall {
+/** The method and raw request target with which a client calls one of the {@link DataNodeRoutes}. */
+record NodeCall(String method, String target) {
 
-    /** The maximum number of chunk ids in one inventory page. */
-    int MAX_INVENTORY = 10_000;
+    static final NodeCall HEALTH = new NodeCall("GET", "/health");
+    static final NodeCall EMPTY_TRASH = new NodeCall("DELETE", "/trash");
+    static final NodeCall MEASURE_SYNCS = new NodeCall("POST", "/syncs");
 
-    String method();
-
-    /** Returns the path and query exactly as they appear in the request line. */
-    String target();
-
-    record Health() implements NodeCall {
-
-        static final String TARGET = "/health";
-
-        @Override
-        public String method() {
-            return "GET";
-        }
-
-        @Override
-        public String target() {
-            return TARGET;
-        }
+    static NodeCall put(ChunkId chunk) {
+        return new NodeCall("PUT", path(chunk));
     }
 
-    record Inventory(Optional<ChunkId> after, int limit) implements NodeCall {
-
-        @Override
-        public String method() {
-            return "GET";
-        }
-
-        @Override
-        public String target() {
-            return "/chunks?"
-                    + after.map(id -> "after=" + encode(id.toString()) + "&").orElse("") + "limit=" + limit;
-        }
+    static NodeCall get(ChunkId chunk) {
+        return new NodeCall("GET", path(chunk));
     }
 
-    record EmptyTrash() implements NodeCall {
-
-        static final String TARGET = "/trash";
-
-        @Override
-        public String method() {
-            return "DELETE";
-        }
-
-        @Override
-        public String target() {
-            return TARGET;
-        }
+    static NodeCall verify(ChunkId chunk) {
+        return new NodeCall("HEAD", path(chunk));
     }
 
-    record MeasureSyncs() implements NodeCall {
-
-        static final String TARGET = "/syncs";
-
-        @Override
-        public String method() {
-            return "POST";
-        }
-
-        @Override
-        public String target() {
-            return TARGET;
-        }
+    static NodeCall delete(ChunkId chunk, long freedIndex) {
+        return new NodeCall("DELETE", path(chunk) + "?freed=" + freedIndex);
     }
 
-    record Put(ChunkId chunk) implements NodeCall {
-
-        @Override
-        public String method() {
-            return "PUT";
-        }
-
-        @Override
-        public String target() {
-            return path(chunk);
-        }
+    static NodeCall pull(ChunkId chunk, PullRequest request) {
+        return new NodeCall(
+                "POST",
+                path(chunk) + "/pull?from=" + request.sourceUuid() + "&url="
+                        + encode(request.sourceUrl().toString()) + "&length=" + request.length() + "&crc32c="
+                        + String.format("%08x", request.crc32c()) + "&generation=" + request.generation());
     }
 
-    /** A read of whole blocks. The block range is sent in the Range header. */
-    record Get(ChunkId chunk, int firstBlock, int blocks) implements NodeCall {
-
-        @Override
-        public String method() {
-            return "GET";
-        }
-
-        @Override
-        public String target() {
-            return path(chunk);
-        }
+    static NodeCall inventory(Optional<ChunkId> after, int limit) {
+        return new NodeCall(
+                "GET",
+                "/chunks?"
+                        + after.map(id -> "after=" + encode(id.toString()) + "&")
+                                .orElse("") + "limit=" + limit);
     }
 
-    record Verify(ChunkId chunk) implements NodeCall {
-
-        @Override
-        public String method() {
-            return "HEAD";
-        }
-
-        @Override
-        public String target() {
-            return path(chunk);
-        }
-    }
-
-    record Delete(ChunkId chunk, long freedIndex) implements NodeCall {
-
-        @Override
-        public String method() {
-            return "DELETE";
-        }
-
-        @Override
-        public String target() {
-            return path(chunk) + "?freed=" + freedIndex;
-        }
-    }
-
-    record Pull(ChunkId chunk, PullRequest request) implements NodeCall {
-
-        @Override
-        public String method() {
-            return "POST";
-        }
-
-        @Override
-        public String target() {
-            return path(chunk) + "/pull?from=" + request.sourceUuid() + "&url="
-                    + encode(request.sourceUrl().toString()) + "&length=" + request.length() + "&crc32c="
-                    + String.format("%08x", request.crc32c()) + "&generation=" + request.generation();
-        }
+    boolean isChunkRead() {
+        return method.equals("GET") && target.startsWith("/chunks/");
     }
 
     private static String path(ChunkId chunk) {

@@ -30,6 +30,7 @@ import org.apache.pekko.util.ByteString;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Sends invalid requests to a data node's server over a raw socket. */
@@ -38,14 +39,14 @@ class DataNodeServerTest {
     private static final ChunkId CHUNK = new ChunkId(new BlobId(5, 9), 2);
     private static final String PATH = "/chunks/" + CHUNK;
     private static final List<NodeCall> CALLS = List.of(
-            new NodeCall.Put(CHUNK),
-            new NodeCall.Get(CHUNK, 0, 1),
-            new NodeCall.Verify(CHUNK),
-            new NodeCall.Delete(CHUNK, 9),
-            new NodeCall.Inventory(Optional.of(CHUNK), 10),
-            new NodeCall.EmptyTrash(),
-            new NodeCall.MeasureSyncs(),
-            new NodeCall.Pull(
+            NodeCall.put(CHUNK),
+            NodeCall.get(CHUNK),
+            NodeCall.verify(CHUNK),
+            NodeCall.delete(CHUNK, 9),
+            NodeCall.inventory(Optional.of(CHUNK), 10),
+            NodeCall.EMPTY_TRASH,
+            NodeCall.MEASURE_SYNCS,
+            NodeCall.pull(
                     CHUNK, new PullRequest(new UUID(1, 1), URI.create("http://127.0.0.1:9001"), 77, 0x80000001, 12)));
 
     private final NodePort port = new NodePort();
@@ -81,7 +82,7 @@ class DataNodeServerTest {
         AtomicLong nanos = new AtomicLong();
         port.startAgain(new SteadyClock(wall, nanos::get));
         port.fake.copies.put(CHUNK, new FakeDataNode.Copy(ByteString.fromString("hello"), 0));
-        NodeCall call = new NodeCall.Verify(CHUNK);
+        NodeCall call = NodeCall.verify(CHUNK);
         long life = port.settings.tokenTtl().toMillis();
         String captured = NodeToken.issue(
                 NodePort.SECRET,
@@ -262,6 +263,40 @@ class DataNodeServerTest {
                 .isEqualTo(405);
         assertThat(status(exchange("GET", "/nothing", port.token("GET", "/nothing"), "")))
                 .isEqualTo(404);
+    }
+
+    /** Nodes of different versions call each other, so these errors must not change. */
+    @ParameterizedTest
+    @CsvSource({
+        "POST, /chunks/ID/0, METHOD_NOT_ALLOWED",
+        "GET, /chunks/ID/0/pull, METHOD_NOT_ALLOWED",
+        "GET, /chunks/x/pull, METHOD_NOT_ALLOWED",
+        "PUT, /chunks, METHOD_NOT_ALLOWED",
+        "HEAD, /health, METHOD_NOT_ALLOWED",
+        "GET, /trash, METHOD_NOT_ALLOWED",
+        "GET, /syncs, METHOD_NOT_ALLOWED",
+        "POST, /chunks/x/pull, MALFORMED",
+        "POST, /chunks/ID/0/pull, MALFORMED",
+        "GET, /chunks/pull, MALFORMED",
+        "PATCH, /chunks/x/0, MALFORMED",
+        "GET, /chunks/, MALFORMED",
+        "GET, /chunks/ID/%30, MALFORMED",
+        "GET, /chunks/x/../ID/0, MALFORMED",
+        "GET, /chunks/IDa/0, MALFORMED",
+        "GET, /health?x=1, MALFORMED",
+        "GET, /nothing?x, MALFORMED",
+        "GET, /chunksx, NO_SUCH_ROUTE",
+        "GET, /%68ealth, NO_SUCH_ROUTE",
+        "GET, /x/../health, NO_SUCH_ROUTE",
+        "GET, /health/, NO_SUCH_ROUTE",
+        "GET, http://x/health, NO_SUCH_ROUTE",
+    })
+    void routesByTheRawTargetWithStableErrors(String method, String template, NodeError error) throws IOException {
+        String target = template.replace("ID", CHUNK.blob().toString());
+        String response = exchange(method, target, port.token(method, target), "Content-Length: 0\r\n");
+        assertThat(status(response)).isEqualTo(error.status());
+        assertThat(response).contains(NodeWire.ERROR + ": " + error).doesNotContain("Allow:");
+        assertThat(port.fake.calls).hasValue(0);
     }
 
     /** A truncated or badly framed body must store no copy, and must not be parsed as a second request. */

@@ -26,23 +26,39 @@ public final class DataTargets {
     private static Target nodeCall() {
         DataNode.PullRequest order = new DataNode.PullRequest(NODE, URI.create("http://127.0.0.1:9000"), 100, 1, 2);
         List<String> seeds = List.of(
-                line(new NodeCall.Health()),
-                line(new NodeCall.EmptyTrash()),
-                line(new NodeCall.MeasureSyncs()),
-                line(new NodeCall.Inventory(Optional.of(CHUNK), 10)),
-                line(new NodeCall.Put(CHUNK)),
-                line(new NodeCall.Get(CHUNK, 0, 1)) + "\nbytes=65536-131071",
-                line(new NodeCall.Verify(CHUNK)),
-                line(new NodeCall.Delete(CHUNK, 5)),
-                line(new NodeCall.Pull(CHUNK, order)));
+                line(NodeCall.HEALTH),
+                line(NodeCall.EMPTY_TRASH),
+                line(NodeCall.MEASURE_SYNCS),
+                line(NodeCall.inventory(Optional.of(CHUNK), 10)),
+                line(NodeCall.put(CHUNK)),
+                line(NodeCall.get(CHUNK)) + "\nbytes=65536-131071",
+                line(NodeCall.verify(CHUNK)),
+                line(NodeCall.delete(CHUNK, 5)),
+                line(NodeCall.pull(CHUNK, order)));
         return Target.ofText("data-node-call", Set.of(NodeRequestException.class), seeds, text -> {
             String[] lines = text.split("\n", 2);
             String[] words = lines[0].split(" ", 2);
             Optional<String> range = lines.length > 1 ? Optional.of(lines[1]) : Optional.empty();
-            NodeCall call = NodeCallParser.parse(words[0], words.length < 2 ? "" : words[1], range);
-            Target.require(
-                    NodeCallParser.parse(call.method(), call.target(), range).equals(call),
-                    "a call is read as it was written: " + call);
+            range.ifPresent(NodeTarget.BlockRange::parse);
+            NodeTarget target = NodeTarget.parse(words.length < 2 ? "" : words[1]);
+            target.chunkId("after")
+                    .ifPresent(after -> Target.require(
+                            NodeTarget.parse(NodeCall.inventory(Optional.of(after), 1)
+                                            .target())
+                                    .chunkId("after")
+                                    .equals(Optional.of(after)),
+                            "a chunk id round-trips: " + after));
+            if (target.query().containsKey("freed")) {
+                Target.require(target.positive("freed") > 0, "a freed index is positive");
+            }
+            if (target.path().endsWith("/pull")) {
+                DataNode.PullRequest pull = target.pullRequest();
+                Target.require(
+                        NodeTarget.parse(NodeCall.pull(CHUNK, pull).target())
+                                .pullRequest()
+                                .equals(pull),
+                        "a pull request round-trips: " + pull);
+            }
         });
     }
 

@@ -121,7 +121,7 @@ public final class NodeHopBench {
     }
 
     private CompletionStage<?> putThroughPool(URI url, UUID uuid, ChunkId chunk) {
-        NodeCall call = new NodeCall.Put(chunk);
+        NodeCall call = NodeCall.put(chunk);
         String token = port.credentials(NodePort.SECRET, NodePort.CLUSTER)
                 .token(new NodeToken.Call(call.method(), call.target(), uuid), 0);
         return Http.get(port.system)
