@@ -25,7 +25,7 @@ final class SimulatedApis {
     static final int WANTED = 2;
     private static final int KEYS = 12;
 
-    /** A process: its session, uploads in flight by counter, readers and what it has to report. */
+    /** One API process: its session, uploads in flight, readers and pending reports. */
     private static final class Api {
         final long session;
         long counter;
@@ -98,7 +98,7 @@ final class SimulatedApis {
         BlobId blob = new BlobId(api.session, counter);
         List<ChunkRecord> chunks = Objects.requireNonNull(api.inFlight.remove(counter));
         if (random.nextInt(4) == 0) {
-            // What an abort names may be only part of what was written; the sweep finds the rest.
+            // An abort may report only some of the written copies. The sweep finds the rest.
             if (random.nextBoolean()) {
                 api.abandoned.add(new Command.NewContent.Blob(blob, WANTED, chunks));
             }
@@ -116,7 +116,7 @@ final class SimulatedApis {
         return "key-" + random.nextInt(KEYS);
     }
 
-    /** A copy that the write went on without: reported or not, and landing whenever it does. */
+    /** Adds a copy that the write did not wait for. It may or may not be reported, and may arrive at any time. */
     private void leaveOver(Api api, BlobId blob, List<ChunkRecord> chunks) {
         ChunkRecord chunk = chunks.get(0);
         MemoryNode node = world.nodes.get(random.nextInt(world.nodes.size()));
@@ -142,7 +142,7 @@ final class SimulatedApis {
     void openReader() {
         Api api = any();
         long pin = world.metadata.status().appliedIndex();
-        // Pinned before the question: an API process's own order.
+        // Pin before reading, as a real API process does.
         Reader pinned = new Reader(pin, new ArrayList<>());
         api.readers.add(pinned);
         meddling.interleave();
@@ -187,7 +187,7 @@ final class SimulatedApis {
         world.metadata.renew();
     }
 
-    /** Gone without a word: its session stays until it is expired. */
+    /** Crashes a process. Its session remains until it expires. */
     void crashOne() {
         if (random.nextInt(3) == 0) {
             all.remove(any());
@@ -195,13 +195,13 @@ final class SimulatedApis {
         }
     }
 
-    /** Ends what is under way: readers close, uploads are committed or aborted. */
+    /** Finishes all operations in flight: closes readers, and commits or aborts uploads. */
     void finish() {
         all.forEach(api -> api.readers.clear());
         all.forEach(api -> List.copyOf(api.inFlight.keySet()).forEach(counter -> settle(api, counter)));
     }
 
-    /** Those whose session lives. */
+    /** Returns the readers whose session is live. */
     List<Reader> readers() {
         List<Long> live = world.blockingMetadata.read(new Query.ListSessions()).live().stream()
                 .map(Query.SessionInfo::id)
