@@ -35,7 +35,7 @@ public final class WorkerActor extends AbstractBehavior<WorkerActor.Command> {
     }
 
     private record StepFinished(
-            @Nullable Step step, @Nullable Throwable failure, Stats tally) implements Command {}
+            @Nullable Step step, @Nullable Throwable failure, Stats stats) implements Command {}
 
     /** The rate limit for the bytes that steps move, and the backoff after a failed step. */
     public record Pace(long bytesPerSecond, Duration retry) {
@@ -122,25 +122,25 @@ public final class WorkerActor extends AbstractBehavior<WorkerActor.Command> {
     }
 
     private Behavior<Command> onStepFinished(StepFinished result) {
-        updateRate(result.tally);
+        updateRate(result.stats);
         Step step = result.step;
         failingSinceNanos =
                 step == null ? OptionalLong.of(failingSinceNanos.orElse(startedNanos)) : OptionalLong.empty();
         if (step == null) {
             logFailure(result.failure);
-            publish(State.FAILING, result.tally, String.valueOf(result.failure));
+            publish(State.FAILING, result.stats, String.valueOf(result.failure));
             scheduleStep(pace.retry());
         } else if (step instanceof Step.Busy busy) {
-            publish(State.BUSY, result.tally, result.tally.note());
+            publish(State.BUSY, result.stats, result.stats.note());
             scheduleStep(pace.delayAfter(busy, nanoTime.getAsLong() - startedNanos));
         } else if (step instanceof Step.Paced paced) {
-            publish(State.BUSY, result.tally, result.tally.note());
+            publish(State.BUSY, result.stats, result.stats.note());
             scheduleStep(paced.pause());
         } else if (step instanceof Step.Idle idle) {
-            publish(State.IDLE, result.tally, result.tally.note());
+            publish(State.IDLE, result.stats, result.stats.note());
             scheduleStep(idle.pause());
         } else {
-            publish(State.DONE, result.tally, result.tally.note());
+            publish(State.DONE, result.stats, result.stats.note());
         }
         return this;
     }

@@ -15,32 +15,32 @@ import java.util.concurrent.CompletionStage;
 final class InterleavedMetadata implements Metadata {
 
     private final Metadata metadata;
-    private final Interleaver meddling;
+    private final Interleaver interleaver;
     private final LateCommands late;
 
-    InterleavedMetadata(Metadata metadata, Interleaver meddling, LateCommands late) {
+    InterleavedMetadata(Metadata metadata, Interleaver interleaver, LateCommands late) {
         this.metadata = metadata;
-        this.meddling = meddling;
+        this.interleaver = interleaver;
         this.late = late;
     }
 
     @Override
     public <R> CompletionStage<R> submit(Command<R> command, Duration limit) {
-        meddling.interleaveOrCrash();
-        if (meddling.happens(40)) {
+        interleaver.interleaveOrCrash();
+        if (interleaver.happens(40)) {
             late.giveUp(command);
             return CompletableFuture.failedStage(new FlareException(Fault.UNAVAILABLE, "no answer in time"));
         }
         CompletionStage<R> outcome = metadata.submit(command, limit);
-        meddling.interleaveOrCrash();
+        interleaver.interleaveOrCrash();
         return outcome;
     }
 
     @Override
     public <R> CompletionStage<R> read(Query<R> query) {
-        meddling.interleaveOrCrash();
+        interleaver.interleaveOrCrash();
         CompletionStage<R> answer = metadata.read(query);
-        meddling.interleaveOrCrash();
+        interleaver.interleaveOrCrash();
         return answer;
     }
 

@@ -46,15 +46,15 @@ final class SimulatedApis {
 
     private final Random random;
     private final World world;
-    private final Interleaver meddling;
+    private final Interleaver interleaver;
     private final SimulatedCoordinators coordinators;
     private final List<Api> all = new ArrayList<>();
     private int started;
 
-    SimulatedApis(Random random, World world, Interleaver meddling, SimulatedCoordinators coordinators) {
+    SimulatedApis(Random random, World world, Interleaver interleaver, SimulatedCoordinators coordinators) {
         this.random = random;
         this.world = world;
-        this.meddling = meddling;
+        this.interleaver = interleaver;
         this.coordinators = coordinators;
     }
 
@@ -145,7 +145,7 @@ final class SimulatedApis {
         // Pin before reading, as a real API process does.
         Reader pinned = new Reader(pin, new ArrayList<>());
         api.readers.add(pinned);
-        meddling.interleave();
+        interleaver.interleave();
         try {
             Query.OpenedObject opened =
                     world.blockingMetadata.read(new Query.OpenObject(World.BUCKET, ObjectKey.of(key()), api.session));

@@ -25,7 +25,7 @@ final class Simulation implements MemoryNode.Hooks {
     private static final int NODES = 5;
 
     private final Random random;
-    private final Interleaver meddling;
+    private final Interleaver interleaver;
     private final World world;
     private final LateCommands late;
     private final SimulatedCoordinators coordinators;
@@ -39,14 +39,14 @@ final class Simulation implements MemoryNode.Hooks {
     /** @param reclaims creates the reclaim worker, so that a test can inject a bug */
     Simulation(long seed, BiFunction<World, Metadata, ReclaimWorker> reclaims) {
         random = new Random(seed);
-        meddling = new Interleaver(random, this::act);
+        interleaver = new Interleaver(random, this::act);
         world = new World(NODES, SimulatedApis.WANTED, this);
         world.blockingMetadata.submit(new Command.RaiseFeatureLevel(FeatureLevel.SUPPORTED));
         late = new LateCommands(random, world.blockingMetadata);
-        Metadata meddled = new InterleavedMetadata(world.metadata, meddling, late);
+        Metadata meddled = new InterleavedMetadata(world.metadata, interleaver, late);
         coordinators = new SimulatedCoordinators(
                 random, world, () -> new SimulatedWorkers(world, random, meddled, reclaims.apply(world, meddled)));
-        apis = new SimulatedApis(random, world, meddling, coordinators);
+        apis = new SimulatedApis(random, world, interleaver, coordinators);
         faults = new SimulatedFaults(random, world, late);
         rules = new SimulationRules(world, apis);
         apis.start();
@@ -110,7 +110,7 @@ final class Simulation implements MemoryNode.Hooks {
     }
 
     private void converge() {
-        meddling.end();
+        interleaver.end();
         world.nodes.forEach(node -> node.up = true);
         apis.finish();
         late.landAll();
@@ -140,7 +140,7 @@ final class Simulation implements MemoryNode.Hooks {
 
     @Override
     public void before(String call) {
-        meddling.interleaveOrCrash();
+        interleaver.interleaveOrCrash();
     }
 
     @Override

@@ -236,19 +236,19 @@ final class MetadataActor extends AbstractBehavior<MetadataActor.Message> {
     }
 
     /** SLOW_DOWN from the state machine describes a limit that the client has reached, so clients may see it. */
-    private static FlareException rejection(Outcome.Rejected refused) {
-        FlareException rejection = new FlareException(refused.fault(), refused.message());
-        return refused.fault() == Fault.SLOW_DOWN ? rejection.shownToClients() : rejection;
+    private static FlareException rejection(Outcome.Rejected rejected) {
+        FlareException rejection = new FlareException(rejected.fault(), rejected.message());
+        return rejected.fault() == Fault.SLOW_DOWN ? rejection.shownToClients() : rejection;
     }
 
     private static void complete(Pending command, Outcome outcome) {
         CompletableFuture<Object> result = command.submit().result;
         if (outcome instanceof Outcome.Accepted accepted) {
             result.complete(accepted.value());
-        } else if (outcome instanceof Outcome.Rejected refused) {
+        } else if (outcome instanceof Outcome.Rejected rejected) {
             boolean hadNoEffect =
-                    command.envelope().command().equals(Envelope.NO_EFFECT) && refused.fault() == Fault.CONFLICT;
-            result.completeExceptionally(hadNoEffect ? CommandQueue.timedOut() : rejection(refused));
+                    command.envelope().command().equals(Envelope.NO_EFFECT) && rejected.fault() == Fault.CONFLICT;
+            result.completeExceptionally(hadNoEffect ? CommandQueue.timedOut() : rejection(rejected));
         }
     }
 }

@@ -48,7 +48,7 @@ final class RestartScan {
         /** Number of consecutive timeouts. */
         private int timeouts;
 
-        private boolean givenUp;
+        private boolean abandoned;
 
         /** True if some copies could not be checked, or are bad but were kept because no good copy is known. */
         boolean incomplete;
@@ -67,8 +67,8 @@ final class RestartScan {
             this.start = start;
         }
 
-        private void giveUp() {
-            givenUp = true;
+        private void abandon() {
+            abandoned = true;
             incomplete = true;
             doubtful = true;
             unlisted.clear();
@@ -99,7 +99,7 @@ final class RestartScan {
     boolean hasEnded() {
         return page.isEmpty()
                 && visits.values().stream().allMatch(visit -> visit.unseen.isEmpty())
-                && (atEnd || visits.values().stream().allMatch(visit -> visit.givenUp));
+                && (atEnd || visits.values().stream().allMatch(visit -> visit.abandoned));
     }
 
     /** Runs one step. A step that throws can be retried. */
@@ -132,7 +132,7 @@ final class RestartScan {
         visits.forEach((id, visit) -> {
             visit.readTo = after;
             page.stream()
-                    .filter(chunk -> !visit.givenUp && chunk.nodes().contains(id))
+                    .filter(chunk -> !visit.abandoned && chunk.nodes().contains(id))
                     .forEach(chunk -> visit.unlisted.add(chunk.id()));
         });
         atEnd = page.size() < batch;
@@ -155,15 +155,15 @@ final class RestartScan {
             return true;
         } catch (DataNodeException e) {
             LOG.debug("A restarted node failed to list its copies", e);
-            visit.giveUp();
+            visit.abandon();
             return true;
         } catch (FlareException e) {
             LOG.debug("A restarted node has not listed its copies yet", e);
             visit.timeouts++;
             if (visit.timeouts == OrphanSweep.MAX_TIMEOUTS) {
-                visit.giveUp();
+                visit.abandon();
             }
-            return visit.givenUp;
+            return visit.abandoned;
         }
     }
 

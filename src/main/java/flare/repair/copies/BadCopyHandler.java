@@ -78,8 +78,8 @@ public final class BadCopyHandler {
     private ScrubPass check(ChunkRecord chunk, Map<NodeId, Verdict> verdicts, long checkedAt) {
         List<NodeId> corrupt = located(chunk, verdicts, Verdict.CORRUPT);
         List<NodeId> missing = located(chunk, verdicts, Verdict.MISSING);
-        long answered = verdicts.values().stream().filter(Verdict::isKnown).count();
-        long unanswered = verdicts.size() - answered;
+        long checked = verdicts.values().stream().filter(Verdict::isKnown).count();
+        long unanswered = verdicts.size() - checked;
         List<NodeId> bad = new ArrayList<>(corrupt);
         bad.addAll(missing);
         boolean anyGood = verdicts.containsValue(Verdict.GOOD);
@@ -105,8 +105,8 @@ public final class BadCopyHandler {
         return new ScrubPass(
                 0,
                 0,
-                answered,
-                answered * chunk.length(),
+                checked,
+                checked * chunk.length(),
                 corrupt.size(),
                 missing.size(),
                 kept,

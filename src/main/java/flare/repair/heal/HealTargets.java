@@ -41,12 +41,12 @@ public record HealTargets(Set<NodeId> sources, Set<NodeId> targets) {
     /** Returns the reason why the chunk cannot be healed now, or empty if it is worth trying. */
     Optional<String> obstacle(RepairItem item) {
         ChunkRecord chunk = item.chunk();
-        Set<NodeId> answering = new HashSet<>(chunk.nodes());
-        answering.retainAll(sources);
+        Set<NodeId> reachable = new HashSet<>(chunk.nodes());
+        reachable.retainAll(sources);
         if (ExcessCopies.hasExcess(item)) {
-            return answering.size() < item.wanted() ? Optional.of(ExcessCopies.tooFewGood(chunk)) : Optional.empty();
+            return reachable.size() < item.wanted() ? Optional.of(ExcessCopies.tooFewGood(chunk)) : Optional.empty();
         }
-        if (answering.isEmpty()) {
+        if (reachable.isEmpty()) {
             return Optional.of("no node with a copy of chunk " + chunk.id() + " responds");
         }
         return chunk.nodes().containsAll(targets)
