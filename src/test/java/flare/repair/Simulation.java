@@ -43,9 +43,11 @@ final class Simulation implements MemoryNode.Hooks {
         world = new World(NODES, SimulatedApis.WANTED, this);
         world.blockingMetadata.submit(new Command.RaiseFeatureLevel(FeatureLevel.SUPPORTED));
         late = new LateCommands(random, world.blockingMetadata);
-        Metadata meddled = new InterleavedMetadata(world.metadata, interleaver, late);
+        Metadata interleaved = new InterleavedMetadata(world.metadata, interleaver, late);
         coordinators = new SimulatedCoordinators(
-                random, world, () -> new SimulatedWorkers(world, random, meddled, reclaims.apply(world, meddled)));
+                random,
+                world,
+                () -> new SimulatedWorkers(world, random, interleaved, reclaims.apply(world, interleaved)));
         apis = new SimulatedApis(random, world, interleaver, coordinators);
         faults = new SimulatedFaults(random, world, late);
         rules = new SimulationRules(world, apis);
