@@ -103,9 +103,9 @@ class ClusterChecksTest {
         metadata.peers.add(new RaftPeerView(id, "127.0.0.1:8010", role, voter, 3, 9, 9, lag));
     }
 
-    private void node(int id, String zone, NodeState state, Optional<String> unusable, DataNodeReport answer) {
+    private void node(int id, String zone, NodeState state, Optional<String> unusable, DataNodeReport response) {
         nodes.add(new DataNodeReport.Node(
-                info(id, zone, state), unusable, () -> CompletableFuture.completedStage(answer), Optional.empty()));
+                info(id, zone, state), unusable, () -> CompletableFuture.completedStage(response), Optional.empty()));
     }
 
     private static NodeInfo info(int id, String zone, NodeState state) {

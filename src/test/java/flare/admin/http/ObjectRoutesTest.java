@@ -43,10 +43,10 @@ class ObjectRoutesTest extends AdminPortFixture {
     /** Locates one chunk of an object. The chunk's only copy is missing from its node. */
     private static final class Located {
 
-        private ObjectLocator.@Nullable Request asked;
+        private ObjectLocator.@Nullable Request lastRequest;
 
         CompletionStage<ObjectLocator.Page> get(ObjectLocator.Request question) {
-            asked = question;
+            lastRequest = question;
             if (question.key().text().equals("gone")) {
                 return CompletableFuture.failedStage(
                         new FlareException(Fault.NO_SUCH_KEY, "there is no object with key gone"));
@@ -85,7 +85,7 @@ class ObjectRoutesTest extends AdminPortFixture {
         JsonNode page = json(get(
                 LOOPBACK, "/admin/objects/locate?bucket=photos&key=a%2Fb+c&version=null&from=50&limit=1&verify=true"));
 
-        assertThat(located.asked)
+        assertThat(located.lastRequest)
                 .isEqualTo(new ObjectLocator.Request(
                         new BucketName("photos"), ObjectKey.of("a/b c"), Optional.of(VersionId.NULL), 50, 1, true));
         assertThat(page.path("size").asLong()).isEqualTo(100);
