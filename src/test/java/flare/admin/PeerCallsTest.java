@@ -25,7 +25,7 @@ class PeerCallsTest {
     private final SetClock clock = new SetClock();
     private final PeerCalls calls = new PeerCalls(SECRET, () -> CLUSTER, "a", clock);
 
-    private Optional<HttpResponse> refusal(String method, String target, String token) {
+    private Optional<HttpResponse> authorize(String method, String target, String token) {
         return calls.authorize(HttpRequest.create(target)
                 .withMethod(HttpMethods.lookup(method).orElseThrow())
                 .addHeader(RawHeader.create(GuardHeaders.RAW_TARGET, target))
@@ -43,9 +43,9 @@ class PeerCallsTest {
 
     @Test
     void authorizesListedCalls() {
-        assertThat(refusal("GET", "/admin/status", token("GET", "/admin/status")))
+        assertThat(authorize("GET", "/admin/status", token("GET", "/admin/status")))
                 .isEmpty();
-        assertThat(refusal("POST", "/admin/reclaim", token("POST", "/admin/reclaim")))
+        assertThat(authorize("POST", "/admin/reclaim", token("POST", "/admin/reclaim")))
                 .isEmpty();
     }
 
@@ -53,9 +53,11 @@ class PeerCallsTest {
     void rejectsAllOtherCalls() {
         for (String target :
                 new String[] {"/admin/users", "/admin/metadata/export", "/admin/statuses", "/admin/raft"}) {
-            assertThat(refusal("GET", target, token("GET", target))).as(target).isPresent();
+            assertThat(authorize("GET", target, token("GET", target)))
+                    .as(target)
+                    .isPresent();
         }
-        assertThat(refusal("GET", "/admin/status", token("GET", "/admin/repair")))
+        assertThat(authorize("GET", "/admin/status", token("GET", "/admin/repair")))
                 .isPresent();
     }
 
@@ -63,16 +65,16 @@ class PeerCallsTest {
     void requiresMatchingSecretProcessClusterAndTime() {
         String other = "another secret, for tests only: 32 bytes and more";
         String status = "/admin/status";
-        assertThat(refusal("GET", status, token(ClusterSecret.of(other), CLUSTER, "GET", status, "a")))
+        assertThat(authorize("GET", status, token(ClusterSecret.of(other), CLUSTER, "GET", status, "a")))
                 .isPresent();
-        assertThat(refusal("GET", status, token(SECRET, new UUID(3, 4), "GET", status, "a")))
+        assertThat(authorize("GET", status, token(SECRET, new UUID(3, 4), "GET", status, "a")))
                 .isPresent();
-        assertThat(refusal("GET", status, token(SECRET, CLUSTER, "GET", status, "b")))
+        assertThat(authorize("GET", status, token(SECRET, CLUSTER, "GET", status, "b")))
                 .isPresent();
-        assertThat(refusal("GET", status, "")).isPresent();
+        assertThat(authorize("GET", status, "")).isPresent();
         String old = token("GET", status);
         clock.move(Duration.ofSeconds(21));
-        HttpResponse late = refusal("GET", status, old).orElseThrow();
+        HttpResponse late = authorize("GET", status, old).orElseThrow();
         assertThat(late.status().intValue()).isEqualTo(401);
         assertThat(late.getHeader("flare-clock").orElseThrow().value()).isEqualTo(Long.toString(clock.millis()));
     }

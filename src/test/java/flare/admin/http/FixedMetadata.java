@@ -108,10 +108,10 @@ final class FixedMetadata implements Metadata {
         if (leaderless) {
             return CompletableFuture.failedStage(new FlareException(Fault.UNAVAILABLE, "no leader is known"));
         }
-        return (CompletionStage<R>) CompletableFuture.completedStage(answer(query));
+        return (CompletionStage<R>) CompletableFuture.completedStage(execute(query));
     }
 
-    private Object answer(Query<?> query) {
+    private Object execute(Query<?> query) {
         if (query instanceof Query.GetCluster) {
             return Optional.of(CLUSTER);
         }
