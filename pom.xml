@@ -23,20 +23,20 @@
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
     <scala.binary>2.13</scala.binary>
     <pekko.version>1.7.0</pekko.version>
-    <!-- Not 1.4.0: its answers to HEAD have no Content-Length, from which clients take the size of an object. -->
+    <!-- Avoid 1.4.0: its HEAD responses lack Content-Length, which clients use as the object size. -->
     <pekko-http.version>1.3.0</pekko-http.version>
     <ratis.version>3.3.0</ratis.version>
     <protobuf.version>4.33.1</protobuf.version>
     <errorprone.version>2.42.0</errorprone.version>
     <nullaway.version>0.13.7</nullaway.version>
     <test.jvm.newer/>
-    <!-- The long tests (kill storms, memory) run apart: mvn surefire:test -Dtest.groups=long -Dtest.excluded= -->
+    <!-- The long tests (kill storms, memory) run separately: mvn surefire:test -Dtest.groups=long -Dtest.excluded= -->
     <test.groups/>
     <test.excluded>long | full</test.excluded>
-    <!-- So many classes of tests run at once, each process with one; figures are taken with 1. -->
+    <!-- The number of test JVMs that run in parallel. Use 1 when recording measurements. -->
     <test.processes>2</test.processes>
-    <!-- What Surefire passes to the test JVM: most code runs too briefly to be worth its best compiler, which took a third of the
-         processors. java.nio access is for Ratis' direct buffers. -->
+    <!-- Test JVM options. The optimizing JIT compiler is off because it used a third of the CPU time and most test code
+         runs only briefly. Ratis needs java.nio access for its direct buffers. -->
     <test.jvm>-Xmx1g -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Djava.util.concurrent.ForkJoinPool.common.parallelism=2</test.jvm>
   </properties>
 
@@ -63,7 +63,7 @@
         <type>pom</type>
         <scope>import</scope>
       </dependency>
-      <!-- Pinned so that everything that shares them converges. -->
+      <!-- Pinned so that transitive dependency versions converge. -->
       <dependency>
         <groupId>org.scala-lang</groupId>
         <artifactId>scala-library</artifactId>
@@ -130,7 +130,7 @@
       <version>${ratis.version}</version>
     </dependency>
     <dependency>
-      <!-- Not optional: a Ratis server fails at start without a metrics implementation. -->
+      <!-- Required: a Ratis server fails at start without a metrics implementation. -->
       <groupId>org.apache.ratis</groupId>
       <artifactId>ratis-metrics-default</artifactId>
       <version>${ratis.version}</version>
@@ -150,7 +150,7 @@
       <artifactId>config</artifactId>
     </dependency>
     <dependency>
-      <!-- XXH64 and XXH3, which S3 takes as checksums and the JDK has not. -->
+      <!-- XXH64 and XXH3, which S3 accepts as checksums and the JDK does not provide. -->
       <groupId>com.dynatrace.hash4j</groupId>
       <artifactId>hash4j</artifactId>
       <version>0.31.0</version>
@@ -175,7 +175,7 @@
       <artifactId>slf4j-api</artifactId>
     </dependency>
     <dependency>
-      <!-- What Ratis' gRPC logs goes where all logs go. -->
+      <!-- Routes the log output of Ratis' gRPC to the common log. -->
       <groupId>org.slf4j</groupId>
       <artifactId>jul-to-slf4j</artifactId>
     </dependency>
@@ -221,7 +221,7 @@
         <directory>src/main/resources</directory>
       </resource>
       <resource>
-        <!-- What is known of the build only when it runs. Apart, because HOCON's substitutions look like Maven's. -->
+        <!-- Build information. Filtered separately, because HOCON substitutions look like Maven placeholders. -->
         <directory>src/main/resources-filtered</directory>
         <filtering>true</filtering>
       </resource>
@@ -294,7 +294,7 @@
           <forkCount>${test.processes}</forkCount>
           <reuseForks>true</reuseForks>
           <trimStackTrace>false</trimStackTrace>
-          <!-- Tests provoke failures, and these are logged: in target/surefire-reports, not between the results. -->
+          <!-- Tests log expected failures, so send their output to target/surefire-reports instead of the console. -->
           <redirectTestOutputToFile>true</redirectTestOutputToFile>
         </configuration>
       </plugin>
@@ -367,7 +367,7 @@
         <version>3.9.0</version>
         <executions>
           <execution>
-            <!-- The launcher's jar names target/lib in its manifest: no fat jar to build on each change. -->
+            <!-- The jar's manifest refers to target/lib, which avoids building a fat jar after each change. -->
             <phase>prepare-package</phase>
             <goals>
               <goal>copy-dependencies</goal>
@@ -378,7 +378,7 @@
             </configuration>
           </execution>
           <execution>
-            <!-- The console's libraries, as browsers load them: from the jars of their npm packages, without what is for developers. -->
+            <!-- Unpacks the console's browser libraries from the jars of their npm packages, without development files. -->
             <id>console-libraries</id>
             <phase>process-resources</phase>
             <goals>
@@ -444,7 +444,7 @@
 
   <profiles>
     <profile>
-      <!-- For who only wants to run Flare: a linter that is newer or stricter than the sources must not keep it from being built. -->
+      <!-- For users who only want to run Flare, so that a newer or stricter linter cannot break their build. -->
       <id>without-linters</id>
       <build>
         <plugins>
@@ -464,7 +464,7 @@
       </build>
     </profile>
     <profile>
-      <!-- What newer JDKs warn about unless told: Pekko's Unsafe, RocksDB's native code. -->
+      <!-- Suppresses the warnings of newer JDKs about Pekko's use of Unsafe and RocksDB's native code. -->
       <id>newer-jdk</id>
       <activation>
         <jdk>[24,)</jdk>

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import flare.model.Fault;
 import flare.model.FlareException;
+import java.lang.management.ManagementFactory;
+import java.lang.management.ThreadMXBean;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -303,8 +305,10 @@ class PolicyTest {
                 "{'Effect': 'Deny', 'Principal': '*', 'Action': '*', 'Resource': [" + resources + "]}");
         String key = "a".repeat(1024);
         policy.evaluate(Policies.get(Caller.ANONYMOUS, key));
-        long start = System.nanoTime();
+        // Measure CPU time, so that the result does not depend on the machine's load.
+        ThreadMXBean threads = ManagementFactory.getThreadMXBean();
+        long start = threads.getCurrentThreadCpuTime();
         assertThat(policy.evaluate(Policies.get(Caller.ANONYMOUS, key))).isEqualTo(Effect.NO_MATCH);
-        assertThat(Duration.ofNanos(System.nanoTime() - start)).isLessThan(Duration.ofSeconds(1));
+        assertThat(Duration.ofNanos(threads.getCurrentThreadCpuTime() - start)).isLessThan(Duration.ofSeconds(1));
     }
 }

@@ -14,10 +14,10 @@ import java.util.List;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 
-/** The inputs that are kept: each target has one text file, an input in base64 a line. */
+/** The stored fuzzing inputs. Each target has one text file with one base64-encoded input per line. */
 final class Corpus {
 
-    /** Longer inputs find nothing that shorter ones don't, and are not kept. */
+    /** Longer inputs are not stored, because they find nothing that shorter inputs do not. */
     private static final int MAX_KEPT_BYTES = 2048;
 
     private static final String SUFFIX = ".corpus";
@@ -39,7 +39,7 @@ final class Corpus {
         return inputs;
     }
 
-    /** As files, for a fuzzer. */
+    /** Writes the target's inputs as separate files for a fuzzer. */
     static void unpack(Target target, Path directory) throws IOException {
         Files.createDirectories(directory);
         int number = 0;
@@ -48,7 +48,7 @@ final class Corpus {
         }
     }
 
-    /** The files of a fuzzer's directory into the target's text file, in an order that shows what changed. */
+    /** Packs a fuzzer's input files into the target's text file, sorted so that diffs are readable. */
     static void pack(Path directory, Path file) throws IOException {
         TreeSet<String> lines = new TreeSet<>();
         try (Stream<Path> inputs = Files.list(directory)) {

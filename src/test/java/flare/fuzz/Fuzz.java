@@ -16,10 +16,10 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Every parser that meets bytes of others, and the measure that each is held to (F6 of the catalogue). */
+/** Lists the fuzz targets for all parsers of untrusted input, and enforces their time and memory limits. */
 public final class Fuzz {
 
-    /** No input may take longer; of processor time, so that a busy machine is no finding. */
+    /** The limit per input. It is measured in CPU time, so that a busy machine does not cause a failure. */
     static final long MAX_NANOS = 1_000_000_000;
 
     static final long MAX_ALLOCATED_BYTES = 64L << 20;
@@ -83,7 +83,10 @@ public final class Fuzz {
         return THREADS.getCurrentThreadCpuTime();
     }
 
-    /** Throws {@link AssertionError} for anything but an answer, or a named refusal, in time and in little memory. */
+    /**
+     * Runs one input. Throws {@link AssertionError} on an undeclared exception, or if it exceeds the time or memory
+     * limit.
+     */
     static void one(Target target, byte[] input) {
         one(target, input, MAX_NANOS);
     }
@@ -91,7 +94,8 @@ public final class Fuzz {
     static void one(Target target, byte[] input, long maxNanos) {
         Cost cost = cost(target, input);
         if (cost.nanos >= maxNanos || cost.bytes >= MAX_ALLOCATED_BYTES) {
-            // Once more: the first to come this way pays for loading the classes, and a fuzzer for changing them.
+            // Measure again, because the first input on a code path pays for class loading and the fuzzer's
+            // instrumentation.
             cost = cost(target, input);
         }
         Target.require(cost.nanos < maxNanos, target.name() + " takes " + cost.nanos / 1_000_000 + " ms");

@@ -4,7 +4,10 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** For bin/fuzz: {@code list [GROUP|TARGET]}, {@code unpack TARGET DIRECTORY}, {@code pack TARGET DIRECTORY FOLDER}, {@code try TARGET FILE}. */
+/**
+ * Commands for bin/fuzz: {@code list [GROUP|TARGET]}, {@code unpack TARGET DIRECTORY},
+ * {@code pack TARGET DIRECTORY FOLDER} and {@code try TARGET FILE}.
+ */
 public final class FuzzFiles {
 
     private FuzzFiles() {}

@@ -30,7 +30,7 @@ class FuzzTest {
 
     @ParameterizedTest
     @MethodSource("names")
-    void readsOrRefusesByName(String name) {
+    void parsesInputOrThrowsDeclaredException(String name) {
         Target target = Fuzz.target(name);
         List<byte[]> corpus = Corpus.of(target);
         assertThat(corpus).isNotEmpty();
@@ -66,7 +66,7 @@ class FuzzTest {
     }
 
     @Test
-    void findsWhatIsNotRefusedByNameTakesTooLongOrTooMuch() {
+    void detectsUndeclaredExceptionsAndExcessiveTimeOrMemory() {
         Target breaks = planted(input -> Integer.parseInt("x"));
         assertThatThrownBy(() -> Fuzz.one(breaks, new byte[0])).isInstanceOf(AssertionError.class);
         Target hangs = planted(input -> {

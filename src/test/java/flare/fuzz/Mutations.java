@@ -4,12 +4,12 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 
-/** Small changes to what is nearly right: the places of a grammar are where parsers break. */
+/** Applies small mutations to nearly valid inputs, because parsers tend to break at the delimiters of their grammar. */
 final class Mutations {
 
     private static final int MAX_BYTES = 16 * 1024;
 
-    /** What means something somewhere. */
+    /** Bytes that have a special meaning in at least one grammar. */
     private static final byte[] TELLING = "\0\t\n\r \"#%&'()*+,-./0159:;<=>?@A[\\]^`az{|}~\u007f\u0080\u00c3\u00ff"
             .getBytes(java.nio.charset.StandardCharsets.ISO_8859_1);
 
@@ -42,7 +42,7 @@ final class Mutations {
         };
     }
 
-    /** What is before {@code at}, then {@code middle}, then what is from {@code end} on. */
+    /** Returns the input with the bytes from {@code at} to {@code end} replaced by {@code middle}. */
     private static byte[] joined(byte[] input, int at, byte[] middle, int end) {
         byte[] joined = Arrays.copyOf(input, at + middle.length + input.length - end);
         System.arraycopy(middle, 0, joined, at, middle.length);

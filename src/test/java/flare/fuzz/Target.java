@@ -5,15 +5,15 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * A parser, and what it may say to bytes from anybody: a value that holds what {@code code} asserts of it, or one of the named
- * refusals.
+ * A parser under test. For any input, it must either return a value that satisfies the assertions in {@code code} or
+ * throw one of the declared exceptions.
  *
- * @param name also of the file with its corpus
- * @param seeds what it takes, and what it nearly takes: where mutation begins
+ * @param name the name of the target and of its corpus file
+ * @param seeds valid and nearly valid inputs from which mutation starts
  */
 public record Target(String name, Set<Class<? extends Exception>> refusals, List<byte[]> seeds, Code code) {
 
-    /** Throws {@link AssertionError} for a broken property. */
+    /** Runs the parser and throws {@link AssertionError} if a property is violated. */
     @FunctionalInterface
     public interface Code {
         void read(byte[] input) throws Exception;
@@ -24,7 +24,9 @@ public record Target(String name, Set<Class<? extends Exception>> refusals, List
         seeds = List.copyOf(seeds);
     }
 
-    /** Of a parser of text: ISO 8859-1, a character a byte, as HTTP's heads are read. */
+    /**
+     * Creates a target for a text parser. Input is decoded as ISO 8859-1, one character per byte, like HTTP headers.
+     */
     public static Target ofText(
             String name, Set<Class<? extends Exception>> refusals, List<String> seeds, TextCode code) {
         return new Target(

@@ -20,12 +20,12 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Uploads cut off at every fraction of their body, in every manner (reliability catalogue E1), leave nothing behind. */
+/** Checks that uploads leave nothing behind, wherever in the body and however the connection is closed. */
 @Tag("long")
 class AbortedUploadsTest {
 
     private static final int UPLOADS = Integer.getInteger("storm.aborts", 500);
-    /** Each of them cuts off many at once. */
+    /** The number of kills. Each kill interrupts many uploads. */
     private static final int KILLS = Math.max(1, UPLOADS / 300);
 
     private static final int UPLOADS_A_KILL = 20;
@@ -36,7 +36,7 @@ class AbortedUploadsTest {
     Path directory;
 
     @Test
-    void leavesTheDiskEqualToWhatIsReferenced() throws IOException {
+    void leavesOnlyReferencedChunksOnDisk() throws IOException {
         try (ServerProcess server = new ServerProcess("aborts", directory.resolve("data"))) {
             server.set("flare.chunk-size", CHUNK_BYTES)
                     .set("flare.data.packs", false)
@@ -69,9 +69,9 @@ class AbortedUploadsTest {
         }
     }
 
-    /** What it had stored of them is on the disks of other processes, which nobody tells. */
+    /** The chunks that the killed process wrote are on other processes' disks, and those processes are not notified. */
     @Test
-    void leavesNothingOfWhatAKilledApiProcessTook() throws IOException {
+    void reclaimsUploadsOfKilledApiProcess() throws IOException {
         long seed = Seed.VALUE;
         SplittableRandom random = new SplittableRandom(seed);
         try (Topology topology = new Topology(directory, 1, 2, 2)
@@ -116,7 +116,11 @@ class AbortedUploadsTest {
         }
     }
 
-    /** @param manner 0: FIN, 1: RST, 2: half-closed and then closed */
+    /**
+     * Sends the body up to an offset and closes the connection.
+     *
+     * @param manner 0 for FIN, 1 for RST, 2 for a half-close followed by a close
+     */
     private static void abort(ServerProcess server, String key, byte[] body, int at, int manner) throws IOException {
         try (Socket socket =
                 new Socket(InetAddress.getLoopbackAddress(), server.ports().http())) {
@@ -140,7 +144,7 @@ class AbortedUploadsTest {
         try {
             socket.getInputStream().readAllBytes();
         } catch (IOException e) {
-            // Reset or timed out: as good as closed.
+            // A reset or a timeout counts as closed.
         }
     }
 }

@@ -12,7 +12,7 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.time.Duration;
 import java.util.List;
 
-/** The admin port of a process under test. */
+/** Client for the admin API of a process under test. */
 final class Admin {
 
     private static final HttpClient HTTP = HttpClient.newHttpClient();
@@ -32,12 +32,11 @@ final class Admin {
         return status(api.admin("/"));
     }
 
-    /** @param admin the admin port's address */
     static JsonNode status(URI admin) throws IOException {
         return send(HttpRequest.newBuilder(admin.resolve("/admin/status")).timeout(Duration.ofSeconds(5)));
     }
 
-    /** What the worker has still to do; -1 if the process reports no such worker. */
+    /** Returns the worker's backlog, or -1 if the process reports no such worker. */
     static long left(ServerProcess api, String worker) throws IOException {
         for (JsonNode one : status(api).path("workers")) {
             if (one.path("name").asText().equals(worker)) {
@@ -47,7 +46,7 @@ final class Admin {
         return -1;
     }
 
-    /** The data node's part of the status. */
+    /** Returns the data node's entry in the status. */
     static JsonNode nodeOf(ServerProcess api, ServerProcess process) throws IOException {
         for (JsonNode node : status(api).path("nodes")) {
             if (node.path("url").asText().endsWith(":" + process.ports().data())) {
@@ -57,19 +56,20 @@ final class Admin {
         throw new IOException("no node at port " + process.ports().data());
     }
 
-    /** Reclaims everything that can be and waits for it. */
+    /** Runs reclaim and waits for it to finish. */
     static JsonNode reclaim(ServerProcess api) throws IOException {
         return reclaim(api.admin("/"));
     }
 
-    /** @param admin the admin port's address */
     static JsonNode reclaim(URI admin) throws IOException {
         return send(HttpRequest.newBuilder(admin.resolve("/admin/reclaim"))
                 .timeout(Duration.ofMinutes(2))
                 .POST(BodyPublishers.noBody()));
     }
 
-    /** The sum of a metric over all its tags but for the one named, as {@code outcome="asked"}; 0 if there is none. */
+    /**
+     * Returns the sum of a metric's series that have a label such as {@code outcome="asked"}, or 0 if there are none.
+     */
     static double metric(ServerProcess api, String name, String tag) throws IOException {
         return text(HttpRequest.newBuilder(api.admin("/metrics")).timeout(Duration.ofSeconds(5)))
                 .lines()
@@ -86,18 +86,13 @@ final class Admin {
         return post(api.admin("/"), path);
     }
 
-    /** @param admin the admin port's address */
     static JsonNode post(URI admin, String path) throws IOException {
         return send(HttpRequest.newBuilder(admin.resolve(path))
                 .timeout(Duration.ofMinutes(2))
                 .POST(BodyPublishers.noBody()));
     }
 
-    /**
-     * What the records of all chunks and the disks come to, compared both ways.
-     *
-     * @param admin the admin port's address
-     */
+    /** Compares the chunk records with the disks in both directions and returns the report. */
     static JsonNode compareDisks(URI admin) throws IOException {
         List<String> lines = text(HttpRequest.newBuilder(admin.resolve("/admin/fsck/disks"))
                         .timeout(Duration.ofMinutes(2))
@@ -118,7 +113,7 @@ final class Admin {
     private static String text(HttpRequest.Builder request) throws IOException {
         try {
             HttpResponse<String> answer = HTTP.send(request.build(), BodyHandlers.ofString());
-            // An order that took long is answered 200 before it is known to be refused.
+            // A slow operation gets status 200 before its result is known, so the body may still hold an error.
             if (answer.statusCode() != 200 || answer.body().stripLeading().startsWith("{\"error\":\"")) {
                 throw new IOException("status " + answer.statusCode() + ": " + answer.body());
             }

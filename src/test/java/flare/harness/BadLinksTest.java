@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Links that come and go, lose packets and reset connections (reliability catalogue C6): nothing is lost, nothing leaks. */
+/** Checks that flapping links, packet loss and connection resets cause no data loss and no resource leaks. */
 @Tag("full")
 class BadLinksTest {
 
@@ -46,7 +46,7 @@ class BadLinksTest {
     }
 
     @Test
-    void linksThatFlapLosePacketsAndResetConnectionsCostNothingAcknowledgedAndLeakNothing() throws Exception {
+    void losesAndLeaksNothingOnUnreliableLinks() throws Exception {
         Ledger ledger = new Ledger();
         String[] settings = {
             "flare.chunk-size=64KiB",
@@ -95,7 +95,7 @@ class BadLinksTest {
         void run() throws IOException;
     }
 
-    /** The keys of the load that are not linearizable. */
+    /** Runs a load during the fault and returns the keys whose histories are not linearizable. */
     private static Collection<String> load(CutCluster cluster, Ledger ledger, int phase, Fault fault)
             throws IOException {
         RegisterLoad registers = new RegisterLoad(cluster.objects(), 3, SEED + phase, "phase-" + phase + "-");
@@ -109,7 +109,7 @@ class BadLinksTest {
         return registers.notLinearizable();
     }
 
-    /** One second on, one second off; a few times the one node, then another. */
+    /** Takes a node's link down and up at one-second intervals, and moves to another node after a few cycles. */
     private void flap(CutCluster cluster) throws IOException {
         long end = System.nanoTime() + Duration.ofSeconds(PHASE_SECONDS).toNanos();
         while (System.nanoTime() < end) {
@@ -157,7 +157,7 @@ class BadLinksTest {
         return held;
     }
 
-    /** Connections that nobody closed are given up after a while; then no more is held than before. */
+    /** Waits for abandoned connections to time out, and checks that no process holds more resources than before. */
     private static void assertNoLeak(CutCluster cluster, Map<String, CutCluster.Held> before) {
         long begin = System.nanoTime();
         try {

@@ -3,7 +3,7 @@ package flare.harness;
 import java.util.Arrays;
 import java.util.SplittableRandom;
 
-/** Bytes that follow from a number: what was written need not be kept to be recognised. */
+/** An object body generated from a seed, so that tests can verify it without keeping its bytes. */
 record Body(long seed, int length) {
 
     byte[] bytes() {

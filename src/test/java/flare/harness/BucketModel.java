@@ -13,13 +13,13 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** What a bucket has to hold after the requests that were made, in a map: what a server is compared with (D10). */
+/** In-memory model of a bucket's expected contents, against which a server is compared. */
 final class BucketModel {
 
-    /** Of versions that were made while the bucket kept none. */
+    /** The id of versions that were written while versioning was not enabled. */
     static final String NULL_VERSION = "null";
 
-    /** Keys are listed in the order of their bytes, which is not that of Java's strings. */
+    /** Listing order. Keys sort by their UTF-8 bytes, which differs from the order of Java strings. */
     static final Comparator<String> LISTED = (one, other) ->
             Arrays.compareUnsigned(one.getBytes(StandardCharsets.UTF_8), other.getBytes(StandardCharsets.UTF_8));
 
@@ -29,14 +29,18 @@ final class BucketModel {
         SUSPENDED
     }
 
-    /** @param note metadata of the user */
+    /**
+     * The content of a version.
+     *
+     * @param note a user metadata value
+     */
     record Content(byte[] bytes, String etag, String note) {
 
         static Content of(byte[] bytes, String note) {
             return new Content(bytes, HexFormat.of().formatHex(md5(bytes)), note);
         }
 
-        /** The ETag of an upload in parts is that of their MD5 sums, and says how many they were. */
+        /** Joins parts. A multipart ETag is the MD5 of the parts' MD5 sums, followed by the number of parts. */
         static Content ofParts(List<byte[]> parts, String note) {
             String etag = HexFormat.of()
                     .formatHex(md5(joined(parts.stream().map(Content::md5).toList())));
@@ -66,10 +70,14 @@ final class BucketModel {
         }
     }
 
-    /** @param content empty for a delete marker */
+    /**
+     * An object version.
+     *
+     * @param content empty for a delete marker
+     */
     record Version(String id, Optional<Content> content) {}
 
-    /** Of each key, the newest first. */
+    /** The versions of each key, newest first. */
     private final NavigableMap<String, List<Version>> keys = new TreeMap<>(LISTED);
 
     Versioning versioning = Versioning.OFF;
@@ -78,7 +86,9 @@ final class BucketModel {
         return List.copyOf(keys.getOrDefault(key, List.of()));
     }
 
-    /** What the key alone stands for; empty also behind a delete marker. */
+    /**
+     * Returns the current content of the key, or empty if the key is missing or its latest version is a delete marker.
+     */
     Optional<Content> newest(String key) {
         return versions(key).stream().findFirst().flatMap(Version::content);
     }
@@ -98,7 +108,7 @@ final class BucketModel {
         }
     }
 
-    /** Keys, and in place of those with the delimiter behind the prefix what they have in common, each once. */
+    /** Returns the keys and distinct common prefixes that a listing should contain. */
     List<String> listed(String prefix, String delimiter, String after) {
         TreeSet<String> found = new TreeSet<>(LISTED);
         for (String key : keys.keySet()) {
@@ -110,7 +120,7 @@ final class BucketModel {
         return List.copyOf(found);
     }
 
-    /** Every version as "key id", with a word for what it is. */
+    /** Returns every version as "key id", followed by its kind. */
     List<String> listedVersions() {
         List<String> listed = new ArrayList<>();
         keys.forEach((key, versions) -> {

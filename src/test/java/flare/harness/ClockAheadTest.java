@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A lone server is started once with a clock that is 400 days ahead. */
+/** Starts a single server once with a clock that is 400 days ahead. */
 @Tag("full")
 class ClockAheadTest {
 
@@ -24,7 +24,7 @@ class ClockAheadTest {
     Path directory;
 
     @Test
-    void theDoctorNamesTheResetAndItSurvivesAKill() throws Exception {
+    void doctorSuggestsTimeResetAndResetSurvivesKill() throws Exception {
         assumeTrue(FakeClock.isInstalled(), "the package faketime is not installed");
         try (ServerProcess server = new ServerProcess("server", directory.resolve("server"))) {
             FakeClock clock = FakeClock.of(server);

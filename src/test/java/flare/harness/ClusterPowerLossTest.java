@@ -15,8 +15,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * The power of a whole cluster goes at once, again and again, while clients write (A2): nobody is left who remembers what was
- * not flushed. Needs root and loop devices.
+ * Repeatedly cuts the power of the whole cluster while clients write, so that unflushed data is lost on all nodes at
+ * once. Needs root and loop devices.
  */
 @Tag("full")
 class ClusterPowerLossTest {
@@ -26,14 +26,14 @@ class ClusterPowerLossTest {
     private static final int CHUNK_BYTES = 256 * 1024;
     private static final int WRITERS = 6;
     private static final int WRITING_MILLIS = 3_000;
-    /** In each cycle. */
+    /** The minimum number of acknowledged writes per cycle. */
     private static final int WANTED_ACKNOWLEDGED = 50;
 
     @TempDir
     Path directory;
 
     @Test
-    void losesNothingAcknowledgedAndStartsAgainByItself() throws IOException {
+    void losesNoAcknowledgedWriteAndRestartsUnattended() throws IOException {
         long seed = Seed.VALUE;
         Ledger ledger = new Ledger();
         List<String> wrong = new ArrayList<>();

@@ -27,18 +27,18 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * 64 writers put one key that must not exist yet, while the leader is killed: exactly one of them wins.
+ * Checks that exactly one of 64 conditional writers creates a key while the leader is killed.
  *
- * <p>A writer that heard no answer, or a 5xx, may have won. So a round has at most one 200; its winner, or else one of
- * those without an answer, is whose bytes every node gives from then on. Who was refused (409, 412) is never the winner,
- * also where the process it asked had to repeat its command, whose first attempt may have won. The bucket keeps
- * versions: a command with two effects would show as a second one.
+ * <p>A writer that got no response or a 5xx may have won. A round therefore has at most one 200, and afterwards every
+ * node serves the bytes of that writer or, without a 200, of a writer whose outcome is unknown. A writer that got 409
+ * or 412 is never the winner, even if its API node retried a command whose first attempt may have succeeded. Versioning
+ * is enabled, so a command that took effect twice would show up as a second version.
  */
 class ConditionalLeaderKillTest {
 
     private static final int WRITERS = 64;
     private static final int[] SIZES = {200, 10_000};
-    /** From all at once to a stream of writers that the kill cuts in two. */
+    /** The periods over which the writers start, from all at once to a stream that the kill interrupts. */
     private static final int[] SPREADS_MILLIS = {0, 50, 400};
 
     private static final int MAX_LATER_MILLIS = 300;
@@ -57,7 +57,7 @@ class ConditionalLeaderKillTest {
     private int winsUnheard;
     private int unheard;
 
-    /** What a writer was told: 0 for no answer. */
+    /** A writer's body and response status. The status is 0 if there was no response. */
     private record Answer(String body, int status) {
         boolean mayHaveWon() {
             return status == 0 || status >= 500;
@@ -105,7 +105,7 @@ class ConditionalLeaderKillTest {
         }
     }
 
-    /** Answers what the key holds in the end. */
+    /** Runs one round and returns the final content of the key. */
     private String round(Topology topology, String key, SplittableRandom random) throws Exception {
         int spreadMillis = SPREADS_MILLIS[random.nextInt(SPREADS_MILLIS.length)];
         int killAfterMillis = random.nextInt(spreadMillis + MAX_LATER_MILLIS);
@@ -140,7 +140,7 @@ class ConditionalLeaderKillTest {
                 answers.stream().filter(answer -> answer.status == 200).toList();
         assertThat(told).as("winners of %s", key).hasSizeLessThanOrEqualTo(1);
         Optional<String> first = read(topology.api(1), key);
-        assertThat(first).as("somebody wins %s: %s", key, statuses(answers)).isPresent();
+        assertThat(first).as("%s has a winner: %s", key, statuses(answers)).isPresent();
         for (ServerProcess api : topology.apis()) {
             assertThat(read(api, key)).as("%s on %s", key, api.name()).isEqualTo(first);
             assertThat(versions(api, key)).as("versions of %s", key).isEqualTo(1);
@@ -150,10 +150,12 @@ class ConditionalLeaderKillTest {
                 .findFirst()
                 .orElseThrow(() -> new AssertionError(key + " holds what nobody wrote: " + first.get()));
         if (told.isEmpty()) {
-            assertThat(winner.mayHaveWon()).as("%s was refused and won", winner).isTrue();
+            assertThat(winner.mayHaveWon())
+                    .as("%s was rejected but won", winner)
+                    .isTrue();
             winsUnheard++;
         } else {
-            assertThat(winner).as("who was told it won %s", key).isEqualTo(told.get(0));
+            assertThat(winner).as("acknowledged winner of %s", key).isEqualTo(told.get(0));
             winsAnswered++;
         }
         return first.get();
@@ -189,7 +191,7 @@ class ConditionalLeaderKillTest {
                 .handle((answer, failure) -> new Answer(body, failure == null ? answer.statusCode() : 0));
     }
 
-    /** The key's content, empty if it has none; waits out the moments in which the group has no leader. */
+    /** Returns the key's content, or empty if the key does not exist. Retries while the Raft group has no leader. */
     private Optional<String> read(ServerProcess api, String key) {
         HttpResponse<String> answer = answered(api, "/races/" + key);
         return answer.statusCode() == 200 ? Optional.of(answer.body()) : Optional.empty();

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Conditional writes that race through one server: the log decides, once (catalogue D2, row 64). */
+/** Checks that the Raft log picks exactly one winner among concurrent conditional writes to one server. */
 @Timeout(120)
 class ConditionalRaceTest {
 
@@ -36,7 +36,7 @@ class ConditionalRaceTest {
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
 
     @Test
-    void exactlyOneOfManyWinsAndTheOthersAreRefusedWhetherInlineOrInChunks() throws Exception {
+    void exactlyOneWriterWinsForInlineAndChunkedObjects() throws Exception {
         try (Flare flare = Flare.start(Settings.load("""
                 flare.data-dir = "%s", flare.http.port = 0, flare.admin.port = 0, flare.raft.port = 0, flare.data.port = 0
                 """.formatted(directory)))) {
@@ -50,7 +50,7 @@ class ConditionalRaceTest {
     }
 
     @Test
-    void aCounterThatManyRaiseCountsEachOfThem() throws Exception {
+    void concurrentCounterIncrementsAreAllCounted() throws Exception {
         try (Flare flare = Flare.start(Settings.load("""
                 flare.data-dir = "%s", flare.http.port = 0, flare.admin.port = 0, flare.raft.port = 0, flare.data.port = 0
                 """.formatted(directory)))) {
@@ -66,7 +66,7 @@ class ConditionalRaceTest {
                 raised.add(clients.submit(() -> {
                     for (int i = 0; i < RAISED_BY_EACH; i++) {
                         while (!raise(key)) {
-                            // Another one was faster.
+                            // Another writer won the race.
                         }
                     }
                     return null;
@@ -93,7 +93,7 @@ class ConditionalRaceTest {
         return status == 200;
     }
 
-    /** Answers the winner's ETag. */
+    /** Runs the race and returns the winner's ETag. */
     private String race(URI key, String header, String condition, int length) throws Exception {
         List<CompletableFuture<HttpResponse<String>>> answers = new ArrayList<>();
         for (int client = 0; client < CLIENTS; client++) {

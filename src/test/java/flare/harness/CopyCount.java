@@ -10,7 +10,7 @@ import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 
-/** Looks at the disks again and again for chunks of objects that stay which have fewer copies than they should. */
+/** Repeatedly scans the disks for long-lived chunks that have too few copies. */
 final class CopyCount extends Load {
 
     private static final int PAUSE_MILLIS = 300;
@@ -22,7 +22,11 @@ final class CopyCount extends Load {
     private final Set<String> lacking = new TreeSet<>();
     private final AtomicInteger looks = new AtomicInteger();
 
-    /** @param directory with the disks of all nodes; the chunks that are there now are to stay */
+    /**
+     * Monitors the chunks that exist now. The test must not delete them.
+     *
+     * @param directory contains the disks of all nodes
+     */
     CopyCount(Path directory, int copies) throws IOException {
         this.directory = directory;
         this.copies = copies;
@@ -37,7 +41,7 @@ final class CopyCount extends Load {
         Set<String> before = Set.of();
         while (!isStopped()) {
             Set<String> now = few();
-            // A copy may come to a disk that was looked at already, and then go from one that was not.
+            // One scan can miss a copy that moves from a disk not yet scanned to a disk already scanned.
             now.stream().filter(before::contains).forEach(lacking::add);
             before = now;
             looks.incrementAndGet();
@@ -73,7 +77,7 @@ final class CopyCount extends Load {
         return looks.get();
     }
 
-    /** Chunks that lacked a copy in two looks in a row. */
+    /** Returns the chunks that lacked a copy in two consecutive scans. */
     List<String> lacking() {
         return List.copyOf(lacking);
     }

@@ -32,14 +32,14 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Bytes change on disk behind the store's back (reliability catalogue B1, B3, B4, B5), with three copies. */
+/** Corrupts chunk files on the disks of a running store that keeps three copies. */
 class CorruptionTest {
 
     private static final int COPIES = 3;
     private static final int OBJECTS = 40;
     private static final int CHUNK_BYTES = 64 * 1024;
     private static final int MANY_CHUNKS = 1_000;
-    /** Copies are read by turns, and the last of two bad ones may have to wait for its own. */
+    /** Reads rotate over the copies, so it can take many rounds to reach the second of two bad copies. */
     private static final int MAX_ROUNDS = 100;
 
     private static final Duration REPAIR_LIMIT = Duration.ofSeconds(30);
@@ -50,7 +50,7 @@ class CorruptionTest {
     private final long seed = Seed.VALUE;
     private final SplittableRandom random = new SplittableRandom(seed);
     private final List<Body> bodies = new ArrayList<>();
-    /** Every chunk file as it was before anything happened to it. */
+    /** The original content of every chunk file. */
     private final Map<Path, byte[]> sound = new TreeMap<>();
 
     private Flare flare;
@@ -72,7 +72,7 @@ class CorruptionTest {
         }
     }
 
-    /** Every other one encrypted. */
+    /** Stores the objects, encrypting every second one. */
     private void put(int length) throws IOException {
         int number = bodies.size();
         Body body = new Body(number, length);
@@ -93,10 +93,10 @@ class CorruptionTest {
         readUntilAllAreFound(FlippedCopies.in(copiesByChunk().values(), random));
     }
 
-    /** Most of them so small that header, table and footer are hit as often as the bytes between. */
+    /** Most chunks are so small that the header, checksum table and footer are hit as often as the data. */
     @Test
     @Tag("full")
-    void doesSoForAThousandChunksOfAllSizes() throws IOException {
+    void repairsFlippedBitsInAThousandChunksOfAllSizes() throws IOException {
         while (copiesByChunk().size() < MANY_CHUNKS) {
             for (int i = 0; i < OBJECTS; i++) {
                 put(1 + random.nextInt(1 << random.nextInt(18)));
@@ -107,7 +107,7 @@ class CorruptionTest {
         readUntilAllAreFound(FlippedCopies.in(chunks, random));
     }
 
-    /** Nobody but these reads looks for damage. */
+    /** Reads until all damaged copies are detected. No background worker looks for damage in this test. */
     private void readUntilAllAreFound(FlippedCopies flipped) throws IOException {
         List<Integer> order =
                 new ArrayList<>(IntStream.range(0, bodies.size()).boxed().toList());
@@ -116,7 +116,7 @@ class CorruptionTest {
         int rounds = 0;
         while (madeAnew.size() < flipped.size()) {
             assertThat(++rounds).as("seed %d, rounds of reads", seed).isLessThanOrEqualTo(MAX_ROUNDS);
-            // In another order each time, or a chunk would be read from the same copy again.
+            // Shuffle each round, because with a fixed order a chunk would be read from the same copy again.
             Collections.shuffle(order, new Random(random.nextLong()));
             for (int number : order) {
                 assertRight(number);
@@ -141,7 +141,7 @@ class CorruptionTest {
     }
 
     @Test
-    void neverAnswersACleanSuccessWhenAllCopiesAreBad() throws IOException {
+    void neverReturnsSuccessWhenAllCopiesAreBad() throws IOException {
         List<Path> victim = copiesByChunk().values().iterator().next();
         for (Path copy : victim) {
             FlippedCopies.flipABit(copy, random);
@@ -158,7 +158,7 @@ class CorruptionTest {
             }
         }
         assertThat(failed).as("objects that could not be read").isEqualTo(1);
-        // Nothing that might be the last copy is deleted by machine: bad bytes stay for whoever wants to look at them.
+        // A possible last copy is never deleted automatically. The corrupt files are kept for inspection.
         try (var files = Files.walk(directory)) {
             assertThat(files.filter(file -> file.getFileName()
                             .toString()
@@ -168,7 +168,7 @@ class CorruptionTest {
     }
 
     @Test
-    void detectsSwappedFilesAndPutsThemRight() throws IOException {
+    void detectsAndRepairsSwappedFiles() throws IOException {
         List<List<Path>> chunks = List.copyOf(copiesByChunk().values());
         Path one = chunks.get(0).get(0);
         Path other = chunks.get(1).get(0);
@@ -180,7 +180,7 @@ class CorruptionTest {
     }
 
     @Test
-    void healsEmptyTruncatedAndExtendedFilesAndThingsThatAreNoFiles() throws IOException {
+    void healsEmptyTruncatedExtendedAndNonRegularFiles() throws IOException {
         List<List<Path>> chunks = List.copyOf(copiesByChunk().values());
         Files.write(chunks.get(0).get(0), new byte[0]);
         try (RandomAccessFile file = new RandomAccessFile(chunks.get(1).get(1).toFile(), "rw")) {
@@ -198,9 +198,9 @@ class CorruptionTest {
         readEverythingUntilRepaired();
     }
 
-    /** Nobody reads: scrubbing alone finds the damage, and healing makes it good. */
+    /** Without any reads, the scrubber must find the damage and healing must repair it. */
     @Test
-    void scrubbingFindsWhatNobodyReads() throws Exception {
+    void scrubFindsDamageInUnreadChunks() throws Exception {
         List<List<Path>> chunks = List.copyOf(copiesByChunk().values());
         List<Path> damaged = new ArrayList<>();
         for (int i = 0; i < chunks.size(); i += 5) {
@@ -229,7 +229,7 @@ class CorruptionTest {
         }
     }
 
-    /** Reads find damage, and never pass it on; what they found is made good. */
+    /** Reads all objects until the damage is detected and repaired. No read may return corrupt data. */
     private void readEverythingUntilRepaired() throws IOException {
         Map<Path, byte[]> damaged = new TreeMap<>();
         for (Path file : sound.keySet()) {
@@ -244,7 +244,7 @@ class CorruptionTest {
             for (int i = 0; i < OBJECTS; i++) {
                 assertRight(i);
             }
-            // Copies are read by turns: what is read next must not meet the same copies in each round.
+            // Reads rotate over the copies. An extra read keeps the rounds from hitting the same copies each time.
             assertRight(random.nextInt(OBJECTS));
             List<Path> left = new ArrayList<>();
             for (Map.Entry<Path, byte[]> file : damaged.entrySet()) {

@@ -21,8 +21,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * The process dies at each named step (reliability catalogue A4). After a restart every object is the old one or the new
- * one, a retry works, and after reclaim the disks hold what is referenced, exactly.
+ * Crashes the process at each crash point. After a restart, every object must have its old or its new content and a
+ * retry must succeed. After reclaim, the disks must hold exactly the referenced chunks.
  */
 @Tag("long")
 class CrashPointTest {
@@ -37,7 +37,7 @@ class CrashPointTest {
 
     private final Ledger ledger = new Ledger();
 
-    /** All of them, or as many as named, chosen by the seed. */
+    /** Returns all crash points, or a seeded sample if a number is configured. */
     static List<CrashPoint> points() {
         List<CrashPoint> points = new ArrayList<>(List.of(CrashPoint.values()));
         Collections.shuffle(points, new Random(Seed.VALUE));
@@ -46,8 +46,8 @@ class CrashPointTest {
 
     @ParameterizedTest
     @MethodSource("points")
-    void leavesTheOldOrTheNewAndADiskThatEqualsTheRecord(CrashPoint point) throws IOException {
-        // A later visit than the first for what the start-up itself passes through.
+    void leavesOldOrNewObjectAndDisksThatMatchMetadata(CrashPoint point) throws IOException {
+        // Startup itself passes some crash points, so crash on a later visit.
         int visit = point == CrashPoint.ENTRY_APPLIED || point == CrashPoint.COMMAND_PROPOSED ? 12 : 2;
         if (point == CrashPoint.SESSION_OPENED || point.name().startsWith("SNAPSHOT")) {
             visit = 1;
@@ -120,10 +120,10 @@ class CrashPointTest {
         }
     }
 
-    /** Takes one chunk file away and reads everything: the read finds it missing, repair makes it good. */
+    /** Deletes one chunk file and reads all objects, so that a read detects the missing copy and triggers a repair. */
     private void loseACopy(ServerProcess server, ObjectClient client) {
         try {
-            // From one node only, so that the other copy of a chunk is never lost by the test itself.
+            // Always delete from the same node, so that the test never removes both copies of a chunk.
             List<Path> chunks = DiskCensus.chunkFiles(server.directory().resolve("data-1"));
             if (!chunks.isEmpty()) {
                 Files.deleteIfExists(chunks.get(0));
@@ -132,7 +132,7 @@ class CrashPointTest {
                 client.get(key);
             }
         } catch (IOException e) {
-            // The process died meanwhile, or reclaim was faster.
+            // The process has died, or reclaim deleted the file first.
             Sleep.millis(20);
         }
     }

@@ -19,8 +19,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * What one API node acknowledged, each other one knows at once (D5), and a list has what was there before it began and not
- * what was deleted before (D4), also while two other API nodes change keys around it.
+ * Checks that a write acknowledged by one API node is immediately visible on the others. A listing must include keys
+ * written before it began and omit keys deleted before it began, even while two other API nodes change nearby keys.
  */
 class CrossNodeTest {
 
@@ -35,7 +35,7 @@ class CrossNodeTest {
 
     @Tag("full")
     @Test
-    void eachNodeKnowsAtOnceWhatAnotherAcknowledged() throws Exception {
+    void acknowledgedWritesAreImmediatelyVisibleOnAllNodes() throws Exception {
         int perClient = Integer.getInteger("storm.cross-reads", 50_000) / CLIENTS;
         long seed = Seed.VALUE;
         try (Topology topology = new Topology(directory, 3, 3, 2)) {
@@ -60,7 +60,7 @@ class CrossNodeTest {
         assertThat(misses).as("seed %d", seed).isEmpty();
     }
 
-    /** Each client has keys of its own, which it knows the state of. */
+    /** Runs one client. Each client has its own keys, so it knows their expected state. */
     private void run(Topology topology, int client, int count, SplittableRandom random) {
         Map<String, Long> known = new TreeMap<>();
         List<ObjectClient> nodes = topology.apis().stream()

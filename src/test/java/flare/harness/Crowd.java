@@ -22,9 +22,9 @@ import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Thousands of connections to one server, all of one manner, driven by one thread. They come from several addresses of this
- * host, so that there are ports enough. None is closed before the crowd is, whatever the server does: who means harm does
- * not either.
+ * Drives thousands of identically behaving connections to one server from a single thread. The connections use several
+ * local addresses so that there are enough ports. Like a hostile client, the swarm keeps its sockets open until it is
+ * closed, whatever the server does.
  */
 final class Crowd implements AutoCloseable {
 
@@ -45,23 +45,23 @@ final class Crowd implements AutoCloseable {
     private volatile boolean closing;
 
     /**
-     * What each connection does.
+     * The behavior of each connection.
      *
-     * @param opening sent as soon as it is connected
-     * @param every between two turns
-     * @param piece what is sent in the n-th turn
-     * @param readBytes taken of the answer in each turn; -1: all of it, as soon as it comes
+     * @param opening the text sent right after connecting
+     * @param every the interval between steps
+     * @param piece the bytes sent in the n-th step
+     * @param readBytes the response bytes read per step, or -1 to read everything as it arrives
      */
     record Manner(String opening, Duration every, IntFunction<byte[]> piece, int readBytes) {
 
         private static final byte[] NOTHING = {};
 
-        /** Asks once, takes the answer and stays. */
+        /** Sends one request, reads the response and stays connected. */
         static Manner idle(String request) {
             return new Manner(request, Duration.ofHours(1), turn -> NOTHING, -1);
         }
 
-        /** Sends a byte of a head each turn, and never ends it. */
+        /** Sends one header byte per step and never completes the headers. */
         static Manner slowHead(String head, Duration every) {
             byte[] bytes = head.getBytes(StandardCharsets.US_ASCII);
             return new Manner("", every, turn -> new byte[] {turn < bytes.length ? bytes[turn] : (byte) 'a'}, -1);
@@ -81,7 +81,7 @@ final class Crowd implements AutoCloseable {
         }
     }
 
-    /** One connection; what is volatile is written by the crowd's thread alone. */
+    /** One connection. Only the swarm's thread writes the volatile fields. */
     static final class Member {
         private final int number;
         private @Nullable SocketChannel channel;
@@ -97,28 +97,28 @@ final class Crowd implements AutoCloseable {
             this.number = number;
         }
 
-        /** Its own address, such as {@code 127.0.0.2:40000}; null until it is connected. */
+        /** Returns the local address, such as {@code 127.0.0.2:40000}, or null before the connection is established. */
         @Nullable
         String address() {
             return address;
         }
 
-        /** When it was connected. */
+        /** Returns the time at which the connection was established. */
         long begunNanos() {
             return begunNanos;
         }
 
-        /** The first line of what it was answered. */
+        /** Returns the status line of the response. */
         String status() {
             return answer.lines().findFirst().orElse("");
         }
 
-        /** When it saw its connection end, if it has. */
+        /** Returns the time at which the client saw the connection end, if it has ended. */
         long endedNanos() {
             return endedNanos;
         }
 
-        /** How it saw its connection end; null while it has not. */
+        /** Returns how the connection ended, or null if it is still open. */
         @Nullable
         String end() {
             return end;
@@ -232,7 +232,10 @@ final class Crowd implements AutoCloseable {
         }
     }
 
-    /** It goes on sending, if it was: the server's end of the stream says only that the server will send no more. */
+    /**
+     * Records the end of the stream. The client keeps sending, because EOF only means that the server will send no
+     * more.
+     */
     private void ended(Member member, String how) {
         if (member.end == null) {
             member.endedNanos = System.nanoTime();

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The connection ends before the answer, and the client asks again (reliability catalogue D6). */
+/** Tests client retries after the connection closes before the response arrives. */
 @Timeout(120)
 class CutAnswersTest {
 
@@ -31,7 +31,7 @@ class CutAnswersTest {
     Path directory;
 
     @Test
-    void aRepeatedDeleteIs204AndARepeatedCompletionHasTheSameETag() throws Exception {
+    void retriedDeleteReturns204AndRetriedCompletionReturnsSameETag() throws Exception {
         try (Flare flare = Flare.start(Settings.load("""
                 flare.data-dir = "%s", flare.http.port = 0, flare.admin.port = 0, flare.raft.port = 0, flare.data.port = 0
                 """.formatted(directory)))) {
@@ -69,7 +69,7 @@ class CutAnswersTest {
         HttpResponse<String> third = send(link, "POST", target, document);
         assertThat(second.statusCode()).isEqualTo(200);
         assertThat(text(second.body(), "ETag")).endsWith("-1\"").isEqualTo(text(third.body(), "ETag"));
-        assertThat(versions(link)).as("one completion, told three times").isEqualTo(1);
+        assertThat(versions(link)).as("one completion, reported three times").isEqualTo(1);
     }
 
     private void deleteVersionTwice(TcpProxy link) throws Exception {
@@ -88,7 +88,7 @@ class CutAnswersTest {
         return document.replaceAll("(?s).*<" + element + ">(.*?)</" + element + ">.*", "$1");
     }
 
-    /** Sends a request whose answer is lost on the way. */
+    /** Sends a request and drops its response. */
     private void unanswered(TcpProxy link, String method, String target, String body) {
         link.fromTarget().cutEvery(1);
         assertThatThrownBy(() -> send(link, method, target, body)).isInstanceOf(IOException.class);

@@ -24,29 +24,33 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * A local cluster whose nodes have network namespaces of their own, so that one can be made deaf to another: the packets
- * are dropped as they come in, without a word to their sender. Needs root, and the program ip.
+ * A local cluster with one network namespace per node, for testing partitions. Blocked packets are dropped silently at
+ * the receiver. Needs root and the {@code ip} program.
  */
 final class CutCluster implements AutoCloseable {
 
     private static final ObjectMapper JSON = new ObjectMapper();
-    /** Of the routes /object/KEY. */
+    /** The bucket behind the /object/KEY routes. */
     private static final String BUCKET = "object";
 
-    /** Not 0: that is what packets before a connection have, all of them. */
+    /** Excludes 0, because all packets that precede an established connection have IP identification 0. */
     private static final List<String> LOST = List.of("1", "4", "7", "a", "d");
 
     private static final Duration LIMIT = Duration.ofMinutes(2);
 
     private record Node(String namespace, String host, URI object, URI admin) {}
 
-    /** What a process holds: what leaks shows here. Files of the store come and go by themselves and are left out. */
+    /** The resources of a process, used to detect leaks. The store's files are excluded because their number varies. */
     record Held(int threads, int connections) {}
 
     private final Path directory;
     private final Map<String, Node> nodes = new TreeMap<>();
 
-    /** @param settings of all nodes, as {@code flare.chunk-size=64KiB} */
+    /**
+     * Creates the cluster.
+     *
+     * @param settings settings for all nodes, such as {@code flare.chunk-size=64KiB}
+     */
     CutCluster(Path directory, int apis, int datas, int copies, String... settings) throws IOException {
         this.directory = directory;
         List<String> up = new ArrayList<>(List.of("up", "--netns", "--api", "" + apis, "--data", "" + datas));
@@ -69,14 +73,14 @@ final class CutCluster implements AutoCloseable {
                     run("ip", "netns", "identify", node.path("pid").asText()).strip();
             URI admin = URI.create(node.path("admin").asText() + "/");
             nodes.put(name, new Node(namespace, address.getHost(), address, admin));
-            // The table of own addresses comes first as it is: nothing could be dropped before it.
+            // By default the local routing table has the highest priority, so no drop rule could precede it.
             run("ip", "-n", namespace, "rule", "add", "pref", "100", "lookup", "local");
             run("ip", "-n", namespace, "rule", "del", "pref", "0");
         }
         letEverybodyIn();
     }
 
-    /** Beyond loopback requests must be signed; the clients here are not. */
+    /** Allows anonymous access. The test clients do not sign requests, which is otherwise required beyond loopback. */
     private void letEverybodyIn() throws IOException {
         String policy =
                 "{\"Version\":\"2012-10-17\",\"Statement\":[{\"Effect\":\"Allow\",\"Principal\":\"*\",\"Action\":\"s3:*\","
@@ -98,7 +102,7 @@ final class CutCluster implements AutoCloseable {
         return System.getProperty("user.name").equals("root") && Files.isExecutable(Path.of("/usr/sbin/ip"));
     }
 
-    /** API and data nodes. */
+    /** Returns the names of all API and data nodes. */
     List<String> all() {
         return List.copyOf(nodes.keySet());
     }
@@ -115,7 +119,11 @@ final class CutCluster implements AutoCloseable {
         return client(() -> api);
     }
 
-    /** @param api asked for each request */
+    /**
+     * Creates a client.
+     *
+     * @param api selects the API node for each request
+     */
     ObjectClient client(Supplier<String> api) {
         return new ObjectClient(() -> node(api.get()).object);
     }
@@ -130,7 +138,7 @@ final class CutCluster implements AutoCloseable {
         return Admin.send(admin(api, "/admin/status").timeout(Duration.ofSeconds(5)));
     }
 
-    /** Reclaims everything that can be and waits for it. */
+    /** Runs reclaim and waits for it to finish. */
     JsonNode reclaim(String api) throws IOException {
         return Admin.send(
                 admin(api, "/admin/reclaim").timeout(Duration.ofMinutes(2)).POST(BodyPublishers.noBody()));
@@ -141,7 +149,7 @@ final class CutCluster implements AutoCloseable {
         return HttpRequest.newBuilder(node(api).admin.resolve(path)).header("Authorization", "Bearer " + token);
     }
 
-    /** What the API node's status says of a data node. */
+    /** Returns a data node's entry in the API node's status. */
     JsonNode nodeOf(String api, String data) throws IOException {
         for (JsonNode one : status(api).path("nodes")) {
             if (URI.create(one.path("url").asText()).getHost().equals(node(data).host)) {
@@ -151,7 +159,7 @@ final class CutCluster implements AutoCloseable {
         throw new IOException("no node at " + node(data).host);
     }
 
-    /** What the API node's status says of one of its workers. */
+    /** Returns a worker's entry in the API node's status. */
     JsonNode workerOf(String api, String worker) throws IOException {
         for (JsonNode one : status(api).path("workers")) {
             if (one.path("name").asText().equals(worker)) {
@@ -178,7 +186,7 @@ final class CutCluster implements AutoCloseable {
         }
     }
 
-    /** Until each API node reads what another one wrote. */
+    /** Waits until each API node can read an object that another API node wrote. */
     void awaitWhole() {
         for (String api : apis()) {
             await().atMost(LIMIT).ignoreExceptionsInstanceOf(IOException.class).until(() -> {
@@ -189,7 +197,7 @@ final class CutCluster implements AutoCloseable {
         }
     }
 
-    /** What {@code from} sends no longer reaches {@code to}. */
+    /** Drops all packets from {@code from} to {@code to}. */
     void deafen(String to, String from) throws IOException {
         run(
                 "ip",
@@ -206,7 +214,7 @@ final class CutCluster implements AutoCloseable {
                 "10");
     }
 
-    /** As often as it was made deaf. */
+    /** Removes the block, however many times it was added. */
     void undeafen(String to, String from) throws IOException {
         run(
                 "ip",
@@ -233,7 +241,7 @@ final class CutCluster implements AutoCloseable {
         undeafen(other, one);
     }
 
-    /** As if its cable was pulled. */
+    /** Disconnects the node, as if its cable were pulled. */
     void unplug(String name) throws IOException {
         run("ip", "link", "set", cable(name), "down");
     }
@@ -242,7 +250,7 @@ final class CutCluster implements AutoCloseable {
         run("ip", "link", "set", cable(name), "up");
     }
 
-    /** The other end of its eth0, on the host. */
+    /** Returns the host-side peer of the node's eth0 interface. */
     private String cable(String name) throws IOException {
         String peer = run("ip", "netns", "exec", node(name).namespace, "cat", "/sys/class/net/eth0/iflink")
                 .strip();
@@ -252,8 +260,9 @@ final class CutCluster implements AutoCloseable {
     }
 
     /**
-     * Of what it sends, five packets in sixteen are lost: those whose IP identification, which counts up in each
-     * connection, has a last digit in {@link #LOST}. The kernel's own lossy queue, netem, is not everywhere.
+     * Drops five in sixteen of the node's outgoing packets, namely those whose IP identification ends in a digit from
+     * {@link #LOST}. The identification increases within each connection. The kernel's netem queue is not used because
+     * some hosts lack it.
      */
     void loseSome(String name) throws IOException {
         tc(name, "qdisc", "add", "dev", "eth0", "root", "handle", "1:", "htb", "default", "10");
@@ -269,7 +278,7 @@ final class CutCluster implements AutoCloseable {
         }
     }
 
-    /** Answers how many packets were lost. */
+    /** Stops dropping packets and returns the number that were dropped. */
     long loseNone(String name) throws IOException {
         JsonNode queues = JSON.readTree(tc(name, "-s", "-j", "qdisc", "show", "dev", "eth0"));
         tc(name, "qdisc", "del", "dev", "eth0", "root");
@@ -282,7 +291,7 @@ final class CutCluster implements AutoCloseable {
         return lost;
     }
 
-    /** Its established connections end, and the other sides hear of it (RST). Answers how many. */
+    /** Resets the node's established connections (RST) and returns their number. */
     long reset(String name) throws IOException {
         String said = run("ip", "netns", "exec", node(name).namespace, "ss", "-K", "-H", "-t", "state", "established");
         return said.lines().filter(line -> line.contains(":")).count();
@@ -317,7 +326,7 @@ final class CutCluster implements AutoCloseable {
         }
     }
 
-    /** It stands still, its sockets stay open (SIGSTOP). */
+    /** Suspends the process with SIGSTOP. Its sockets stay open. */
     void suspend(String name) throws IOException {
         run("kill", "-STOP", pid(name));
     }
@@ -326,7 +335,7 @@ final class CutCluster implements AutoCloseable {
         run("kill", "-CONT", pid(name));
     }
 
-    /** Another one after each start. */
+    /** Returns the node's current process id, which changes with each start. */
     private String pid(String name) throws IOException {
         return Files.readString(directory.resolve("run").resolve(name + ".pid")).strip();
     }

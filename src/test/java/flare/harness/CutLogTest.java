@@ -21,10 +21,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * The connections between API processes end all the time, before a command has arrived or before its answer has
- * (reliability catalogue D6). A process repeats what it heard nothing of, under the same operation id: each write that a
- * client made once has one effect, which a bucket that keeps versions would show, and no write of what must not exist
- * yet is refused for its own first attempt.
+ * Repeatedly closes the connections between API processes before a command or its response arrives. A process retries
+ * an unanswered command with the same operation id. Each client write must therefore take effect once, which the
+ * bucket's versions show, and a conditional create must not fail because of its own first attempt.
  */
 @Tag("long")
 class CutLogTest {
@@ -42,11 +41,11 @@ class CutLogTest {
     private final AtomicInteger operations = new AtomicInteger();
     private final AtomicInteger unknown = new AtomicInteger();
 
-    /** What a key must have in the end: so many versions, and as many more as have an unknown outcome. */
+    /** The expected number of versions of a key. Each write with an unknown outcome may add one more. */
     private record Expected(String key, int versions, int unknown) {}
 
     @Test
-    void eachWriteHasOneEffectHoweverOftenTheProcessRepeatsIt() throws Exception {
+    void eachWriteTakesEffectOnceDespiteInternalRetries() throws Exception {
         long seed = Seed.VALUE;
         List<TcpProxy> links = new ArrayList<>();
         try (Topology topology = new Topology(directory, 3, 1, 1)) {
@@ -86,14 +85,14 @@ class CutLogTest {
             assertThat(requestsCut).isPositive();
             assertThat(answersCut).isPositive();
             assertThat(unknown.get())
-                    .as("most writes are answered in spite of it")
+                    .as("most writes succeed despite the faults")
                     .isLessThan(operations.get() / 2);
         } finally {
             links.forEach(TcpProxy::close);
         }
     }
 
-    /** Each process reaches the others through their links. */
+    /** Routes the connections between the processes through the proxies. */
     private static void throughLinks(Topology topology, List<TcpProxy> links) {
         for (int process = 0; process < links.size(); process++) {
             for (int peer = 0; peer < links.size(); peer++) {
@@ -139,11 +138,11 @@ class CutLogTest {
         for (Thread thread : threads) {
             thread.join();
         }
-        assertThat(expected).as("clients that came to their end").hasSize(CLIENTS * KEYS_EACH);
+        assertThat(expected).as("clients that finished").hasSize(CLIENTS * KEYS_EACH);
         return expected;
     }
 
-    /** Makes a key that must not be there yet, writes it again and deletes it, each through some process. */
+    /** Creates a key conditionally, overwrites it and deletes it, each through a random process. */
     private Expected key(Topology topology, String key, SplittableRandom random) {
         int versions = 0;
         int open = 0;
@@ -183,7 +182,7 @@ class CutLogTest {
                         count -> count >= 0);
     }
 
-    /** 0 where there was no answer. */
+    /** Returns the response status, or 0 if there was no response. */
     private int status(ServerProcess api, String method, String target, String body, String... headers) {
         HttpRequest.Builder request = HttpRequest.newBuilder(api.object(target))
                 .timeout(Duration.ofSeconds(60))

@@ -18,8 +18,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * A data node is cut off from the leader, which coordinates repair, and from nobody else (reliability catalogue C8): no
- * copy is made again before its time is over, and after its return there is neither a copy too many nor one too few.
+ * Partitions a data node from the leader, which coordinates repair, but from no other node. No copy may be recreated
+ * before the node's timeout expires, and after the node returns each chunk must have exactly the configured number of
+ * copies.
  */
 @Tag("full")
 class CutOffCoordinatorTest {
@@ -27,7 +28,7 @@ class CutOffCoordinatorTest {
     private static final int CHUNK_BYTES = 64 * 1024;
     private static final String CUT = "data-1";
     private static final Duration LOST_AFTER = Duration.ofSeconds(25);
-    /** What probes need to find a node silent, and what a copy may stand still on one. */
+    /** Covers the time for probes to detect an unresponsive node and the time for which a copy may stall on it. */
     private static final Duration WRITE_LIMIT = Duration.ofSeconds(10);
 
     private static final Duration CALM_LIMIT = Duration.ofSeconds(60);
@@ -46,7 +47,7 @@ class CutOffCoordinatorTest {
     }
 
     @Test
-    void aDataNodeTheCoordinatorAloneCantReachIsLostInItsTimeAndTakenBackWhole() throws Exception {
+    void nodeUnreachableFromCoordinatorIsLostAfterTimeoutAndRejoins() throws Exception {
         Ledger ledger = new Ledger();
         String[] settings = {
             "flare.chunk-size=64KiB",
@@ -84,7 +85,7 @@ class CutOffCoordinatorTest {
                 assertThat(cluster.leads(leader)).as("%s still leads", leader).isTrue();
                 assertThat(state(cluster, leader)).isEqualTo("active");
                 assertThat(done(cluster, leader, "heal") - healed)
-                        .as("copies made again before the time is over")
+                        .as("copies recreated before the timeout")
                         .isZero();
                 await().atMost(LIMIT).until(() -> state(cluster, leader).equals("lost"));
                 lostAfter = nanosSince(cut) / 1_000_000;
@@ -118,7 +119,7 @@ class CutOffCoordinatorTest {
         }
     }
 
-    /** Each chunk recorded with as many copies as wanted, and each copy recorded on a disk, with no other beside them. */
+    /** Waits until each chunk has the configured number of copies and the disks hold exactly the recorded copies. */
     private void awaitExact(CutCluster cluster, String leader, long mended) {
         await().atMost(CALM_LIMIT.minusNanos(nanosSince(mended)))
                 .pollInterval(Duration.ofSeconds(1))

@@ -19,17 +19,17 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Bits flip in what one of three peers keeps of the metadata while the others work (A9, B7, B8): in its state, then in another
- * one's log. They end at the first damaged row and refuse to start, and are made anew as their words tell. In the end only these
- * two are left.
+ * Flips bits in the metadata state of one of three peers, and then in the Raft log of another. Each damaged peer must
+ * stop at the first corrupt row and fail to start, and is then rebuilt as its error message advises. Finally, only the
+ * two rebuilt peers are left running.
  */
 @Tag("full")
 class DamagedPeerTest {
 
     private static final Duration LIMIT = Duration.ofMinutes(1);
-    /** Objects that nobody writes again: only the tables have them. */
+    /** The number of objects that are never rewritten, so that they exist only in RocksDB's table files. */
     private static final int FIXED = 600;
-    /** Of RocksDB's tables. */
+    /** The block size of RocksDB's table files. */
     private static final int BLOCK_BYTES = 4096;
 
     private final long seed = Seed.VALUE;
@@ -40,12 +40,13 @@ class DamagedPeerTest {
     Path directory;
 
     @Test
-    void aDamagedPeerAnswersNothingAndIsMadeAnewFromTheOthers() throws Exception {
+    void damagedPeerServesNothingAndIsRebuiltFromOtherPeers() throws Exception {
         try (Topology topology = new Topology(directory, 3, 2, 2)) {
             ServerProcess sound = topology.api(1);
             ServerProcess ofState = topology.api(2);
             ServerProcess ofLog = topology.api(3);
-            // A snapshot writes the tables. The others take none, or theirs would take the place of what is damaged.
+            // A snapshot flushes the tables. The other peers take no snapshots, because theirs would replace the
+            // damaged data.
             ofState.set("flare.raft.snapshot-entries", 500);
             topology.set("flare.raft.segment-size", "256KiB").start();
             ObjectClient client = new ObjectClient(() -> sound.object("/"));
@@ -119,7 +120,7 @@ class DamagedPeerTest {
         }
     }
 
-    /** A segment of the log that is closed. One that is written to may have nothing where a bit flips. */
+    /** Returns a closed log segment. In the open segment, a flipped bit might hit unused space. */
     private static Path closed(List<Path> files) {
         return files.stream()
                 .filter(file -> file.getFileName().toString().matches("log_\\d+-\\d+"))
@@ -127,13 +128,16 @@ class DamagedPeerTest {
                 .orElseThrow();
     }
 
-    /** One in so many bytes, in their first half: what follows the last entry of a log is zeros. */
+    /**
+     * Flips a bit in one of every {@code oneIn} bytes in the first half of the file, because a log ends in zero
+     * padding.
+     */
     private void flipBits(Path file, int oneIn) throws IOException {
         byte[] bytes = Files.readAllBytes(file);
         for (int from = 0; from + oneIn <= bytes.length; from += oneIn) {
             bytes[from + random.nextInt(8, oneIn / 2)] ^= (byte) (1 << random.nextInt(8));
         }
-        // Its snapshots may share the file, and are damaged elsewhere or not at all.
+        // Replace the file, because snapshots may share it through hard links and must not be damaged with it.
         Files.delete(file);
         Files.write(file, bytes);
     }

@@ -30,11 +30,11 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Counts what really lies on the disks of data nodes, by looking into every file, not by asking them. */
+/** Counts the copies on the data nodes' disks by reading the files instead of asking the nodes. */
 final class DiskCensus {
 
     private static final byte[] CHUNK_MAGIC = "FLARECHK".getBytes(StandardCharsets.US_ASCII);
-    /** In the trash, the time it came is before it. */
+    /** Matches a chunk file name. In the trash, the name is prefixed with the deletion time. */
     private static final Pattern CHUNK_NAME = Pattern.compile("[0-9a-f]{32}-[0-9a-f]{8}");
 
     private static final String SET_ASIDE = ".corrupt";
@@ -44,7 +44,9 @@ final class DiskCensus {
 
     private DiskCensus() {}
 
-    /** Every file that begins as a chunk file does, wherever it lies and whatever its name, but for those set aside. */
+    /**
+     * Returns every file that has a chunk file header, regardless of its name and location, except quarantined files.
+     */
     static List<Path> chunkFiles(Path directory) throws IOException {
         return files(directory).stream()
                 .filter(file -> !file.toString().contains(SET_ASIDE))
@@ -53,7 +55,7 @@ final class DiskCensus {
                 .toList();
     }
 
-    /** The copies that lie in packs: by chunk, as its file would be named, the packs. */
+    /** Returns the packs that hold a copy of each chunk, keyed by the chunk's file name. */
     private static Map<String, List<Path>> packedByChunk(Path directory) throws IOException {
         Map<String, List<Path>> packed = new TreeMap<>();
         for (Path file : files(directory)) {
@@ -68,7 +70,7 @@ final class DiskCensus {
         return packed;
     }
 
-    /** Of which chunks there are copies, as files are named where they are in use. */
+    /** Returns the file names of all chunks that have a copy, without any trash prefix. */
     static Set<String> chunkNames(Path directory) throws IOException {
         Set<String> names = new HashSet<>();
         for (Path file : chunkFiles(directory)) {
@@ -81,7 +83,7 @@ final class DiskCensus {
         return names;
     }
 
-    /** The files that are copies of each chunk, or packs that have one. */
+    /** Returns the chunk files and packs that hold a copy of each chunk. */
     static Map<String, List<Path>> copiesByChunk(Path directory) throws IOException {
         Map<String, List<Path>> copies = packedByChunk(directory);
         for (Path file : chunkFiles(directory)) {
@@ -91,7 +93,7 @@ final class DiskCensus {
         return copies;
     }
 
-    /** The files that were set aside as corrupt, and of each the place it was taken from. */
+    /** Returns the quarantined files, each mapped to its original path. */
     static Map<Path, Path> setAside(Path directory) throws IOException {
         Map<Path, Path> aside = new TreeMap<>();
         for (Path file : files(directory)) {
@@ -103,7 +105,7 @@ final class DiskCensus {
         return aside;
     }
 
-    /** One made anew has another generation in its header; chunk and checksum table are what they were. */
+    /** Compares the data and checksum table only, because a recreated copy has a different generation in its header. */
     static boolean isCopyOf(Path file, byte[] sound) throws IOException {
         if (!Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS)) {
             return false;
@@ -114,9 +116,10 @@ final class DiskCensus {
     }
 
     /**
-     * Not as the metadata says: as the disks have it, each chunk that is on one of these nodes is on so many.
+     * Asserts that each chunk found on these nodes' disks has the given number of copies. Does not consult the
+     * metadata.
      *
-     * @return how many chunks there are
+     * @return the number of chunks
      */
     static int assertCopies(Collection<ServerProcess> nodes, int copies) throws IOException {
         Map<String, Integer> found = new TreeMap<>();
@@ -131,7 +134,7 @@ final class DiskCensus {
         return found.size();
     }
 
-    /** What goes while it looks, such as an old snapshot of the metadata, is not there. */
+    /** Lists all files, skipping those that are deleted during the scan, such as an old metadata snapshot. */
     private static List<Path> files(Path directory) throws IOException {
         List<Path> files = new ArrayList<>();
         Files.walkFileTree(directory, new SimpleFileVisitor<>() {
@@ -159,20 +162,24 @@ final class DiskCensus {
         return files;
     }
 
-    /** As {@link #assertExact(ServerProcess, Path)} where the process keeps everything in its own directory. */
+    /** Like {@link #assertExact(ServerProcess, Path)}, for a process that keeps everything in its own directory. */
     static void assertExact(ServerProcess server) throws IOException {
         assertExact(server, server.directory());
     }
 
     /**
-     * The disks below the directory hold as many copies as the metadata records, and not one more, nor anything half
-     * written or half deleted.
+     * Asserts that the disks under the directory hold exactly as many copies as the metadata records, and no partially
+     * written or partially deleted files.
      */
     static void assertExact(ServerProcess api, Path directory) throws IOException {
         assertExact(Admin.status(api), directory);
     }
 
-    /** @param status what an API node says */
+    /**
+     * Compares the disks with a status.
+     *
+     * @param status the status that an API node reported
+     */
     static void assertExact(JsonNode status, Path directory) throws IOException {
         long recorded = 0;
         for (JsonNode node : status.path("nodes")) {
@@ -190,10 +197,10 @@ final class DiskCensus {
     }
 
     /**
-     * What killed processes left behind is found and given back; healing, which makes copies meanwhile, comes to rest. Then
-     * metadata and disks agree, whoever of them is asked.
+     * Waits until the orphans of killed processes are reclaimed, healing has finished, and the metadata and disks
+     * agree.
      *
-     * @param api asked each time: the process to ask
+     * @param api selects the process to query in each attempt
      */
     static void awaitExact(Supplier<ServerProcess> api, Path directory, Duration limit) throws IOException {
         await().atMost(limit)

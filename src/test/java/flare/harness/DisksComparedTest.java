@@ -20,7 +20,7 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Chunk files go, or come where none should be: {@code flare fsck --disks} names them, and the objects that are hurt. */
+/** Checks that {@code flare fsck --disks} reports missing and surplus chunk files and the affected objects. */
 class DisksComparedTest {
 
     private static final int CHUNK_BYTES = 64 * 1024;
@@ -32,7 +32,7 @@ class DisksComparedTest {
     private final HttpClient http = HttpClient.newHttpClient();
 
     @Test
-    void namesWhatIsMissingWhatIsSpareAndWhichObjectsAreDamaged() throws Exception {
+    void reportsMissingAndSurplusCopiesAndDamagedObjects() throws Exception {
         try (Flare flare = Flare.start(Settings.load("""
                 flare.data-dir = "%s", flare.http.port = 0, flare.admin.port = 0, flare.raft.port = 0, flare.data.port = 0
                 flare.data.nodes = 3, flare.copies = 2, flare.chunk-size = 64KiB, flare.data.packs = false
@@ -61,7 +61,7 @@ class DisksComparedTest {
             Path spare = elsewhere(whole.get(2));
             Files.copy(whole.get(2).get(0), spare);
 
-            // Until the session was renewed, a copy more might be one of an upload under way.
+            // Until the session is renewed, a surplus copy could belong to an upload in flight.
             JsonNode found = await().atMost(Duration.ofSeconds(10))
                     .until(
                             () -> Admin.compareDisks(flare.admin()),
@@ -81,7 +81,7 @@ class DisksComparedTest {
         }
     }
 
-    /** The files of each chunk of the new object, in the chunks' order. */
+    /** Stores an object and returns the files of each of its chunks, in chunk order. */
     private List<List<Path>> put(ObjectClient client, String key, int seed) throws IOException {
         List<Path> before = DiskCensus.chunkFiles(directory);
         assertThat(client.put(key, new Body(seed, CHUNKS * CHUNK_BYTES).bytes()))
@@ -97,7 +97,7 @@ class DisksComparedTest {
         return List.copyOf(chunks.values());
     }
 
-    /** Where the node that has no copy would keep it. */
+    /** Returns the path that the chunk would have on the node without a copy. */
     private Path elsewhere(List<Path> copies) throws IOException {
         try (var nodes = Files.list(directory)) {
             Path node = nodes.filter(root -> Files.isDirectory(root.resolve("chunks"))
@@ -116,7 +116,7 @@ class DisksComparedTest {
         return upload;
     }
 
-    /** Two bytes of the object from an offset on. */
+    /** Copies two bytes of the object, starting at the offset, into a part. */
     private void copiedPart(Flare flare, String upload, String key, int part, int offset) throws Exception {
         send(
                 flare,

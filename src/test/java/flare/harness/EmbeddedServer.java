@@ -15,7 +15,7 @@ import java.util.stream.Stream;
 /** A server with one data node in this JVM, with the clients that an operator would use. */
 final class EmbeddedServer implements AutoCloseable {
 
-    /** The exit status of a command, and its standard output and standard error. */
+    /** The exit status of a command and its combined standard output and standard error. */
     record Result(int status, String output) {}
 
     final Flare flare;

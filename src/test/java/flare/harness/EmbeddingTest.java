@@ -20,11 +20,13 @@ import org.apache.pekko.dispatch.ExecutorServiceFactory;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Flare in the JVM of an application that has to go on, whatever becomes of Flare. */
+/** Tests Flare embedded in an application whose JVM must survive any failure of Flare. */
 class EmbeddingTest {
 
     private static final String BLOCKING_EXECUTOR = "pekko.actor.default-blocking-io-dispatcher.executor";
-    /** Of the two that would ask for it before the Raft port and the log are open; the other is a secret's file. */
+    /**
+     * One of two users of the broken dispatcher before the Raft port and log are open. The other reads a secret file.
+     */
     private static final String FILE_DISPATCHER = "pekko.io.tcp.file-io-dispatcher";
 
     private static final String DEFAULT_DISPATCHER = "pekko.actor.default-dispatcher";
@@ -41,7 +43,7 @@ class EmbeddingTest {
                 """.formatted(directory.resolve("data"), SECRET, more)));
     }
 
-    /** What is still open would be in use by another. */
+    /** Starts Flare again, which fails if the previous attempt left a port or directory in use. */
     private void assertStartsAgain() throws Exception {
         try (Flare flare = start("")) {
             ObjectClient client = new ObjectClient(flare::objects);
@@ -51,26 +53,26 @@ class EmbeddingTest {
     }
 
     @Test
-    void anErrorDuringTheStartLeavesNothingOpen() throws Exception {
+    void startupErrorLeavesNothingOpen() throws Exception {
         String broken = "%s = \"%s\", %s = \"%s\""
                 .formatted(BLOCKING_EXECUTOR, BrokenExecutor.class.getName(), FILE_DISPATCHER, DEFAULT_DISPATCHER);
-        assertThatThrownBy(() -> start(broken)).isInstanceOf(LinkageError.class).hasMessage("planted");
+        assertThatThrownBy(() -> start(broken)).isInstanceOf(LinkageError.class).hasMessage("injected");
         assertStartsAgain();
     }
 
     @Test
-    void anErrorDuringTheStartEndsTheServer() throws Exception {
+    void startupErrorTerminatesServerProcess() throws Exception {
         try (ServerProcess server = new ServerProcess("broken", directory.resolve("data"))) {
             server.set("flare.cluster-secret", SECRET);
             server.set(FILE_DISPATCHER, DEFAULT_DISPATCHER);
             server.set(BLOCKING_EXECUTOR, BrokenExecutor.class.getName()).start();
             assertThat(server.awaitExit(Duration.ofSeconds(60))).isEqualTo(1);
-            assertThat(Files.readString(directory.resolve("data.log"))).contains("LinkageError: planted");
+            assertThat(Files.readString(directory.resolve("data.log"))).contains("LinkageError: injected");
         }
     }
 
     @Test
-    void aStartThatIsInterruptedLeavesNothingOpen() throws Exception {
+    void interruptedStartupLeavesNothingOpen() throws Exception {
         assertStartsAgain();
         for (int millis = 100; millis <= 1000; millis += 300) {
             interruptStart("", millis);
@@ -78,9 +80,9 @@ class EmbeddingTest {
         }
     }
 
-    /** At a first start all founders must be there, and this one has nothing to close yet. */
+    /** Bootstrap waits for all initial peers, and at that point the server has nothing to close yet. */
     @Test
-    void aStartThatWaitsForOthersCanBeInterrupted() throws Exception {
+    void startupWaitingForPeersCanBeInterrupted() throws Exception {
         ServerProcess.Ports ports = ServerProcess.Ports.free();
         interruptStart("""
                 flare.raft.port = %1$d, flare.raft.peer = here, flare.raft.peers = ["here@127.0.0.1:%1$d", "there@127.0.0.1:%2$d"]
@@ -88,7 +90,7 @@ class EmbeddingTest {
         assertStartsAgain();
     }
 
-    /** Returns when the start has ended, with the interrupt still set. */
+    /** Interrupts the startup and returns after it has ended with the interrupt flag still set. */
     private void interruptStart(String more, int afterMillis) throws Exception {
         CompletableFuture<Boolean> interrupted = new CompletableFuture<>();
         Thread starting = new Thread(() -> {
@@ -111,9 +113,9 @@ class EmbeddingTest {
                 .isTrue();
     }
 
-    /** What its application.conf says of Pekko is about the application's own actor system, a cluster perhaps. */
+    /** The Pekko settings in application.conf belong to the application's own actor system, which may be a cluster. */
     @Test
-    void aFatalErrorIsToldToTheApplicationWhoseJvmAndSettingsOfPekkoAreItsOwn() throws Exception {
+    void reportsFatalErrorWithoutExitingJvmOrUsingApplicationPekkoSettings() throws Exception {
         CompletableFuture<Throwable> closedAfter = new CompletableFuture<>();
         Flare flare = start("""
                 pekko.actor.provider = cluster, pekko.extensions = [com.example.Missing]
@@ -129,16 +131,16 @@ class EmbeddingTest {
                 .filter(thread -> thread.getName().startsWith("flare-pekko.actor.default-dispatcher"))
                 .findAny()
                 .orElseThrow();
-        actors.getUncaughtExceptionHandler().uncaughtException(actors, new LinkageError("planted"));
+        actors.getUncaughtExceptionHandler().uncaughtException(actors, new LinkageError("injected"));
         assertThat(closedAfter.get(60, TimeUnit.SECONDS)).hasMessageContaining("A fatal error");
         assertStartsAgain();
     }
 
-    /** As where a class is missing, or memory. */
+    /** Fails as if a class were missing or memory were exhausted. */
     static final class BrokenExecutor extends ExecutorServiceConfigurator {
         BrokenExecutor(Config config, DispatcherPrerequisites prerequisites) {
             super(config, prerequisites);
-            throw new LinkageError("planted");
+            throw new LinkageError("injected");
         }
 
         @Override

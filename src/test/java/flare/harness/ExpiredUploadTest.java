@@ -13,8 +13,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * An API process stands still, with an upload's chunks durable and not yet committed, for longer than sessions may go
- * unseen (reliability catalogue E3). Its session ends, its chunks go, and when it wakes the upload fails cleanly.
+ * Suspends an API process for longer than the session timeout while an upload's chunks are durable but not committed.
+ * The session must expire, the chunks must be reclaimed, and the upload must fail cleanly when the process resumes.
  */
 @Tag("long")
 class ExpiredUploadTest {
@@ -27,7 +27,7 @@ class ExpiredUploadTest {
     Path directory;
 
     @Test
-    void theUploadOfAProcessThatSleptTooLongFailsAndLeavesNothing() throws Exception {
+    void uploadFailsAndLeavesNothingAfterSessionExpires() throws Exception {
         try (Topology topology = new Topology(directory, 3, 2, COPIES)
                 .set("flare.chunk-size", CHUNK_BYTES)
                 .set("flare.data.packs", false)
@@ -53,7 +53,7 @@ class ExpiredUploadTest {
             try (RawPut upload = new RawPut(sleeper.object("/"), "key", late.bytes())) {
                 upload.sendUpTo(7 * CHUNK_BYTES + 1);
                 await().until(() -> chunks(topology) == COPIES * (CHUNKS + 7));
-                // While its session lives, nothing of it is taken.
+                // No chunk of the upload is reclaimed while the session is live.
                 await().during(Duration.ofSeconds(1)).until(() -> chunks(topology) >= COPIES * (CHUNKS + 7));
                 sleeper.suspend();
                 try {

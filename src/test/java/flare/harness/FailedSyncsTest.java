@@ -16,8 +16,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * One fsync in two hundred fails with EIO (A5), and the kernel takes the pages for clean from then on: first on a data node,
- * then on the leader of the metadata. Neither may acknowledge anything after the first.
+ * Fails one in 200 fsync calls with EIO, first on a data node and then on the Raft leader. The kernel marks the pages
+ * as clean after such a failure, so neither process may acknowledge anything after the first one.
  */
 @Tag("full")
 class FailedSyncsTest {
@@ -27,7 +27,7 @@ class FailedSyncsTest {
     private static final int WRITERS = 6;
     private static final int MORE_WRITES = 200;
     private static final Duration LIMIT = Duration.ofMinutes(1);
-    /** What {@code ./flare server} ends with when its metadata can't go on. */
+    /** The exit status of {@code ./flare server} after a fatal metadata failure. */
     private static final int HALTED = 70;
 
     private final long seed = Seed.VALUE;
@@ -38,7 +38,7 @@ class FailedSyncsTest {
     Path directory;
 
     @Test
-    void whatCouldNotBeSyncedIsNotAcknowledged() throws Exception {
+    void doesNotAcknowledgeWritesAfterFailedSync() throws Exception {
         try (Topology topology = new Topology(directory, 3, 4, 3)) {
             topology.set("flare.chunk-size", CHUNK_BYTES).start();
             ObjectClient client = new ObjectClient(() -> anyAlive(topology).object("/"));
@@ -66,7 +66,7 @@ class FailedSyncsTest {
                 ServerProcess leader = topology.awaitLeader();
                 long began = System.nanoTime();
                 Strace strace = failSyncs(leader);
-                // strace ends with it.
+                // strace exits together with the traced process.
                 assertThat(leader.awaitExit(LIMIT)).isEqualTo(HALTED);
                 strace.close();
                 double halted = (System.nanoTime() - began) / 1e9;
@@ -95,7 +95,7 @@ class FailedSyncsTest {
         await().atMost(LIMIT).until(() -> ledger.acknowledged() > before + MORE_WRITES);
     }
 
-    /** Each thread's calls are counted by themselves, so the first one fails soon. */
+    /** Injects the failures. Calls are counted per thread, so the first failure comes soon. */
     private Strace failSyncs(ServerProcess process) throws IOException {
         int first = 1 + random.nextInt(20);
         return Strace.attach(

@@ -8,8 +8,8 @@ import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 
 /**
- * A process's wall clock, wrong by what the test says, from a second after it says so (libfaketime, which the package
- * faketime has); its monotonic clock is right.
+ * Offsets the wall clock of a process with libfaketime (package faketime). A change takes effect within a second. The
+ * monotonic clock is not affected.
  */
 final class FakeClock {
 
@@ -25,7 +25,7 @@ final class FakeClock {
         return Files.exists(LIBRARY);
     }
 
-    /** For a process that is started later. */
+    /** Installs the fake clock. Must be called before the process starts. */
     static FakeClock of(ServerProcess process) {
         FakeClock clock = new FakeClock(process.directory().resolveSibling(process.name() + ".clock"));
         clock.wrongBy(Duration.ZERO);

@@ -17,8 +17,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Many clients on a few keys, again and again on new ones, each time with another fault in the middle (D1): each history
- * is linearizable.
+ * Checks that the histories of many clients on a few keys are linearizable. Each round uses new keys and injects a
+ * different fault.
  */
 @Tag("full")
 class FaultyHistoriesTest {
@@ -46,7 +46,7 @@ class FaultyHistoriesTest {
     Path directory;
 
     @Test
-    void areLinearizable() throws IOException {
+    void historiesAreLinearizableUnderFaults() throws IOException {
         assumeThat(CutCluster.isAllowed())
                 .as("network namespaces need root and the program ip")
                 .isTrue();
@@ -83,7 +83,7 @@ class FaultyHistoriesTest {
         assertThat(broken).as("seed %d", SEED).isEmpty();
     }
 
-    /** Returns when what was broken is mended. */
+    /** Injects the fault and returns after reverting it. */
     private void strike(CutCluster cluster, Fault fault) throws IOException {
         String leader = cluster.awaitLeader(cluster.apis());
         String data = "data-" + random.nextInt(1, 4);

@@ -15,17 +15,18 @@ import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 
-/**
- * Copies in which one bit was flipped, while each chunk kept a good one; and which of them were found and made anew, as the
- * disks tell and not the store.
- */
+/** Flips one bit in some copies, leaving each chunk a good copy, and inspects the disks to see which were repaired. */
 final class FlippedCopies {
 
     private record Flipped(byte[] sound, byte[] bad) {}
 
     private final Map<Path, Flipped> copies = new TreeMap<>();
 
-    /** @param chunks of each the files that are its copies */
+    /**
+     * Damages the copies.
+     *
+     * @param chunks the copy files of each chunk
+     */
     static FlippedCopies in(Collection<List<Path>> chunks, SplittableRandom random) throws IOException {
         FlippedCopies flipped = new FlippedCopies();
         for (List<Path> chunk : chunks) {
@@ -56,8 +57,8 @@ final class FlippedCopies {
     }
 
     /**
-     * The copies in whose place a good one stands, and how long after they were set aside it did. Whatever is set aside below
-     * the directory must be one of them, byte for byte, and once.
+     * Returns the repaired copies, each with the time from quarantine to repair. Asserts that every quarantined file
+     * under the directory is identical to a damaged copy and was quarantined only once.
      */
     Map<Path, Duration> madeAnew(Path directory) throws IOException {
         Map<Path, Duration> madeAnew = new TreeMap<>();
@@ -79,7 +80,7 @@ final class FlippedCopies {
         return madeAnew;
     }
 
-    /** When it got its name. */
+    /** Returns the time at which the file was last renamed. */
     private static FileTime changed(Path file) throws IOException {
         return (FileTime) Files.getAttribute(file, "unix:ctime", LinkOption.NOFOLLOW_LINKS);
     }

@@ -32,9 +32,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Disks of data nodes run full, of objects and of what others write there, to the last byte and while the store writes
- * (reliability catalogue A8): new objects are refused whole, everything else goes on, and what is deleted gives its space
- * back. Needs root and loop devices.
+ * Fills the data nodes' disks to the last byte, with objects and foreign files, while the store is writing. New objects
+ * must be rejected atomically, other operations must keep working, and deletes must free space. Needs root and loop
+ * devices.
  */
 @Tag("full")
 class FullDisksTest {
@@ -44,7 +44,7 @@ class FullDisksTest {
     private static final int CHUNK_BYTES = 256 * 1024;
     private static final int OBJECT_BYTES = 4 * CHUNK_BYTES + 1;
     private static final int WRITERS = 4;
-    /** Of one writer, one after the other: then the disks are full. */
+    /** The disks count as full after this many consecutive rejections of one writer. */
     private static final int REFUSALS = 5;
 
     private static final Set<Integer> NO_SPACE = Set.of(503, 507);
@@ -68,8 +68,8 @@ class FullDisksTest {
                 images.add(LoopImage.small(directory, "data-" + i, MEBIBYTES));
             }
         } catch (IOException e) {
-            System.out.println("A8 full disks: SKIPPED, this host gives no loop images: " + e.getMessage());
-            assumeTrue(false, "this host gives no loop images: " + e.getMessage());
+            System.out.println("A8 full disks: SKIPPED, this host does not support loop images: " + e.getMessage());
+            assumeTrue(false, "this host does not support loop images: " + e.getMessage());
         }
     }
 
@@ -79,7 +79,7 @@ class FullDisksTest {
     }
 
     @Test
-    void refusesNewObjectsWholeAndServesWhatItHasWhenDisksAreFull() throws Exception {
+    void rejectsNewObjectsAndServesExistingOnesWhenDisksAreFull() throws Exception {
         try (Topology topology = new Topology(directory, 1, DISKS, 2)) {
             topology.set("flare.chunk-size", CHUNK_BYTES)
                     .set("flare.health.interval", "500ms")
@@ -87,7 +87,7 @@ class FullDisksTest {
                     .start();
             ServerProcess api = topology.api(1);
             ObjectClient client = new ObjectClient(() -> api.object("/"));
-            // What a node keeps for itself is there by then, its room for deletions last.
+            // Wait for the reserve file for deletions, which is the last file that a node creates for itself.
             await().atMost(LIMIT)
                     .until(() -> images.stream()
                             .allMatch(image -> Files.exists(image.mountPoint().resolve("data-1/packs/spare"))));
@@ -136,7 +136,7 @@ class FullDisksTest {
         }
     }
 
-    /** One disk loses its last byte to another writer, the others fill up with objects. */
+    /** Fills one disk completely with a foreign file, and the other disks with objects. */
     private void fillWhileWriting(ObjectClient client) throws Exception {
         AtomicInteger numbers = new AtomicInteger();
         List<Thread> writers = new ArrayList<>();
@@ -159,7 +159,7 @@ class FullDisksTest {
             writer.join();
         }
         assertThat(failures).isEmpty();
-        assertThat(stored).as("writes go on with the disks that have room").hasSizeGreaterThan(then);
+        assertThat(stored).as("writes continue on the disks with free space").hasSizeGreaterThan(then);
     }
 
     private void writeUntilRefused(ObjectClient client, AtomicInteger numbers) {
@@ -170,7 +170,7 @@ class FullDisksTest {
         }
     }
 
-    /** Whether it was stored; a status enters the books, and no answer at all fails the test. */
+    /** Returns true if the object was stored. Records the status, and fails the test if there is no response. */
     private boolean put(ObjectClient client, String key, int seed) {
         Body body = new Body(seed, OBJECT_BYTES);
         try {

@@ -21,8 +21,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * The disks of the metadata have less room than their reserve (reliability catalogue A8): what is new is refused, deletes
- * and reads go on, and with room again so do writes, without a restart. Needs root and loop devices.
+ * Reduces the free space on the metadata disks below the reserve. Writes must be rejected while deletes and reads keep
+ * working, and writes must resume without a restart once space is freed. Needs root and loop devices.
  */
 @Tag("full")
 class FullMetadataDiskTest {
@@ -47,8 +47,9 @@ class FullMetadataDiskTest {
                 images.add(LoopImage.small(directory, "api-" + i, MEBIBYTES));
             }
         } catch (IOException e) {
-            System.out.println("A8 full metadata disks: SKIPPED, this host gives no loop images: " + e.getMessage());
-            assumeTrue(false, "this host gives no loop images: " + e.getMessage());
+            System.out.println(
+                    "A8 full metadata disks: SKIPPED, this host does not support loop images: " + e.getMessage());
+            assumeTrue(false, "this host does not support loop images: " + e.getMessage());
         }
     }
 
@@ -58,7 +59,7 @@ class FullMetadataDiskTest {
     }
 
     @Test
-    void refusesWhatIsNewAndGoesOnDeletingAndReadingUntilThereIsRoomAgain() throws Exception {
+    void rejectsWritesButAllowsDeletesAndReadsUntilSpaceIsFreed() throws Exception {
         try (Topology topology = new Topology(directory, PEERS, 2, 2)) {
             topology.start();
             ObjectClient one = new ObjectClient(() -> topology.api(1).object("/"));
@@ -69,7 +70,9 @@ class FullMetadataDiskTest {
 
             List<Path> ballast = new ArrayList<>(List.of(fillToReserve(images.get(0))));
             await().atMost(LIMIT).until(() -> put(one, OBJECTS, 0) == NO_SPACE);
-            assertThat(put(other, OBJECTS + 1, 0)).as("at a peer with room").isEqualTo(200);
+            assertThat(put(other, OBJECTS + 1, 0))
+                    .as("at a peer with free space")
+                    .isEqualTo(200);
             for (LoopImage image : images.subList(1, PEERS)) {
                 ballast.add(fillToReserve(image));
             }
@@ -108,9 +111,11 @@ class FullMetadataDiskTest {
         }
     }
 
-    /** The status; what is acknowledged enters the ledger, and what is refused is not there. */
+    /**
+     * Returns the status. Records an acknowledged write in the ledger, and checks that a rejected write stored nothing.
+     */
     private int put(ObjectClient client, int number, int version) throws IOException {
-        // Half of them live in the metadata itself.
+        // Half of the objects are small enough to be stored inline in the metadata.
         Body body = new Body(2L * number + version, number % 2 == 0 ? 1000 : 100_000);
         int status = client.put(key(number), body.bytes());
         if (status == 200) {

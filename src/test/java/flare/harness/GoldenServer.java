@@ -32,9 +32,9 @@ import java.util.zip.ZipInputStream;
 import java.util.zip.ZipOutputStream;
 
 /**
- * A whole server's data directory as a version of Flare left it when it was killed, and the origin of those in
- * {@code src/test/resources/flare/harness}: {@code main} writes one to the directory it is given. They are written once
- * per released format and never changed.
+ * Writes and verifies the data directory fixtures in {@code src/test/resources/flare/harness}. Each fixture is the
+ * directory of a server of some Flare version that was killed. {@code main} writes a fixture to the given directory. A
+ * fixture is written once per released format and never changed.
  */
 final class GoldenServer {
 
@@ -42,11 +42,11 @@ final class GoldenServer {
     static final Signer ROOT = signer("root", ROOT_SECRET);
 
     private static final String ANNAS_SECRET = "the-secret-of-nobodys-anna";
-    /** May read everything, and write nothing. */
+    /** A user with read-only access to everything. */
     static final Signer ANNA = signer("ANNA", ANNAS_SECRET);
 
     private static final int CHUNK_BYTES = 64 * 1024;
-    /** Entries of the log; what is written here makes some more, so that there is a snapshot and a log that goes on after it. */
+    /** The fixture writes more log entries than this, so that it contains both a snapshot and later entries. */
     private static final int SNAPSHOT_ENTRIES = 20;
 
     private static final String LIKE_ALL_OTHERS = ", in a line that goes on and ends as all others do\n";
@@ -65,7 +65,11 @@ final class GoldenServer {
     private final HttpClient http = HttpClient.newHttpClient();
     private final URI objects;
 
-    /** @param objects the object port of a server with {@link #ROOT} */
+    /**
+     * Creates a client for the fixture's data.
+     *
+     * @param objects the S3 endpoint of a server with the credentials {@link #ROOT}
+     */
     GoldenServer(URI objects) {
         this.objects = objects;
     }
@@ -165,7 +169,9 @@ final class GoldenServer {
         return all("VersionId", read("/versioned?versions")).get(2);
     }
 
-    /** Everything is there as it was written, for the user who was made then, and for everybody what a bucket's policy gives. */
+    /**
+     * Asserts that all data is intact and readable by the stored user, and anonymously where a bucket policy allows it.
+     */
     void assertWhole() throws Exception {
         assertThat(read("/object/inline")).isEqualTo(INLINE);
         assertThat(read("/object/one-chunk")).isEqualTo(ONE_CHUNK);
@@ -238,7 +244,7 @@ final class GoldenServer {
         return new Signer(new AccessKeyId(key), SecretKey.of(secret), "us-east-1");
     }
 
-    /** So many bytes that are unlike those of other places and names, and take little space in an archive. */
+    /** Returns text of the given length that is unique to the name and offset but compresses well. */
     private static String text(String name, int bytes) {
         StringBuilder text = new StringBuilder();
         for (int line = 0; text.length() < bytes; line++) {

@@ -19,8 +19,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Data nodes come and go under load (E5), and the target, the source and the coordinator are killed while copies move (E6).
- * No read fails but for the killed coordinator's, nothing is lost, and the bytes moved are near the least that would do.
+ * Adds and drains data nodes under load, and kills the target, the source and the coordinator while copies move. Only
+ * reads through the killed coordinator may fail, no data may be lost, and the bytes moved must be close to the minimum.
  */
 @Tag("full")
 class GrowShrinkTest {
@@ -37,7 +37,7 @@ class GrowShrinkTest {
     private final List<ServerProcess> added = new ArrayList<>();
 
     @Test
-    void noReadFailsAndNothingIsLostWhileNodesComeAndGo() throws Exception {
+    void noReadFailsAndNothingIsLostWhileNodesAreAddedAndRemoved() throws Exception {
         long seed = Seed.VALUE;
         Ledger ledger = new Ledger();
         try (Topology topology = new Topology(directory, 1, 4, 2)) {
@@ -120,25 +120,25 @@ class GrowShrinkTest {
     private static void callOffAndGoOn(ServerProcess api, long before) throws IOException {
         await().atMost(LIMIT).until(() -> moved(api) > before + 10);
         Admin.post(api, "/admin/rebalance/cancel");
-        // Those under way end.
+        // Let the moves in flight finish.
         Sleep.millis(3_000);
         long moved = moved(api);
         Sleep.millis(2_000);
-        assertThat(moved(api)).as("moved after it was called off").isEqualTo(moved);
+        assertThat(moved(api)).as("moved after the cancellation").isEqualTo(moved);
         assertThat(Admin.post(api, "/admin/rebalance/start").path("state").asText())
                 .as("there was more to move")
                 .isEqualTo("moving");
         await().atMost(LIMIT).until(() -> moved(api) > moved + 10);
     }
 
-    /** Two of the first nodes go, for good. */
+    /** Permanently removes two of the original nodes. */
     private static void shrink(Topology topology, ServerProcess api) throws IOException {
         for (ServerProcess node : topology.datas().subList(0, 2)) {
             int id = idOf(api, node);
             Admin.post(api, "/admin/nodes/" + id + "/draining");
             await().atMost(LIMIT)
                     .until(() -> Admin.nodeOf(api, node).path("copies").asLong() == 0);
-            // What it held is deleted once no reader may need it.
+            // The node's copies are deleted once no reader can still need them.
             await().atMost(LIMIT).ignoreExceptionsInstanceOf(IOException.class).until(() -> {
                 Admin.post(api, "/admin/nodes/" + id + "/removed");
                 return true;

@@ -18,8 +18,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * One of five data nodes is killed under load and does not come back (B9): no read fails, its copies are made again from
- * the others, and what that costs those who read meanwhile is told.
+ * Permanently kills one of five data nodes under load. No read may fail, and the node's copies must be recreated from
+ * the other nodes. Records the effect on concurrent reads.
  */
 @Tag("full")
 class HealUnderLoadTest {
@@ -31,14 +31,14 @@ class HealUnderLoadTest {
     private static final int[] SIZES = {CHUNK_BYTES, 2 * CHUNK_BYTES + 1};
     private static final long MEASURE_MILLIS = 10_000;
     private static final Duration LIMIT = Duration.ofMinutes(2);
-    /** For 512 MiB; 2 GiB have two minutes. */
+    /** The limit for 512 MiB. It scales to two minutes for 2 GiB. */
     private static final Duration HEAL_LIMIT = Duration.ofSeconds(30);
 
     @TempDir
     Path directory;
 
     @Test
-    void aKilledNodesCopiesAreMadeAgainAndNoReadFails() throws Exception {
+    void healsKilledNodeWithoutFailingReads() throws Exception {
         long seed = Seed.VALUE;
         Ledger ledger = new Ledger();
         try (Topology topology = new Topology(directory, 1, 5, COPIES)) {

@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * The connections of a port that wait to be accepted, or that its process holds a descriptor of, as Linux lists them. Those that
- * the process has closed are listed for a while, too, without an owner.
+ * Lists the connections to a port that are waiting to be accepted or are open in the server process. Linux also lists
+ * closed connections for a while, but without an owner.
  */
 final class HeldConnections {
 
@@ -20,7 +20,7 @@ final class HeldConnections {
 
     private HeldConnections() {}
 
-    /** Their clients' addresses, such as {@code 127.0.0.2:40000}. */
+    /** Returns the client addresses, such as {@code 127.0.0.2:40000}. */
     static Set<String> of(int port) throws IOException {
         String local = String.format(":%04X", port);
         Set<String> clients = new HashSet<>();
@@ -38,7 +38,10 @@ final class HeldConnections {
         return clients;
     }
 
-    /** From hexadecimal digits; an IPv4 address stands, its bytes in reverse, at the end of a mapped one as well. */
+    /**
+     * Parses a hexadecimal address. The last four bytes are the IPv4 address in reverse, also in an IPv4-mapped
+     * address.
+     */
     private static String address(String hex) {
         int colon = hex.indexOf(':');
         StringBuilder address = new StringBuilder();

@@ -18,8 +18,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * The disk of the leader's metadata takes nothing and reports no error, as a volume that stalls: another peer leads, and
- * the old one is whole again once its disk goes on. Needs root and loop devices.
+ * Stalls the leader's metadata disk without reporting an error. Another peer must take over, and the old leader must
+ * recover when its disk resumes. Needs root and loop devices.
  */
 @Tag("full")
 class HungLogDiskTest {
@@ -42,8 +42,8 @@ class HungLogDiskTest {
                 images.add(LoopImage.small(directory, "api-" + i, MEBIBYTES));
             }
         } catch (IOException e) {
-            System.out.println("C14 hung log disk: SKIPPED, this host gives no loop images: " + e.getMessage());
-            assumeTrue(false, "this host gives no loop images: " + e.getMessage());
+            System.out.println("C14 hung log disk: SKIPPED, this host does not support loop images: " + e.getMessage());
+            assumeTrue(false, "this host does not support loop images: " + e.getMessage());
         }
     }
 
@@ -53,7 +53,7 @@ class HungLogDiskTest {
     }
 
     @Test
-    void anotherPeerLeadsWhereTheLeadersDiskHangs() throws Exception {
+    void anotherPeerTakesOverWhenLeaderDiskHangs() throws Exception {
         long seed = Seed.VALUE;
         try (Topology topology = new Topology(directory, PEERS, 3, 2)) {
             topology.start();

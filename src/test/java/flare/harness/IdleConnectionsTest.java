@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Connections that are kept and not used cost memory that is bounded, and those in use little time (catalogue F1). */
+/** Checks that idle connections use bounded memory and add little latency to active connections. */
 @Tag("full")
 class IdleConnectionsTest {
 
@@ -49,7 +49,7 @@ class IdleConnectionsTest {
     }
 
     @Test
-    void tenThousandIdleOnesAreServedAndLetTheOthersBe() throws Exception {
+    void tenThousandIdleConnectionsDoNotSlowDownActiveOnes() throws Exception {
         try (ServerProcess server = new ServerProcess("idle", directory.resolve("data")).jvm("-Xmx512m")) {
             server.start().awaitReady();
             ObjectClient client = new ObjectClient(() -> server.object("/"));
@@ -117,7 +117,7 @@ class IdleConnectionsTest {
         return clients;
     }
 
-    /** Each has asked for the object and has its answer. */
+    /** Opens connections that have each requested the object and received the response. */
     private static Crowd idle(ServerProcess server) throws IOException {
         Crowd crowd = new Crowd(
                 server.object("/"), IDLE, Crowd.Manner.idle("GET /object/idle HTTP/1.1\r\nHost: localhost\r\n\r\n"));

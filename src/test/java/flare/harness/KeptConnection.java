@@ -10,7 +10,7 @@ import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.util.Locale;
 
-/** One connection that is kept for request after request. */
+/** A keep-alive connection for sequential requests. */
 final class KeptConnection implements AutoCloseable {
 
     private static final int LIMIT_MILLIS = 30_000;
@@ -25,7 +25,9 @@ final class KeptConnection implements AutoCloseable {
         in = new BufferedInputStream(socket.getInputStream(), 64 * 1024);
     }
 
-    /** The status, once the whole answer has come; throws {@link IOException} if it does not. */
+    /**
+     * Returns the status after reading the whole response. Throws {@link IOException} if the response is incomplete.
+     */
     int ask(String method, String path, byte[] body) throws IOException {
         byte[] head = (method + " " + path + " HTTP/1.1\r\nHost: localhost\r\nContent-Length: " + body.length
                         + "\r\n\r\n")

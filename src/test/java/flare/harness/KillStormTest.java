@@ -20,7 +20,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** SIGKILL of random processes under load (reliability catalogue A1): nothing acknowledged is lost, nothing is torn. */
+/**
+ * Kills random processes with SIGKILL under load, and checks that no acknowledged write is lost and no object is torn.
+ */
 @Tag("long")
 class KillStormTest {
 
@@ -51,7 +53,7 @@ class KillStormTest {
             topology.start();
             AtomicInteger turn = new AtomicInteger();
             AtomicReference<@Nullable ServerProcess> down = new AtomicReference<>();
-            // As by a load balancer, which asks who is ready.
+            // Pick a ready node, as a load balancer would.
             ObjectClient client = new ObjectClient(() -> {
                 ServerProcess next = topology.api(1 + turn.getAndIncrement() % API_NODES);
                 return (next == down.get() ? topology.api(1 + turn.getAndIncrement() % API_NODES) : next).object("/");
@@ -74,7 +76,7 @@ class KillStormTest {
                     topology.awaitReady();
                     down.set(null);
                 }
-                // A slow machine takes longer to come to as many.
+                // A slow machine needs more time to reach the required number of writes.
                 for (int i = 0; i < MORE_SECONDS && ledger.acknowledged() < WANTED_ACKNOWLEDGED; i++) {
                     Sleep.millis(1_000);
                 }
@@ -94,14 +96,15 @@ class KillStormTest {
         }
     }
 
-    /** Nobody writes meanwhile. */
+    /** Checks all keys against the ledger and returns the violations. No writes may be in progress. */
     static List<String> judgeAll(Ledger ledger, ObjectClient client) throws IOException {
         List<String> wrong = new ArrayList<>();
         Set<String> listed = new HashSet<>(client.list("", LIST_PAGE));
         for (String key : ledger.keys()) {
             Optional<byte[]> found = client.get(key);
             ledger.judge(key, found).ifPresent(wrong::add);
-            // Looked at again: one of unknown outcome may have taken effect between.
+            // Check again, because a write with an unknown outcome may have taken effect between the read and the
+            // listing.
             if (found.isPresent() != listed.contains(key)
                     && client.get(key).isPresent()
                             != client.list(key, LIST_PAGE).contains(key)) {

@@ -17,11 +17,13 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** After a power cut hosts come back one by one: a peer that is first waits for the others, and says so. */
+/**
+ * Starts peers one by one, as after a power cut. The first peer must wait for the others and report that it is waiting.
+ */
 @Tag("full")
 class LatePeersTest {
 
-    /** Longer than any limit of a start. */
+    /** Longer than every startup timeout. */
     private static final Duration LATE = Duration.ofSeconds(70);
 
     private static final Body BODY = new Body(1, 100_000);
@@ -30,7 +32,7 @@ class LatePeersTest {
     Path directory;
 
     @Test
-    void aPeerWaitsForTheOthersAsLongAsItTakesAndTellsWhatFor() throws Exception {
+    void peerWaitsIndefinitelyForOthersAndReportsWhy() throws Exception {
         try (Topology topology = new Topology(directory, 3, 1, 1)) {
             ServerProcess first = topology.api(1).start();
             topology.data(1).start().awaitLive();

@@ -7,7 +7,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 
-/** What is written arrives a set time later, and in the order and at the rate in which it was written. */
+/** Delays written bytes by a fixed time, preserving their order and rate. */
 final class LateStream extends OutputStream {
 
     private static final Piece END = new Piece(new byte[0], 0);
@@ -34,7 +34,7 @@ final class LateStream extends OutputStream {
                 out.flush();
             }
         } catch (IOException e) {
-            // Whoever writes finds out by itself: nobody takes what is under way any more.
+            // The writer notices the failure on its own. The bytes in flight can no longer be delivered.
             underWay.clear();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

@@ -15,8 +15,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Three API processes, one Raft group: the leader is killed again and again under load (C1). Writes resume within
- * seconds and every key's history is linearizable.
+ * Repeatedly kills the leader of three Raft peers under load. Writes must resume within seconds, and every key's
+ * history must be linearizable.
  */
 @Tag("long")
 class LeaderKillTest {
@@ -36,7 +36,7 @@ class LeaderKillTest {
         List<String> broken;
         long operations;
         try (Topology topology = new Topology(directory, 3, 3, 3)) {
-            // Else each of many kills has more to replay than the one before.
+            // Without snapshots, each restart would have more log entries to replay than the previous one.
             topology.set("flare.raft.snapshot-entries", 5_000).start();
             RegisterLoad load = RegisterLoad.on(topology, CLIENTS, seed);
             try (load) {
@@ -64,7 +64,7 @@ class LeaderKillTest {
         assertThat(Collections.max(gapsMillis)).isLessThanOrEqualTo(RESUME_LIMIT.toMillis());
     }
 
-    /** Milliseconds from the kill to the first acknowledged write on one of the others. */
+    /** Returns the milliseconds from the kill to the first write that another process acknowledges. */
     static long awaitWrite(Topology topology, ServerProcess killed, long killedAt) {
         List<ServerProcess> others =
                 topology.apis().stream().filter(api -> api != killed).toList();
@@ -75,7 +75,7 @@ class LeaderKillTest {
                     return Duration.ofNanos(System.nanoTime() - killedAt).toMillis();
                 }
             } catch (IOException e) {
-                // Not yet.
+                // No new leader yet; retry.
             }
             Sleep.millis(50);
         }

@@ -9,9 +9,9 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What clients were told. Each key has one writer at a time; an operation counts as acknowledged once its whole 2xx
- * answer was read, otherwise its outcome is unknown: wholly old or wholly new, from then on until the next acknowledged
- * one.
+ * Records the outcomes that clients observed. Each key has one writer at a time. An operation is acknowledged once its
+ * whole 2xx response has been read. Otherwise its outcome is unknown, and the key may hold either the complete old or
+ * the complete new content until the next acknowledged operation.
  */
 final class Ledger {
 
@@ -19,7 +19,11 @@ final class Ledger {
     private final AtomicInteger acknowledged = new AtomicInteger();
     private final AtomicInteger unknown = new AtomicInteger();
 
-    /** @param body empty for a delete */
+    /**
+     * Records an acknowledged operation.
+     *
+     * @param body empty for a delete
+     */
     void acknowledge(String key, Optional<Body> body) {
         entries.put(key, new Entry(body.orElse(null), List.of()));
         acknowledged.incrementAndGet();
@@ -42,7 +46,7 @@ final class Ledger {
         return entries.keySet();
     }
 
-    /** What is wrong with {@code found} as the content of the key, empty if nothing is. */
+    /** Returns a description of the violation if {@code found} is not a valid content for the key. */
     Optional<String> judge(String key, Optional<byte[]> found) {
         Entry entry = entries.get(key);
         if (entry == null) {

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Start and stop: what ends cleanly, what comes back, and which directories are refused. */
+/** Tests startup and shutdown, including graceful stops, restarts and rejected directories. */
 class LifecycleTest {
 
     private static final int CHUNK_BYTES = 64 * 1024;
@@ -57,7 +57,7 @@ class LifecycleTest {
     }
 
     @Test
-    void aStopLetsTransfersUnderWayEndRefusesNewOnesAndTheNextStartServesTheSameBytes() throws Exception {
+    void gracefulStopFinishesTransfersRejectsNewOnesAndKeepsData() throws Exception {
         Flare flare = start(directory, "");
         URI objects = flare.objects();
         assertThat(client(flare).put("small", SMALL.bytes())).isEqualTo(200);
@@ -69,7 +69,7 @@ class LifecycleTest {
                     DiskCensus.chunkFiles(directory.resolve("data-1/chunks")).size() > 40);
             CompletableFuture<Void> stopped = CompletableFuture.runAsync(flare::close);
             await().until(() -> isRefused(objects));
-            assertThat(stopped.isDone()).as("stopped with transfers under way").isFalse();
+            assertThat(stopped.isDone()).as("stopped with transfers in flight").isFalse();
             assertThat(upload.finish()).isEqualTo(200);
             assertThat(LARGE.is(download.readOver(200, LARGE.length()))).isTrue();
             stopped.get(15, TimeUnit.SECONDS);
@@ -84,7 +84,7 @@ class LifecycleTest {
     }
 
     @Test
-    void withAKeyPairItListensEverywhereButForTheLogOfAPeerThatIsAlone() throws Exception {
+    void withCredentialsListensOnAllAddressesExceptForSinglePeerRaftPort() throws Exception {
         int raftPort = FreePorts.one();
         String open = "flare.bind = 0.0.0.0, flare.raft.port = " + raftPort
                 + ", flare.s3 { root-access-key = root, root-secret-key = a-root-secret }";
@@ -102,7 +102,7 @@ class LifecycleTest {
     }
 
     @Test
-    void onAllAddressesOthersFindItsDataNodesWhereTheyFindItsPeer() throws Exception {
+    void wildcardBindAdvertisesDataNodesAtPeerAddress() throws Exception {
         int raftPort = FreePorts.one();
         String open = """
                 flare.bind = 0.0.0.0, flare.raft { port = %1$d, peers = ["here@127.0.0.2:%1$d"], insecure = true }
@@ -119,7 +119,7 @@ class LifecycleTest {
     }
 
     @Test
-    void aTransferThatDoesNotEndIsCutAtTheShutdownLimitAndLeavesNothing() throws Exception {
+    void abortsUnfinishedTransferAtShutdownTimeoutAndLeavesNothing() throws Exception {
         Flare flare = start(directory, "flare.shutdown-limit = 300ms");
         try (RawPut upload = new RawPut(flare.objects(), "never", LARGE.bytes())) {
             upload.sendUpTo(3 * CHUNK_BYTES);
@@ -139,7 +139,7 @@ class LifecycleTest {
     }
 
     @Test
-    void dataPortsThatAreHeldUpTakeTheShutdownLimitOnceAndNotOneAfterTheOther() throws Exception {
+    void blockedDataPortsShareOneShutdownTimeout() throws Exception {
         int first = FreePorts.run(4);
         Flare flare =
                 start(directory, "flare.data.nodes = 4, flare.data.port = " + first + ", flare.shutdown-limit = 4s");
@@ -152,7 +152,7 @@ class LifecycleTest {
         long begun = System.nanoTime();
         flare.close();
         assertThat(Duration.ofNanos(System.nanoTime() - begun))
-                .as("16 s one after the other")
+                .as("sequential timeouts would take 16 s")
                 .isBetween(Duration.ofMillis(3900), Duration.ofSeconds(12));
         for (Socket socket : held) {
             socket.close();
@@ -160,7 +160,7 @@ class LifecycleTest {
     }
 
     @Test
-    void aStopEndsAStartThatWaitsForOthers() {
+    void stopAbortsStartupThatWaitsForPeers() {
         try (ServerProcess alone = new ServerProcess("alone", directory.resolve("data"))) {
             alone.set("flare.cluster-secret", "a secret for tests only, 32 bytes and more");
             alone.set("flare.raft.peer", "a");
@@ -173,7 +173,7 @@ class LifecycleTest {
     }
 
     @Test
-    void aDirectoryInUseIsRefusedByAnotherProcessWithASentence() {
+    void secondProcessRejectsDirectoryInUseWithoutStackTrace() {
         try (Flare flare = start(directory.resolve("data"), "");
                 ServerProcess second = new ServerProcess("second", directory.resolve("data"))) {
             assertThat(flare.objectPort()).isPresent();
@@ -185,7 +185,7 @@ class LifecycleTest {
     }
 
     @Test
-    void aDirectoryInUseIsRefusedInTheSameProcessToo() throws IOException {
+    void sameProcessRejectsDirectoryInUse() throws IOException {
         try (Flare flare = start(directory, "")) {
             assertThatThrownBy(() -> start(directory, ""))
                     .isInstanceOf(StartFailedException.class)
@@ -196,7 +196,7 @@ class LifecycleTest {
     }
 
     @Test
-    void aDataDirectoryOfAnotherClusterIsRefusedAndNotTouched() throws IOException {
+    void rejectsDataDirectoryOfAnotherClusterWithoutChangingIt() throws IOException {
         Path own = directory.resolve("own");
         try (Flare flare = start(own, "")) {
             assertThat(client(flare).put("large", LARGE.bytes())).isEqualTo(200);
@@ -209,7 +209,7 @@ class LifecycleTest {
         assertThatThrownBy(() -> start(own, mixed))
                 .isInstanceOf(StartFailedException.class)
                 .hasMessageContaining("cluster");
-        // Refused, and given back: it can be opened where it belongs.
+        // The rejected directory was released, so its own cluster can open it.
         String foreign = "flare.data.dirs = [\"%s\"]".formatted(own.resolve("data-1"));
         assertThatThrownBy(() -> start(directory.resolve("other"), foreign))
                 .isInstanceOf(StartFailedException.class)
@@ -220,7 +220,7 @@ class LifecycleTest {
     }
 
     @Test
-    void metadataThatIsGoneIsNotBegunAnewButWaitedFor() throws IOException {
+    void doesNotReinitializeMissingMetadata() throws IOException {
         try (Flare flare = start(directory, "")) {
             assertThat(client(flare).put("large", LARGE.bytes())).isEqualTo(200);
         }
@@ -236,13 +236,13 @@ class LifecycleTest {
     }
 
     @Test
-    @Tag("long") // A server whose disks are full waits for better ones before it says that it has started.
-    void onAFullDiskWritesAre507AndReadsAndDeletesGoOn() throws IOException {
+    @Tag("long") // A server whose disks are full waits for a usable disk before it reports that it has started.
+    void fullDiskRejectsWritesWith507ButAllowsReadsAndDeletes() throws IOException {
         try (Flare flare = start(directory, "")) {
             assertThat(client(flare).put("large", LARGE.bytes())).isEqualTo(200);
             assertThat(client(flare).put("doomed", LARGE.bytes())).isEqualTo(200);
         }
-        // All but a hundred-thousandth of the disk is to be kept free, which it is not.
+        // Reserve almost the entire disk, so that it counts as full.
         try (Flare full = start(directory, "flare.data.reserve = 0.99999")) {
             assertThat(client(full).put("more", LARGE.bytes())).isEqualTo(507);
             assertThat(client(full).get("more")).isEmpty();

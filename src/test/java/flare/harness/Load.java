@@ -3,13 +3,17 @@ package flare.harness;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Clients, a thread each, that go on until they are told to stop. */
+/** A set of clients, each on its own thread, that run until they are stopped. */
 abstract class Load implements AutoCloseable {
 
     private final List<Thread> clients = new ArrayList<>();
     private volatile boolean stopped;
 
-    /** @param turns returns soon after {@link #isStopped} */
+    /**
+     * Starts a client thread.
+     *
+     * @param turns the client's loop, which must return soon after {@link #isStopped} becomes true
+     */
     final void begin(String name, Runnable turns) {
         Thread client = new Thread(turns, name);
         client.setDaemon(true);
@@ -25,7 +29,7 @@ abstract class Load implements AutoCloseable {
         return stopped;
     }
 
-    /** Returns when each client has ended what it was at. */
+    /** Stops the clients and waits for their current operations to finish. */
     final void stop() {
         stopped = true;
         for (Thread client : clients) {

@@ -12,7 +12,7 @@ import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A file system in a file, mounted through a loop device, whose power can be cut: what was not flushed is gone. */
+/** A file system on a loop device that can simulate a power cut, which discards unflushed data. */
 public final class LoopImage implements AutoCloseable {
 
     private static final int MEBIBYTES = 512;
@@ -28,12 +28,16 @@ public final class LoopImage implements AutoCloseable {
         this.mountOptions = mountOptions;
     }
 
-    /** Throws {@link IOException} where the host permits no loop devices or lacks the tools. */
+    /** Creates and mounts an image. Throws {@link IOException} if the host lacks loop devices or the required tools. */
     static LoopImage create(Path directory, String name, String fileSystem) throws IOException {
         return create(directory, name, fileSystem, "defaults");
     }
 
-    /** @param mountOptions as {@code mount -o} takes them */
+    /**
+     * Creates and mounts an image.
+     *
+     * @param mountOptions options for {@code mount -o}
+     */
     public static LoopImage create(Path directory, String name, String fileSystem, String mountOptions)
             throws IOException {
         run("xfs_io", "-V");
@@ -42,7 +46,7 @@ public final class LoopImage implements AutoCloseable {
         return loop;
     }
 
-    /** One whose power can't be cut, all of it free to whoever writes; throws as {@link #create}. */
+    /** Creates an image without reserved blocks and without support for power cuts. Throws like {@link #create}. */
     static LoopImage small(Path directory, String name, int mebibytes) throws IOException {
         LoopImage loop = formatted(directory, name, "defaults", mebibytes, "mkfs.ext4", "-q", "-m", "0");
         loop.mount();
@@ -72,7 +76,7 @@ public final class LoopImage implements AutoCloseable {
         return store.getTotalSpace() - store.getUsableSpace();
     }
 
-    /** Writes a file of this name until not a byte is left, as another user of the disk may. */
+    /** Writes a file with this name until the file system is full, as another user of the disk might. */
     Path fill(String name) throws IOException {
         Path ballast = mountPoint.resolve(name);
         try (FileChannel file = FileChannel.open(ballast, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
@@ -115,7 +119,7 @@ public final class LoopImage implements AutoCloseable {
         }
     }
 
-    /** Every write and sync waits from now on, as on a volume that stalls, until {@link #thaw}. */
+    /** Blocks all writes and syncs until {@link #thaw}, like a stalled volume. */
     void freeze() throws IOException {
         run("fsfreeze", "--freeze", mountPoint.toString());
     }
@@ -129,7 +133,7 @@ public final class LoopImage implements AutoCloseable {
         try {
             run("umount", "-l", mountPoint.toString());
         } catch (IOException e) {
-            // It was not mounted.
+            // The image was not mounted.
         }
     }
 

@@ -22,8 +22,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * The directory of a process is emptied while it is stopped (A11): a data node's, and the metadata of an API process. The
- * test does what docs/nodes.md and docs/cluster.md tell an operator, and no more.
+ * Empties the directory of a stopped data node, and the metadata directory of a stopped API process. Recovery follows
+ * exactly the steps in docs/nodes.md and docs/cluster.md.
  */
 @Tag("full")
 class LostDiskTest {
@@ -39,7 +39,7 @@ class LostDiskTest {
     Path directory;
 
     @Test
-    void aDataNodeWithAnEmptiedDirectoryIsANewOneAndWhatItHadIsMadeAgain() throws Exception {
+    void emptiedDataNodeRegistersAsNewNodeAndItsCopiesAreHealed() throws Exception {
         int copies = 3;
         int objectBytes = 4 * CHUNK_BYTES;
         int objects = 128;
@@ -86,7 +86,7 @@ class LostDiskTest {
                         .pollInterval(Duration.ofMillis(200))
                         .until(() -> byId(api, old).path("copies").asLong() == 0 && Admin.left(api, "heal") == 0);
                 double seconds = (System.nanoTime() - ordered) / 1e9;
-                // Refused until what was to be deleted there is known to be gone with it.
+                // Removal is rejected until the pending deletions on the old node have been written off.
                 await().atMost(LIMIT)
                         .ignoreExceptionsInstanceOf(IOException.class)
                         .until(() -> Admin.post(api, "/admin/nodes/" + old + "/removed")
@@ -121,10 +121,10 @@ class LostDiskTest {
     }
 
     @Test
-    void aPeerWithoutItsMetadataDoesNotVoteSaysWhyAndComesBackAsANewOne() throws Exception {
+    void peerWithoutMetadataDoesNotVoteAndRejoinsAsNewPeer() throws Exception {
         try (Topology topology = new Topology(directory, 3, 2, 2)) {
             topology.set("flare.chunk-size", CHUNK_BYTES)
-                    // So small that no log has what the new peer lacks any more.
+                    // Small enough that the entries the new peer needs have been purged from every log.
                     .set("flare.raft.snapshot-entries", 100)
                     .set("flare.raft.segment-size", "256KiB")
                     .start();
@@ -146,7 +146,7 @@ class LostDiskTest {
                         .contains("flare.raft.join = true, a new flare.raft.peer")
                         .contains("'flare raft add NEW --replace api-3'");
 
-                // With its vote there would be a majority.
+                // If the emptied peer voted, there would be a majority.
                 first.kill();
                 Sleep.millis(2_000);
                 int before = ledger.acknowledged();
@@ -165,7 +165,7 @@ class LostDiskTest {
                 assertThat(third.logTail()).contains("Installing the leader's snapshot");
                 assertThat(PeerChangeTest.voters(second)).hasSize(3).noneMatch(id -> id.equals("api-3"));
 
-                // Now the new one's vote and log are needed.
+                // From here on, a majority needs the new peer's vote and log.
                 first.kill();
                 await().atMost(LIMIT)
                         .ignoreExceptionsInstanceOf(IOException.class)
@@ -197,7 +197,7 @@ class LostDiskTest {
         throw new IOException("no node " + id);
     }
 
-    /** The other node at the same address, or a missing one. */
+    /** Returns the other node with the same address, or a missing JSON node. */
     private static JsonNode successor(ServerProcess api, int id) throws IOException {
         JsonNode old = byId(api, id);
         for (JsonNode node : Admin.status(api).path("nodes")) {

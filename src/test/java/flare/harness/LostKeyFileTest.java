@@ -21,7 +21,7 @@ class LostKeyFileTest {
     private Path directory;
 
     @Test
-    void reportsTheLossRefusesEncryptedWritesAndRestoresTheFileOnCommand() throws IOException {
+    void reportsLossRejectsEncryptedWritesAndRestoresFileOnCommand() throws IOException {
         Path keyFile = Files.createDirectory(directory.resolve("key-disk")).resolve("encryption-key");
         String settings = "flare.encryption.key-file = \"" + keyFile + "\"";
         try (EmbeddedServer server = new EmbeddedServer(directory.resolve("data"), settings)) {

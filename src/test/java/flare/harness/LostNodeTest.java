@@ -19,10 +19,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * A data node is away while objects it has copies of are deleted and overwritten, and comes back with all it had (B10):
- * once before it is LOST, once after it was and its copies were made again elsewhere. No read and no list shows what was
- * deleted or overwritten; by themselves the stale chunks go, after their time in the trash, and the disks hold exactly
- * what is referenced.
+ * Deletes and overwrites objects while a data node with copies of them is down. The node returns with its old data,
+ * once before it is marked LOST and once after its copies were recreated elsewhere. No read or listing may show the old
+ * data. The stale chunks must be deleted automatically after their time in the trash, leaving exactly the referenced
+ * chunks.
  */
 @Tag("full")
 class LostNodeTest {
@@ -31,7 +31,7 @@ class LostNodeTest {
     private static final int OBJECT_BYTES = 3 * CHUNK_BYTES + 1;
     private static final int[] SIZES = {1, CHUNK_BYTES, OBJECT_BYTES};
     private static final int OBJECTS_EACH = 16;
-    /** Longer than the time between two looks of a data node into its trash. */
+    /** Longer than the interval at which a data node scans its trash. */
     private static final Duration TRASH_TTL = Duration.ofSeconds(12);
 
     private static final Duration LIMIT = Duration.ofMinutes(2);
@@ -44,11 +44,11 @@ class LostNodeTest {
     Path directory;
 
     @Test
-    void nothingIsResurrectedByANodeThatReturnsAndItsStaleChunksGo() throws Exception {
+    void returningNodeResurrectsNothingAndItsStaleChunksAreDeleted() throws Exception {
         Ledger ledger = new Ledger();
         try (Topology topology = new Topology(directory, 1, 4, 2)) {
             topology.set("flare.chunk-size", CHUNK_BYTES)
-                    // It measures how long files stay in the trash.
+                    // The test measures how long chunk files stay in the trash.
                     .set("flare.data.packs", false)
                     .set("flare.repair.interval", "500ms")
                     .set("flare.repair.orphan-interval", "2s")
@@ -98,7 +98,7 @@ class LostNodeTest {
                     await().atMost(LIMIT)
                             .until(() -> Admin.nodeOf(api, node).path("usable").asBoolean());
                     writers.stop();
-                    // By themselves: no reclaim is ordered.
+                    // The chunks must be deleted without a manual reclaim.
                     await().atMost(LIMIT).untilAsserted(() -> DiskCensus.assertExact(api, directory));
                     tell("after it was LOST", stale, removal, readers);
                 }
@@ -121,7 +121,7 @@ class LostNodeTest {
         fixed.put(key, Optional.of(body));
     }
 
-    /** Deletes half of the group and overwrites the others, and adds the names of the chunks they had. */
+    /** Deletes half of the group's objects, overwrites the rest, and adds their old chunk names to {@code stale}. */
     private void change(ServerProcess api, ObjectClient client, String group, Set<String> stale) throws IOException {
         for (int i = 0; i < OBJECTS_EACH; i++) {
             String key = group + "/" + i;
@@ -140,18 +140,18 @@ class LostNodeTest {
     }
 
     /**
-     * How the stale chunks went.
+     * The timing of the removal of the stale chunks.
      *
-     * @param graceSeconds from before the first was seen in the trash until the first was gone
-     * @param lastSeconds from the node's start until the last was gone
+     * @param graceSeconds the time from just before the first chunk appeared in the trash until the first was deleted
+     * @param lastSeconds the time from the node's start until the last chunk was deleted
      */
     private record Removal(double graceSeconds, double lastSeconds) {}
 
-    /** Starts the node, and returns once it has none of the chunks any more, not even in its trash. */
+    /** Starts the node and waits until all stale chunks are gone, including from its trash. */
     private static Removal returned(ServerProcess node, Set<String> stale) throws IOException {
         assertThat(stale).as("stale chunks on the disk of the node").isNotEmpty();
         long started = System.nanoTime();
-        // Looked at from here on: it may begin to delete before it says that it is live.
+        // Start watching now, because the node may begin deleting before it reports that it is live.
         node.start();
         long untrashed = started;
         double grace = 0;
@@ -172,7 +172,7 @@ class LostNodeTest {
         throw new AssertionError(left(node, stale) + " stale chunks are still there after " + LIMIT);
     }
 
-    /** A file that moves to the trash while one look is taken is seen by the next one. */
+    /** Counts the remaining stale files. A file that moves to the trash during one scan is seen by the next scan. */
     private static int left(ServerProcess node, Set<String> stale) throws IOException {
         Set<String> found = DiskCensus.chunkNames(node.directory());
         if (!found.containsAll(stale)) {

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Memory is bounded by settings, not by what clients do (reliability catalogue F4). */
+/** Checks that memory use is bounded by the settings, regardless of client behavior. */
 @Tag("long")
 class MemoryTest {
 
@@ -51,9 +51,9 @@ class MemoryTest {
         }
     }
 
-    /** With the heap that the launcher gives a machine with 1 GiB. */
+    /** Uses the heap size that the launcher chooses on a machine with 1 GiB. */
     @Test
-    void aCrowdThatASmallHeapHasNoRoomForIsAskedToSlowDown() throws Exception {
+    void returnsSlowDownWhenClientsExceedSmallHeap() throws Exception {
         try (ServerProcess server = new ServerProcess("small", directory.resolve("data")).jvm("-Xmx400m")) {
             server.set("flare.etag", "fast").start().awaitReady();
             AtomicLong moved = new AtomicLong();
@@ -67,7 +67,7 @@ class MemoryTest {
     }
 
     @Test
-    void fiftyUploadsOfThreeCopiesWithOneThrottledFitToo() throws Exception {
+    void fiftyUploadsWithOneThrottledCopyFitIntoHeap() throws Exception {
         try (Topology topology = new Topology(directory, 1, 3, 3);
                 TcpProxy slow = new TcpProxy(topology.data(3).ports().data())) {
             slow.toTarget().throttle(MIB);
@@ -92,7 +92,7 @@ class MemoryTest {
         void run(int number) throws IOException;
     }
 
-    /** What went wrong. */
+    /** Runs the transfers concurrently and returns their failures. */
     private static List<String> all(int count, Transfer transfer) throws Exception {
         ExecutorService threads = Executors.newFixedThreadPool(count);
         try {

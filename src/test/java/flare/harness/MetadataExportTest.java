@@ -20,7 +20,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The metadata is exported by the command while objects are written, and a backup that is none is told from one. */
+/** Exports the metadata with the CLI during writes, and checks that verification detects a damaged backup. */
 class MetadataExportTest {
 
     private final StringWriter out = new StringWriter();

@@ -23,8 +23,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * All metadata is lost and comes back from a backup (reliability catalogue E10): what the backup names and disks still have is
- * whole, what was deleted since is an error or whole and never other bytes, and nothing is deleted before an operator's word.
+ * Restores the metadata from a backup after a total loss. Objects in the backup whose chunks still exist must be
+ * intact. Objects deleted since the backup must either fail or be intact, and never return other bytes. Nothing may be
+ * deleted from the disks until the operator confirms.
  */
 @Tag("full")
 class MetadataRestoreTest {
@@ -40,7 +41,7 @@ class MetadataRestoreTest {
     Path directory;
 
     @Test
-    void whatTheBackupNamesIsWholeAndNothingIsDeletedBeforeAnOperatorsWord() throws Exception {
+    void restoresObjectsAndDeletesNothingUntilOperatorConfirms() throws Exception {
         try (Topology topology = new Topology(directory, 1, 4, COPIES)) {
             Cluster flare =
                     new Cluster(topology.set("flare.chunk-size", 128 * 1024).set("flare.data.packs", false));
@@ -93,7 +94,7 @@ class MetadataRestoreTest {
             int written = OBJECTS * 3 * COPIES;
             Sleep.millis(3_000);
             assertThat(chunks())
-                    .as("before an operator's word")
+                    .as("before the operator confirms")
                     .containsAll(chunks)
                     .hasSizeGreaterThanOrEqualTo(chunks.size() + written);
             assertThat(run("reclaim", "--admin", flare.api.admin("").toString()))
@@ -128,9 +129,11 @@ class MetadataRestoreTest {
         }
     }
 
-    /** The second one knows nothing of what was written after the first, and whose files disks still have. */
+    /**
+     * The second restore has no record of the writes after the first restore, but their files are still on the disks.
+     */
     @Test
-    void aBackupThatIsRestoredTwiceGivesNothingOutTwice() throws Exception {
+    void restoringBackupTwiceReusesNoIds() throws Exception {
         try (Topology topology = new Topology(directory, 1, 2, COPIES)) {
             Cluster flare = new Cluster(topology);
             flare.put("kept", 0);
@@ -149,7 +152,7 @@ class MetadataRestoreTest {
         }
     }
 
-    /** Data nodes and the one API process that has the metadata. Repair and sweeps come often. */
+    /** Data nodes and a single API process that holds the metadata, with short repair and sweep intervals. */
     private final class Cluster {
         private final ServerProcess api;
         private final ObjectClient client;
@@ -175,7 +178,7 @@ class MetadataRestoreTest {
             }
         }
 
-        /** Drains the nodes until they are empty, and has them take copies again. */
+        /** Drains the nodes until they are empty, and then lets them accept copies again. */
         private void moveAway(int... nodes) throws IOException {
             for (int node : nodes) {
                 Admin.post(api, "/admin/nodes/" + node + "/draining");
@@ -223,7 +226,7 @@ class MetadataRestoreTest {
             api.start().awaitReady();
         }
 
-        /** Gives the operator's word, and waits until as many chunks are left. */
+        /** Resumes deletion and waits until the given number of chunks is left. */
         private void resumeUntilDisksHave(int chunks) throws IOException {
             JsonNode status = Admin.post(api, "/admin/repair/resume?orphans=true");
             assertThat(status.path("state").asText()).isEqualTo("running");
@@ -241,7 +244,7 @@ class MetadataRestoreTest {
         return new Body(kind * 1_000L + number, OBJECT_BYTES).bytes();
     }
 
-    /** Not those in the trash. */
+    /** Returns the chunk files outside the trash. */
     private Set<Path> chunks() throws IOException {
         return DiskCensus.chunkFiles(directory).stream()
                 .filter(file -> !file.toString().contains("/trash/"))

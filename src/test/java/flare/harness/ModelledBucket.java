@@ -18,16 +18,16 @@ import java.util.SplittableRandom;
 import java.util.stream.IntStream;
 
 /**
- * A bucket of a server beside a model of it: each request is made of both, and the answer has to be what the model says. All
- * choices follow from the random numbers given, and from what the bucket holds, so any step can be left out.
+ * Applies each request to both a server's bucket and a model, and checks that the response matches the model. All
+ * choices depend only on the given random numbers and the bucket's contents, so any step can be omitted when shrinking.
  */
 final class ModelledBucket {
 
-    /** Some share a beginning; the last two are in another order as bytes than as Java's strings. */
+    /** Some keys share a prefix. The last two sort differently as UTF-8 bytes than as Java strings. */
     private static final List<String> KEYS =
             List.of("a", "a/b", "a/b/c", "a/c", "a b+c", "b", "b//", "\uffee", "\ud83d\ude00");
 
-    /** Around a block, a chunk of 64 KiB, and what goes into the metadata. */
+    /** Sizes around the block size, the chunk size of 64 KiB, and the inline limit. */
     private static final int[] SIZES = {0, 1, 100, 4_095, 4_096, 4_097, 65_535, 65_536, 65_537, 200_000};
 
     private static final String NOTE = "x-amz-meta-note";
@@ -60,7 +60,7 @@ final class ModelledBucket {
         return path + "/" + S3Exchange.coded(key);
     }
 
-    /** One request, or a few that belong together. */
+    /** Runs one request, or a few related requests. */
     void step(SplittableRandom random) throws IOException {
         String key = someKey(random);
         switch (random.nextInt(20)) {
@@ -101,7 +101,7 @@ final class ModelledBucket {
         }
     }
 
-    /** Of what a request has just made: only a bucket that keeps versions gives each an id. */
+    /** Returns the id of the version that a request created. Versions get unique ids only if versioning is enabled. */
     static String newVersion(BucketModel model, Answer answer) {
         String id = answer.header(VERSION);
         assertThat(id.isEmpty() || id.equals(NULL_VERSION))
@@ -110,7 +110,7 @@ final class ModelledBucket {
         return id.isEmpty() ? NULL_VERSION : id;
     }
 
-    /** One of the key's, if it has any and the random numbers want one. */
+    /** Randomly returns either one of the key's versions or empty. */
     private Optional<Version> someVersion(String key, SplittableRandom random) {
         List<Version> versions = model.versions(key);
         return versions.isEmpty() || random.nextInt(3) > 0
@@ -219,7 +219,7 @@ final class ModelledBucket {
     }
 
     private void setVersioning(Versioning to, SplittableRandom random) throws IOException {
-        // Most buckets should keep no versions for a while, or never.
+        // Most buckets should stay unversioned for a while, or permanently.
         if (model.versioning == Versioning.OFF && random.nextInt(4) > 0) {
             return;
         }
@@ -253,7 +253,7 @@ final class ModelledBucket {
                     .map(next -> "&continuation-token=" + S3Exchange.coded(next));
             assertThat(listed.size()).isLessThanOrEqualTo(page);
             assertThat(token.isEmpty() || listed.size() == page)
-                    .as("%s is no whole page", answer)
+                    .as("%s is not a complete page", answer)
                     .isTrue();
         }
         assertThat(found).as("%s", query).isEqualTo(model.listed(prefix, delimiter, after));
@@ -278,7 +278,7 @@ final class ModelledBucket {
         assertThat(found).isEqualTo(model.listedVersions());
     }
 
-    /** All there is, with each version's bytes. */
+    /** Compares the whole bucket with the model, including the bytes of each version. */
     void compare() throws IOException {
         list("", "", "", 1_000);
         listVersions(1_000);

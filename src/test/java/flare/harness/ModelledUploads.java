@@ -17,13 +17,17 @@ import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 
-/** The open uploads in parts of a modelled bucket. */
+/** The open multipart uploads of a modeled bucket. */
 final class ModelledUploads {
 
     private static final int MAX_PARTS = 4;
     private static final byte[] NOTHING = {};
 
-    /** @param etag not of the bytes for a range that was copied: those are not read for it */
+    /**
+     * An uploaded part.
+     *
+     * @param etag for a copied range, not the MD5 of the bytes, because the server does not read them
+     */
     private record Part(byte[] bytes, String etag) {}
 
     private record Upload(String key, String id, String note, NavigableMap<Integer, Part> parts) {}
@@ -111,7 +115,7 @@ final class ModelledUploads {
         return new Part(bytes, answer.texts("CopyPartResult", "ETag").get(0));
     }
 
-    /** With some of its parts; one that was replaced since is refused. */
+    /** Completes the upload with some of its parts. A part that has been replaced must be rejected. */
     private void complete(Upload upload, SplittableRandom random) throws IOException {
         StringBuilder document = new StringBuilder("<CompleteMultipartUpload>");
         List<Part> parts = new ArrayList<>();

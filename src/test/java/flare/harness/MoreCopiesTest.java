@@ -11,7 +11,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A server that keeps one copy, as by default, is told to keep three: nothing stays at one, nor at two, on the disks. */
+/**
+ * Raises the number of copies from the default of one to three, and checks that every chunk gets three copies on disk.
+ */
 @Tag("full")
 class MoreCopiesTest {
 
@@ -23,7 +25,7 @@ class MoreCopiesTest {
     Path directory;
 
     @Test
-    void oldObjectsAreBroughtAlong() throws Exception {
+    void existingObjectsGetAdditionalCopies() throws Exception {
         try (ServerProcess server = new ServerProcess("server", directory.resolve("server"))) {
             server.set("flare.chunk-size", CHUNK_BYTES)
                     .set("flare.repair.interval", "200ms")
@@ -52,7 +54,7 @@ class MoreCopiesTest {
         }
     }
 
-    /** Answers how many chunks there are. */
+    /** Waits until each chunk has this many copies, and returns the number of chunks. */
     private static int copiesOfEach(ServerProcess server, int copies) throws Exception {
         return DiskCensus.assertCopies(List.of(server), copies);
     }

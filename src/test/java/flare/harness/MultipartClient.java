@@ -8,8 +8,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Uploads in parts, each request by way of an object client. An {@link IOException} means an outcome that is open: there was no
- * whole answer, or one of 5xx.
+ * Multipart upload client. An {@link IOException} means that the outcome is unknown, because the response was
+ * incomplete or had a 5xx status.
  */
 final class MultipartClient {
 
@@ -19,10 +19,10 @@ final class MultipartClient {
     private static final byte[] NOTHING = {};
 
     /**
-     * What a request came to.
+     * The result of a request.
      *
-     * @param code why it was refused, also where that stands in the document of a 200; else empty
-     * @param etag of the part or object, if there is one now; else empty
+     * @param code the error code, which may also come from the body of a 200 response, or empty on success
+     * @param etag the ETag of the new part or object, or empty if there is none
      */
     record Answer(int status, String code, String etag) {
 
@@ -42,7 +42,7 @@ final class MultipartClient {
         }
     }
 
-    /** A part as Complete names it. */
+    /** A part as listed in CompleteMultipartUpload. */
     record Part(int number, String etag) {}
 
     private final ObjectClient client;
@@ -51,7 +51,7 @@ final class MultipartClient {
         this.client = client;
     }
 
-    /** The upload's id. */
+    /** Starts an upload and returns its id. */
     String begin(String key) throws IOException {
         HttpResponse<String> response = client.send("POST", "/object/" + key + "?uploads", NOTHING);
         if (response.statusCode() != 200) {
@@ -64,7 +64,7 @@ final class MultipartClient {
         return Answer.of(client.send("PUT", part(key, upload, number), body));
     }
 
-    /** A part that is a range of another object. */
+    /** Copies a range of another object into a part. */
     Answer copy(String key, String upload, int number, String source, int from, int length) throws IOException {
         String range = "bytes=" + from + "-" + (from + length - 1);
         return Answer.of(client.send(

@@ -33,8 +33,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Requests about one upload in parts at once, at several API nodes (D7): there is one outcome, everybody is told that one,
- * and the object is made of the very parts that the Complete which was acknowledged named.
+ * Sends concurrent requests for one multipart upload to several API nodes. There must be a single outcome that all
+ * clients agree on, and the object must consist of exactly the parts listed in the acknowledged completion.
  */
 @Tag("full")
 class MultipartRaceTest {
@@ -42,7 +42,7 @@ class MultipartRaceTest {
     private static final Random API_CHOICE = new Random(Seed.VALUE);
     private static final int API_NODES = 3;
     private static final int CLIENTS = 6;
-    /** So that many parts share an fsync of the log. */
+    /** Enough clients that many parts share one fsync of the Raft log. */
     private static final int MANY_CLIENTS = 32;
 
     private static final int PARTS = 3;
@@ -56,19 +56,19 @@ class MultipartRaceTest {
     private static final int MOST_PARTS = 10_000;
     private static final Duration PATIENCE = Duration.ofSeconds(60);
 
-    /** What happens while a Complete runs. */
+    /** The request that races with a completion. */
     private enum Race {
-        /** One of its parts is uploaded again, as another one. */
+        /** One of the parts is uploaded again with different content. */
         OTHER_PART,
-        /** One of its parts is uploaded again as it was, as by a client that heard no answer. */
+        /** One of the parts is uploaded again with the same content, as by a client that got no response. */
         SAME_PART,
         ABORT,
         SAME_COMPLETE,
-        /** Another Complete, which names fewer parts. */
+        /** A second completion that lists fewer parts. */
         OTHER_COMPLETE
     }
 
-    /** An answer, and whether it took more than one try: then an earlier one may have had its effect. */
+    /** A response, and whether the request was retried. If it was, an earlier attempt may have taken effect. */
     private record Settled<T>(T answer, boolean again) {}
 
     private final long seed = Seed.VALUE;
@@ -86,7 +86,7 @@ class MultipartRaceTest {
     }
 
     @Test
-    void whatHappensToAnUploadAtOnceHasOneOutcome() throws Exception {
+    void concurrentRequestsOnOneUploadHaveOneOutcome() throws Exception {
         try (Topology topology = cluster()) {
             ObjectClient client = client(topology);
             List<Future<?>> clients = new ArrayList<>();
@@ -122,7 +122,7 @@ class MultipartRaceTest {
     }
 
     @Test
-    void joinsAsManyPartsAsThereMayBe() throws Exception {
+    void joinsMaximumNumberOfParts() throws Exception {
         try (Topology topology = cluster()) {
             ObjectClient client = client(topology);
             MultipartClient uploads = new MultipartClient(client);
@@ -141,7 +141,7 @@ class MultipartRaceTest {
                         int length = random.nextInt(MIN_PART_BYTES, 3 * MIN_PART_BYTES);
                         int from = random.nextInt(source.length - length);
                         bodies[part] = Arrays.copyOfRange(source, from, from + length);
-                        // Most are copied, since that costs no disk its fsync.
+                        // Most parts are copied, because a copied part needs no fsync on a data disk.
                         Answer made = random.nextInt(10) == 0
                                 ? uploads.put("joined", upload, part + 1, bodies[part])
                                 : uploads.copy("joined", upload, part + 1, "source", from, length);
@@ -186,7 +186,7 @@ class MultipartRaceTest {
                 .start();
     }
 
-    /** Each request goes to any of the API nodes. */
+    /** Returns a client that sends each request to a random API node. */
     private static ObjectClient client(Topology topology) {
         return new ObjectClient(
                 () -> topology.api(1 + API_CHOICE.nextInt(API_NODES)).object("/"));
@@ -216,7 +216,7 @@ class MultipartRaceTest {
         return all.toByteArray();
     }
 
-    /** One upload, its parts, and what becomes of it. */
+    /** One upload with its parts and its outcome. */
     private final class OneUpload {
 
         private final ObjectClient client;
@@ -330,7 +330,7 @@ class MultipartRaceTest {
             }
         }
 
-        /** On another thread, at once or a little later. */
+        /** Runs the request on another thread, immediately or after a short delay. */
         private <T> Future<T> soon(Callable<T> request) {
             long pauseNanos = 1_000L * random.nextInt(LATER_BY_MICROS);
             return threads.submit(() -> {
@@ -340,7 +340,7 @@ class MultipartRaceTest {
         }
     }
 
-    /** Tries again, at whatever node, while the outcome is open. */
+    /** Retries the request on any node until its outcome is known. */
     private static <T> Settled<T> settled(Callable<T> request) throws Exception {
         long deadline = System.nanoTime() + PATIENCE.toNanos();
         for (boolean again = false; ; again = true) {

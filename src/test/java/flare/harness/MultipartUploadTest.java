@@ -14,7 +14,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Uploads in parts as a client sees them, over the real store. */
+/** End-to-end tests of multipart uploads against the real store. */
 class MultipartUploadTest {
 
     private final HttpClient client = HttpClient.newHttpClient();

@@ -14,8 +14,8 @@ import javax.tools.StandardJavaFileManager;
 import javax.tools.ToolProvider;
 
 /**
- * This build as the next one may be: some of its sources are edited, so that they have a command, a field, a document and a fault
- * of a feature level that nobody knows yet, and compiled into a directory that comes first on the class path.
+ * Simulates a future release. Patches some sources to add a command, a field, a document kind and a fault at a new
+ * feature level, and compiles them into a directory that comes first on the class path.
  */
 final class NewerBuild {
 
@@ -23,7 +23,11 @@ final class NewerBuild {
 
     private static final Path SOURCES = Path.of("src", "main", "java", "flare");
 
-    /** @param text found once in the file */
+    /**
+     * A source patch.
+     *
+     * @param text must occur exactly once in the file
+     */
     private record Edit(String file, String text, String replacement) {}
 
     private static final List<Edit> EDITS = List.of(
@@ -31,22 +35,22 @@ final class NewerBuild {
                     "metadata/FeatureLevel.java",
                     "int SUPPORTED = " + FeatureLevel.SUPPORTED + ";",
                     "int SUPPORTED = " + LEVEL + ";"),
-            // A command that nothing stands in for, and one that has a stand-in.
+            // One new command without a fallback, and one with a fallback.
             new Edit(
                     "metadata/codec/BucketSpecs.java",
                     "from.getSetVersioning().getEnabled()))",
                     "from.getSetVersioning().getEnabled())).since(" + LEVEL + ")"),
             new Edit(
                     "metadata/codec/CopySpecs.java",
-                    ".since(2)\n                    .below(retire",
-                    ".since(" + LEVEL + ")\n                    .below(retire"),
-            // A field.
+                    ".since(2)\n                    .withFallback(retire",
+                    ".since(" + LEVEL + ")\n                    .withFallback(retire"),
+            // A new field.
             new Edit(
                     "metadata/codec/ObjectSpecs.java",
                     "from -> read(from.getAmendVersion()))",
                     "from -> read(from.getAmendVersion())).since(amend -> amend.tags().isPresent() ? " + LEVEL
                             + " : 1)"),
-            // A value: documents of this kind are CORS rules here.
+            // A new enum value. In this build, documents of the new kind are CORS rules.
             new Edit(
                     "model/BucketInfo.java",
                     "OTHER(1, 64 * 1024);",
@@ -55,7 +59,7 @@ final class NewerBuild {
                     "s3/op/BucketConfigHandlers.java",
                     "DocumentKind.CORS,\n                request",
                     "DocumentKind.NEWER,\n                request"),
-            // A fault in an answer.
+            // A new fault in a response.
             new Edit("model/Fault.java", "    INTERNAL;", "    INTERNAL, NEWER(" + LEVEL + ", BUCKET_NOT_EMPTY);"),
             new Edit("metadata/state/BucketCommands.java", "Fault.BUCKET_NOT_EMPTY", "Fault.NEWER"),
             new Edit(
@@ -65,7 +69,7 @@ final class NewerBuild {
 
     private NewerBuild() {}
 
-    /** Its class path. */
+    /** Builds the patched classes and returns the class path. */
     static String in(Path directory) throws IOException {
         Path sources = directory.resolve("sources");
         Path classes = Files.createDirectories(directory.resolve("classes"));
@@ -80,7 +84,9 @@ final class NewerBuild {
         return classes + File.pathSeparator + classPath;
     }
 
-    /** Compilers copy the highest level into each class that asks for it. */
+    /**
+     * Returns the files to compile. The compiler inlines the highest feature level into each class that refers to it.
+     */
     private static List<Path> edited() throws IOException {
         try (Stream<Path> files = Files.walk(SOURCES)) {
             return files.filter(file -> file.toString().endsWith(".java"))

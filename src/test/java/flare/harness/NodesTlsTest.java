@@ -15,11 +15,14 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Three API and three data processes that reach each other over TLS only, and a stranger that reaches none. */
+/**
+ * Runs three API and three data processes that communicate only over TLS, and checks that untrusted clients are
+ * rejected.
+ */
 @Tag("full")
 class NodesTlsTest {
 
-    /** How HTTP/2 begins (RFC 9113 section 3.4), with empty settings behind it. */
+    /** The HTTP/2 connection preface (RFC 9113 section 3.4), followed by an empty SETTINGS frame. */
     private static final String HTTP_2 = "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n\0\0\0\4\0\0\0\0\0";
 
     private static final int ATTEMPTS = 300;
@@ -28,7 +31,7 @@ class NodesTlsTest {
     Path directory;
 
     @Test
-    void keepsObjectsOverTlsOnlyAndRefusesStrangers() throws Exception {
+    void communicatesOnlyOverTlsAndRejectsUntrustedClients() throws Exception {
         try (Topology topology = secured()) {
             topology.start();
             ServerProcess leader = topology.awaitLeader();
@@ -85,12 +88,12 @@ class NodesTlsTest {
     }
 
     private static void refusesStrangersOnRaftPort(int port) throws Exception {
-        // Its settings, the first frame of the server's.
+        // The server's first frame is its SETTINGS frame.
         assertThat(TlsFiles.answer(own(), port, "h2", HTTP_2)).hasSizeGreaterThanOrEqualTo(9);
         assertThat(TlsFiles.answer(stranger(), port, "h2", HTTP_2)).isEmpty();
         assertThat(TlsFiles.answer(TlsFiles.trusting("nodes-ca.crt"), port, "h2", HTTP_2))
                 .isEmpty();
-        // Nothing, or an alert of TLS.
+        // Expect either no data or a TLS alert.
         assertThat(plain(port, HTTP_2)).matches(answer -> answer.isEmpty() || answer.charAt(0) == 0x15, "no data");
     }
 
@@ -122,7 +125,7 @@ class NodesTlsTest {
                     return;
                 }
             } catch (IOException e) {
-                // Not yet.
+                // No new leader yet; retry.
             }
             Sleep.millis(50);
         }

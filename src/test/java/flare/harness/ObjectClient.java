@@ -15,7 +15,7 @@ import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** A client that tells an acknowledged operation from one of unknown outcome, and retries nothing by itself. */
+/** A client that distinguishes acknowledged operations from those with an unknown outcome, and never retries. */
 final class ObjectClient {
 
     private static final Duration LIMIT = Duration.ofSeconds(30);
@@ -28,12 +28,16 @@ final class ObjectClient {
             .build();
     private final Supplier<URI> base;
 
-    /** @param base asked for each request: where to send it, such as {@code http://127.0.0.1:8000} */
+    /**
+     * Creates a client.
+     *
+     * @param base supplies the server for each request, such as {@code http://127.0.0.1:8000}
+     */
     ObjectClient(Supplier<URI> base) {
         this.base = base;
     }
 
-    /** The status; throws {@link IOException} when no whole answer came. */
+    /** Returns the status. Throws {@link IOException} if there is no complete response. */
     int put(String key, byte[] body) throws IOException {
         return send(request(key).PUT(BodyPublishers.ofByteArray(body)), BodyHandlers.discarding())
                 .statusCode();
@@ -43,7 +47,7 @@ final class ObjectClient {
         return send(request(key).DELETE(), BodyHandlers.discarding()).statusCode();
     }
 
-    /** The bytes, empty for 404; throws {@link IOException} for everything else. */
+    /** Returns the object's bytes, or empty for 404. Throws {@link IOException} for any other result. */
     Optional<byte[]> get(String key) throws IOException {
         HttpResponse<byte[]> answer = send(request(key).GET(), BodyHandlers.ofByteArray());
         return switch (answer.statusCode()) {
@@ -53,7 +57,7 @@ final class ObjectClient {
         };
     }
 
-    /** By HEAD. */
+    /** Checks with a HEAD request whether the object exists. */
     boolean exists(String key) throws IOException {
         int status = send(request(key).method("HEAD", BodyPublishers.noBody()), BodyHandlers.discarding())
                 .statusCode();
@@ -63,7 +67,7 @@ final class ObjectClient {
         return status == 200;
     }
 
-    /** All keys that begin with the prefix, in order, asked for in pages of so many. */
+    /** Returns all keys with the prefix in order, using the given page size. */
     List<String> list(String prefix, int page) throws IOException {
         List<String> keys = new ArrayList<>();
         String query = "?list-type=2&prefix=" + prefix.replace("/", "%2F") + "&max-keys=" + page;
@@ -85,7 +89,7 @@ final class ObjectClient {
         return keys;
     }
 
-    /** Any other request, answered with a document. */
+    /** Sends an arbitrary request and returns the response as text. */
     HttpResponse<String> send(String method, String target, byte[] body, String... headers) throws IOException {
         HttpRequest.Builder request = at(target).method(method, BodyPublishers.ofByteArray(body));
         if (headers.length > 0) {

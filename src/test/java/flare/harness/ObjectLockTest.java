@@ -21,7 +21,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Object lock as a client sees it, over the real store. Answers are those recorded of S3. */
+/** End-to-end tests of object lock against the real store. The expected responses were recorded from AWS S3. */
 class ObjectLockTest {
 
     private final String later = in(2);
@@ -48,7 +48,7 @@ class ObjectLockTest {
     }
 
     @Test
-    void aVersionInComplianceModeStaysWhateverIsAsked() throws Exception {
+    void complianceModeCannotBeBypassed() throws Exception {
         String version = version(send(
                 "PUT",
                 "/kept/k",
@@ -78,7 +78,7 @@ class ObjectLockTest {
     }
 
     @Test
-    void governanceIsLiftedOnlyByWhoSaysSo() throws Exception {
+    void governanceModeRequiresExplicitBypass() throws Exception {
         String version = version(send("PUT", "/kept/k", "bytes"));
         String path = "/kept/k?versionId=" + version;
         refused(send("GET", path + "&retention", ""), 404, "NoSuchObjectLockConfiguration");
@@ -93,7 +93,7 @@ class ObjectLockTest {
     }
 
     @Test
-    void aLegalHoldIsPutAndTakenOff() throws Exception {
+    void setsAndClearsLegalHold() throws Exception {
         String version = version(send("PUT", "/kept/k", "bytes", "x-amz-object-lock-legal-hold", "ON"));
         String path = "/kept/k?versionId=" + version;
         assertThat(send("GET", path + "&legal-hold", "").body()).contains("<Status>ON</Status>");
@@ -105,7 +105,7 @@ class ObjectLockTest {
     }
 
     @Test
-    void theDefaultOfTheBucketHoldsForCopiesAndUploadsInParts() throws Exception {
+    void defaultRetentionAppliesToCopiesAndMultipartUploads() throws Exception {
         String lock = "<ObjectLockConfiguration><ObjectLockEnabled>Enabled</ObjectLockEnabled><Rule><DefaultRetention>"
                 + "<Mode>GOVERNANCE</Mode><Days>1</Days></DefaultRetention></Rule></ObjectLockConfiguration>";
         assertThat(send("PUT", "/kept?object-lock", lock).statusCode()).isEqualTo(200);
@@ -132,7 +132,7 @@ class ObjectLockTest {
     }
 
     @Test
-    void whatMakesNoSenseIsRefusedAsS3RefusesIt() throws Exception {
+    void rejectsInvalidRequestsLikeS3() throws Exception {
         refused(send("GET", "/object?object-lock", ""), 404, "ObjectLockConfigurationNotFoundError");
         String enabled = "<ObjectLockConfiguration><ObjectLockEnabled>Enabled</ObjectLockEnabled>%s"
                 + "</ObjectLockConfiguration>";

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 
-/** When requests were under way and whether they were done: what clients notice of a fault. */
+/** Records the timing and success of requests, to measure the effect of a fault on clients. */
 final class Outcomes {
 
     private record Request(long began, long ended, boolean done) {
@@ -18,12 +18,16 @@ final class Outcomes {
 
     private final Queue<Request> requests = new ConcurrentLinkedQueue<>();
 
-    /** @param began as {@link System#nanoTime} has it; it ends now */
+    /**
+     * Records a request that has just ended.
+     *
+     * @param began the start time, from {@link System#nanoTime}
+     */
     void add(long began, boolean done) {
         requests.add(new Request(began, System.nanoTime(), done));
     }
 
-    /** The share that was done of the requests that were not under way between a fault and so long after it. */
+    /** Returns the success rate of the requests that did not overlap the given period after any fault. */
     double doneAwayFrom(Collection<Long> faults, Duration after) {
         List<Request> away = requests.stream()
                 .filter(request -> faults.stream().noneMatch(fault -> request.isMetBy(fault, after.toNanos())))
@@ -34,7 +38,7 @@ final class Outcomes {
         return (double) away.stream().filter(Request::done).count() / away.size();
     }
 
-    /** How long 99 of a hundred took at most, of those that began between the two times. */
+    /** Returns the 99th percentile latency of the requests that started between the two times. */
     long p99Millis(long from, long to) {
         long[] took = requests.stream()
                 .filter(request -> request.began - from >= 0 && request.began - to < 0)

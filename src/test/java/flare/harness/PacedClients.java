@@ -11,8 +11,8 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Predicate;
 
 /**
- * Clients that ask at a set pace, each on a connection it keeps, nine reads to a write. How long an answer took counts from
- * when its request was due: one that waits behind a late one is late, too.
+ * Clients that send requests at a fixed rate over keep-alive connections, with nine reads per write. Latency is
+ * measured from the time a request was due, so that it includes time spent waiting behind a slow request.
  */
 final class PacedClients extends Load {
 
@@ -25,7 +25,7 @@ final class PacedClients extends Load {
     private final Times reads = new Times();
     private final Times writes = new Times();
 
-    /** How long answers took, and those that were not 200. */
+    /** Response latencies, and the responses with a status other than 200. */
     static final class Times {
         private record Sample(long dueNanos, long tookNanos) {}
 
@@ -82,8 +82,10 @@ final class PacedClients extends Load {
     }
 
     /**
-     * @param key of the object that is read; what is written goes below it
-     * @param period of each client
+     * Creates the clients.
+     *
+     * @param key the object to read, also used as the prefix for writes
+     * @param period the interval between one client's requests
      */
     PacedClients(ServerProcess server, int clients, Duration period, String key, byte[] written) {
         this.server = server.object("/");

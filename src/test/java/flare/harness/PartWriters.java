@@ -8,8 +8,8 @@ import java.util.Optional;
 import java.util.SplittableRandom;
 
 /**
- * Clients that overwrite objects with uploads in parts, each on keys of its own. Only what the last request of an upload was
- * answered is entered into the ledger: before it nothing may change.
+ * Clients that overwrite their own keys with multipart uploads. Only the result of the completion is recorded in the
+ * ledger, because the object must not change before then.
  */
 final class PartWriters extends Load {
 
@@ -33,7 +33,7 @@ final class PartWriters extends Load {
         while (!isStopped()) {
             String key = "p" + number + "/k" + random.nextInt(KEYS_EACH);
             write(new MultipartClient(client), key, new Body(random.nextLong(), PARTS * PART_BYTES));
-            // The disks are for the other clients, too.
+            // Leave some disk bandwidth for the other clients.
             Sleep.millis(PAUSE_MILLIS);
         }
     }
@@ -56,7 +56,7 @@ final class PartWriters extends Load {
             if (client.complete(key, upload, parts).isDone()) {
                 ledger.acknowledge(key, Optional.of(body));
             } else {
-                // One that took long is answered 200, and may say in its document that the outcome is not known.
+                // A slow completion gets status 200, and its body may then report that the outcome is unknown.
                 ledger.outcomeUnknown(key, Optional.of(body));
             }
         } catch (IOException e) {

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Networks that drop packets between some nodes and not others, while clients reach all of them. */
+/** Tests network partitions between nodes while clients can still reach every node. */
 @Tag("full")
 class PartitionTest {
 
@@ -39,9 +39,9 @@ class PartitionTest {
         assumeThat(CutCluster.isAllowed()).isTrue();
     }
 
-    /** C2: the cut-off leader answers nothing but 503, the others elect another one. */
+    /** The isolated leader must respond only with 503, and the other peers must elect a new leader. */
     @Test
-    void aLeaderThatIsCutOffAnswersNothingAndTheOthersGoOn() throws Exception {
+    void isolatedLeaderRejectsRequestsAndOthersContinue() throws Exception {
         try (CutCluster cluster = new CutCluster(directory, 3, 3, 2)) {
             RegisterLoad load = new RegisterLoad(cluster.objects(), CLIENTS, SEED);
             long resumed;
@@ -61,7 +61,8 @@ class PartitionTest {
                     cluster.cut(old, other);
                 }
                 resumed = awaitWrite(cluster, others, begin);
-                // Whoever was there already may wait for as long as a request may; from now on it knows.
+                // Requests already in flight may wait until they time out. After that, the old leader knows that it is
+                // isolated.
                 while (System.nanoTime() - begin < CUT_MILLIS * 1_000_000L) {
                     long asked = System.nanoTime();
                     assertThat(cluster.client(old).put("cut-off", new byte[] {1}))
@@ -94,9 +95,9 @@ class PartitionTest {
         }
     }
 
-    /** C3: one of three answers nothing, and without hanging; all is well soon after the others are back. */
+    /** One peer out of three must reject requests without hanging, and recover soon after the others return. */
     @Test
-    void withoutAMajorityEveryRequestIsRefused() throws Exception {
+    void rejectsEveryRequestWithoutMajority() throws Exception {
         try (CutCluster cluster = new CutCluster(directory, 3, 1, 1)) {
             String left = cluster.awaitLeader(cluster.apis());
             assertThat(cluster.client(left).put("key", new byte[] {1})).isEqualTo(200);
@@ -125,9 +126,9 @@ class PartitionTest {
         }
     }
 
-    /** C4, C5: one direction only, two that both see the third, and random cuts one after the other. */
+    /** Covers one-way partitions, two peers that can each reach only the third, and a series of random partitions. */
     @Test
-    void staysLinearizableWhateverIsCut() throws Exception {
+    void staysLinearizableUnderAnyPartition() throws Exception {
         int rounds = Integer.getInteger("storm.cuts", 8);
         Random random = new Random(SEED);
         List<Long> recovered = new ArrayList<>();
@@ -170,9 +171,9 @@ class PartitionTest {
         }
     }
 
-    /** C7: without some data nodes writes go elsewhere; without any they are refused, and nothing is lost. */
+    /** Writes must avoid unreachable data nodes, and be rejected without data loss if no data node is reachable. */
     @Test
-    void anApiNodeCutFromDataNodesWritesElsewhereOrRefuses() throws Exception {
+    void apiNodeCutFromDataNodesWritesElsewhereOrRejects() throws Exception {
         try (CutCluster cluster = new CutCluster(directory, 1, 4, 2)) {
             ObjectClient client = cluster.client("api-1");
             byte[] body = new Body(7, 3_000_000).bytes();
@@ -208,7 +209,7 @@ class PartitionTest {
         }
     }
 
-    /** Answers how many milliseconds after the last cut was mended each node works again. */
+    /** Applies the partition, removes it, and returns the milliseconds until every node works again. */
     private static long cutFor(CutCluster cluster, List<String[]> deaf, Random random) throws IOException {
         List<String[]> order = new ArrayList<>(deaf);
         Collections.shuffle(order, random);
@@ -243,7 +244,7 @@ class PartitionTest {
         return cluster.status(api).path("raft").path("term").asLong();
     }
 
-    /** That there is no such object would be an answer, and a wrong one. */
+    /** Returns true if the node serves the read. A 404 counts as a response, although it would be a wrong one. */
     private static boolean answers(CutCluster cluster, String api, String key) {
         try {
             var unused = cluster.client(api).get(key);
@@ -254,8 +255,8 @@ class PartitionTest {
     }
 
     /**
-     * Milliseconds until a write succeeds that was sent to one of the nodes since: requests are sent four times a second, for
-     * one that is on its way to the old leader waits until its time is up.
+     * Returns the milliseconds until a new write to one of the nodes succeeds. Sends four requests per second, because
+     * a request that was forwarded to the old leader blocks until it times out.
      */
     private static long awaitWrite(CutCluster cluster, List<String> apis, long begin) {
         AtomicLong first = new AtomicLong(Long.MAX_VALUE);
@@ -268,7 +269,7 @@ class PartitionTest {
                                 first.accumulateAndGet((System.nanoTime() - begin) / 1_000_000, Math::min);
                             }
                         } catch (IOException e) {
-                            // Not yet.
+                            // No new leader yet; a later request will succeed.
                         }
                     },
                     task -> {

@@ -19,7 +19,9 @@ import java.util.zip.Checksum;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Parts read by their number, attributes, and checksums of what is put, copied and joined, over the real store. */
+/**
+ * End-to-end tests of reads by part number, object attributes, and checksums of uploads, copies and multipart objects.
+ */
 class PartsAndChecksumsTest {
 
     private static final String MODE = "x-amz-checksum-mode";
@@ -28,7 +30,7 @@ class PartsAndChecksumsTest {
     private String url = "";
 
     @Test
-    void tellsPartsAndChecksums(@TempDir Path directory) throws Exception {
+    void reportsPartsAndChecksums(@TempDir Path directory) throws Exception {
         try (Flare flare = Flare.start(Settings.load("""
                 flare.data-dir = "%s", flare.http.port = 0, flare.admin.port = 0, flare.raft.port = 0
                 flare.data.port = 0, flare.chunk-size = 64KiB, flare.min-part-size = 100KiB, flare.max-copy-size = 200000

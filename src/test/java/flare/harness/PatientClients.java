@@ -10,8 +10,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Clients that try again, at another API process, what was not answered, for as long as a patient user does. Each writes and
- * reads a key of its own: none should see a failure, nor another value than the last one it wrote.
+ * Clients that retry failed requests on another API process until a generous timeout expires. Each client writes and
+ * reads its own key, and must never see a failure or any value other than the last one it wrote.
  */
 final class PatientClients extends Load {
 
@@ -89,17 +89,17 @@ final class PatientClients extends Load {
         }
     }
 
-    /** With all tries as one request. */
+    /** Returns the outcomes, counting all attempts of a request as one request. */
     Outcomes outcomes() {
         return outcomes;
     }
 
-    /** What no patient client should see, a sentence each. */
+    /** Returns a description of each failure or wrong value that a client saw. */
     List<String> failures() {
         return List.copyOf(failures);
     }
 
-    /** Up to now. */
+    /** Returns a summary of the results so far. */
     String figures() {
         return "%d operations, %d tried again, %d failed, longest %d ms"
                 .formatted(operations.get(), retries.get(), failures.size(), longestMillis.get());

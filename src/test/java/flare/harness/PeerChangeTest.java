@@ -19,8 +19,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Peers of the metadata log are added and removed under load, the leader among them (C13): nothing acknowledged is lost,
- * writes go on within seconds. One peer becomes three, then one is replaced.
+ * Adds and removes Raft peers, including the leader, under load. The group grows from one peer to three, and then one
+ * peer is replaced. No acknowledged write may be lost, and writes must resume within seconds.
  */
 @Tag("full")
 class PeerChangeTest {
@@ -33,7 +33,7 @@ class PeerChangeTest {
     Path directory;
 
     @Test
-    void nothingIsLostWhilePeersComeAndGoAndTheLeaderLeaves() throws Exception {
+    void losesNothingWhilePeersAreAddedAndLeaderIsRemoved() throws Exception {
         long seed = Seed.VALUE;
         Ledger ledger = new Ledger();
         AtomicReference<ServerProcess> target = new AtomicReference<>();
@@ -103,7 +103,7 @@ class PeerChangeTest {
         return process;
     }
 
-    /** It is ready while it is brought up to date, before it is a member. */
+    /** Waits for membership, because a peer already reports that it is ready while it is catching up. */
     static void awaitMember(ServerProcess api, String name) {
         api.awaitReady();
         Awaitility.await()
@@ -132,7 +132,7 @@ class PeerChangeTest {
         return wrong;
     }
 
-    /** Small writes one after the other, and the longest time without an acknowledged one. */
+    /** Sends sequential small writes and measures the longest gap between acknowledgments. */
     private static final class Probe extends Load {
         private final AtomicLong longestNanos = new AtomicLong();
 

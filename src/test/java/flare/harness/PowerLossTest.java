@@ -18,9 +18,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * File systems are shut down without flushing while the store writes to them. With the process killed and everything
- * mounted again that is a power loss (reliability catalogue A2); with the process living on, a disk that died (A5): every
- * later write and fsync fails. Needs root and loop devices.
+ * Shuts down file systems without flushing while the store writes to them. Killing the process and remounting simulates
+ * a power loss. Leaving the process running simulates a dead disk, on which every later write and fsync fails. Needs
+ * root and loop devices.
  */
 @Tag("long")
 class PowerLossTest {
@@ -30,7 +30,7 @@ class PowerLossTest {
     private static final int IMAGES = 4;
     private static final int WRITERS = 6;
     private static final int WRITING_MILLIS = 3_000;
-    /** What {@code ./flare server} ends with when its metadata can't go on. */
+    /** The exit status of {@code ./flare server} after a fatal metadata failure. */
     private static final int HALTED = 70;
 
     private final long seed = Seed.VALUE;
@@ -45,12 +45,12 @@ class PowerLossTest {
     void mount() {
         try {
             for (int i = 0; i < IMAGES; i++) {
-                // Half of them xfs, half ext4: they lose different things.
+                // Use both ext4 and xfs, because they lose different data in a power cut.
                 images.add(LoopImage.create(directory, "disk-" + i, i % 2 == 0 ? "ext4" : "xfs"));
             }
         } catch (IOException e) {
-            System.out.println("A2 power loss: SKIPPED, this host gives no loop images: " + e.getMessage());
-            assumeTrue(false, "this host gives no loop images: " + e.getMessage());
+            System.out.println("A2 power loss: SKIPPED, this host does not support loop images: " + e.getMessage());
+            assumeTrue(false, "this host does not support loop images: " + e.getMessage());
         }
     }
 
@@ -60,7 +60,7 @@ class PowerLossTest {
     }
 
     @Test
-    void losesNothingAcknowledgedWhenThePowerGoes() throws IOException {
+    void losesNothingAcknowledgedOnPowerLoss() throws IOException {
         Ledger other = new Ledger();
         // The metadata is on ext4 in half of the cycles and on xfs in the others.
         List<String> wrong = new ArrayList<>(losePower(0, (CYCLES + 1) / 2, ledger));
@@ -75,7 +75,7 @@ class PowerLossTest {
         assertThat(wrong).isEmpty();
     }
 
-    /** Answers what was found to be wrong. */
+    /** Runs the power loss cycles and returns the violations. */
     private List<String> losePower(int metadataImage, int cycles, Ledger written) throws IOException {
         List<String> wrong = new ArrayList<>();
         try (ServerProcess server = server(metadataImage)) {
@@ -99,7 +99,7 @@ class PowerLossTest {
     }
 
     @Test
-    void stopsWhenTheDiskOfItsMetadataFails() throws IOException {
+    void stopsWhenMetadataDiskFails() throws IOException {
         try (ServerProcess server = server(0)) {
             server.start().awaitReady();
             ObjectClient client = new ObjectClient(() -> server.object("/"));
@@ -116,7 +116,7 @@ class PowerLossTest {
     }
 
     @Test
-    void goesOnWithoutADataDiskThatFailed() throws IOException {
+    void continuesWhenDataDiskFails() throws IOException {
         try (ServerProcess server = server(0)) {
             server.start().awaitReady();
             ObjectClient client = new ObjectClient(() -> server.object("/"));
@@ -137,7 +137,7 @@ class PowerLossTest {
         }
     }
 
-    /** One data node on each disk but the metadata's. */
+    /** Creates a server with one data node on each disk except the metadata disk. */
     private ServerProcess server(int metadataImage) {
         ServerProcess server = new ServerProcess(
                 "power-" + metadataImage, images.get(metadataImage).mountPoint().resolve("flare"));

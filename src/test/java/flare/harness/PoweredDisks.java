@@ -10,8 +10,8 @@ import java.util.Map;
 import java.util.Objects;
 
 /**
- * A file system of its own for each process of a topology, which forgets what was not flushed when its power goes. Half of
- * them are ext4, the others xfs: these lose different things. Needs root and loop devices.
+ * Gives each process of a topology its own file system, which loses unflushed data in a simulated power cut. Half use
+ * ext4 and half use xfs, because the two lose different data. Needs root and loop devices.
  */
 final class PoweredDisks implements AutoCloseable {
 
@@ -20,17 +20,17 @@ final class PoweredDisks implements AutoCloseable {
     private PoweredDisks() {}
 
     /**
-     * Aborts the test, loudly, where such are not to be had.
+     * Creates the disks, or skips the test with a message if the host has no loop devices.
      *
-     * @param directory that of the topology
-     * @param test what is skipped then
+     * @param directory the topology's directory
+     * @param test the test name for the skip message
      */
     static PoweredDisks of(Topology topology, Path directory, String test) {
         PoweredDisks disks = new PoweredDisks();
         try {
             for (ServerProcess node : topology.all()) {
                 boolean ext4 = disks.images.size() % 2 == 0;
-                // Without wsync a peer on xfs may forget its vote, and says so.
+                // Without wsync, a peer on xfs can lose its vote and warns about it.
                 disks.images.put(
                         node,
                         ext4
@@ -40,18 +40,18 @@ final class PoweredDisks implements AutoCloseable {
             return disks;
         } catch (IOException e) {
             disks.close();
-            System.out.println(test + ": SKIPPED, this host gives no loop images: " + e.getMessage());
-            return abort("this host gives no loop images: " + e.getMessage());
+            System.out.println(test + ": SKIPPED, this host does not support loop images: " + e.getMessage());
+            return abort("this host does not support loop images: " + e.getMessage());
         }
     }
 
-    /** Theirs all at once, and they are dead. */
+    /** Cuts the power of all these nodes at once and kills their processes. */
     void cutPower(List<ServerProcess> nodes) {
         nodes.parallelStream().map(this::image).forEach(LoopImage::cutPower);
         nodes.forEach(ServerProcess::kill);
     }
 
-    /** Returns when they have begun to start. */
+    /** Restores the power and starts the nodes, without waiting for them to become ready. */
     void giveBack(List<ServerProcess> nodes) {
         for (ServerProcess node : nodes) {
             image(node).mountAgain();

@@ -17,8 +17,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * A data node's disk is put back from an image so young that the node's count of starts does not tell: one taken while it ran, and
- * one of the start before, with all processes stopped. Nobody reads what it lacks, and scrubbing is off.
+ * Restores a data node's disk from an image that is too recent for the node's start counter to reveal the rollback. One
+ * image is taken while the node runs, and one during its previous run with all processes stopped. The missing copies
+ * are never read, and scrubbing is disabled.
  */
 @Tag("full")
 class PutBackDiskTest {
@@ -35,7 +36,7 @@ class PutBackDiskTest {
     Path directory;
 
     @Test
-    void whatItLacksIsMadeAgain() throws Exception {
+    void recreatesCopiesMissingFromRestoredImage() throws Exception {
         try (Topology topology = new Topology(directory, 1, 4, COPIES)) {
             topology.set("flare.chunk-size", CHUNK_BYTES)
                     .set("flare.scrub.enabled", false)
@@ -90,7 +91,7 @@ class PutBackDiskTest {
         }
     }
 
-    /** What goes while it is copied is left out, as by a snapshot. */
+    /** Copies the node's directory. Files that are deleted during the copy are omitted, as in a snapshot. */
     private static void copy(ServerProcess node, Path image) throws IOException, InterruptedException {
         new ProcessBuilder("cp", "-a", node.directory().toString(), image.toString())
                 .redirectError(ProcessBuilder.Redirect.DISCARD)
@@ -99,14 +100,14 @@ class PutBackDiskTest {
         assertThat(image).isNotEmptyDirectory();
     }
 
-    /** Answers the chunks that the node had and has no more. */
+    /** Restores the image and returns the chunks that the node lost as a result. */
     private static Set<String> putBack(ServerProcess node, Path image) throws IOException {
         Path away = image.resolveSibling("away-" + System.nanoTime());
         Set<String> lacks = DiskCensus.chunkNames(node.directory());
         Files.move(node.directory(), away);
         Files.move(image, node.directory());
         lacks.removeAll(DiskCensus.chunkNames(node.directory()));
-        // Outside of what is counted later.
+        // Delete the old directory so that later scans do not count its files.
         deleteAll(away);
         assertThat(lacks).as("chunks that the image lacks").isNotEmpty();
         return lacks;

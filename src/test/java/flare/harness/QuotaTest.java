@@ -17,7 +17,7 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A bucket that is full, as its users and its operator see it. */
+/** Tests a bucket that has reached its quota, from the perspective of clients and of the operator. */
 class QuotaTest {
 
     private static final int WHILE_COUNTING = 503;
@@ -25,7 +25,7 @@ class QuotaTest {
     private final HttpClient client = HttpClient.newHttpClient();
 
     @Test
-    void aFullBucketRefusesMoreAndTakesDeletes(@TempDir Path directory) throws Exception {
+    void fullBucketRejectsWritesAndAcceptsDeletes(@TempDir Path directory) throws Exception {
         try (Flare flare = Flare.start(Settings.load("""
                 flare.data-dir = "%s", flare.http.port = 0, flare.admin.port = 0, flare.raft.port = 0, flare.data.port = 0
                 """.formatted(directory)))) {
@@ -62,7 +62,7 @@ class QuotaTest {
         }
     }
 
-    /** Nobody should send gigabytes to hear that they do not fit. */
+    /** Sends only the request headers. A client must not have to send gigabytes to learn that they exceed the quota. */
     private static String answerToAHead(URI objects, long length) throws IOException {
         try (Socket socket = new Socket(objects.getHost(), objects.getPort())) {
             socket.setSoTimeout(20_000);

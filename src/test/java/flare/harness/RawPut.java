@@ -7,7 +7,7 @@ import java.net.Socket;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 
-/** An upload whose every byte is sent when the test says so. */
+/** An upload whose body is sent under the test's control. */
 final class RawPut implements AutoCloseable {
 
     private static final int ANSWER_LIMIT_MILLIS = 30_000;
@@ -25,7 +25,7 @@ final class RawPut implements AutoCloseable {
         socket.getOutputStream().write(head.getBytes(StandardCharsets.US_ASCII));
     }
 
-    /** Sends up to this many bytes of the body in all. */
+    /** Sends the body up to this offset. */
     void sendUpTo(int length) throws IOException {
         OutputStream out = socket.getOutputStream();
         out.write(body, sent, length - sent);
@@ -33,13 +33,13 @@ final class RawPut implements AutoCloseable {
         sent = length;
     }
 
-    /** Sends what is left; the answer's status. */
+    /** Sends the rest of the body and returns the response status. */
     int finish() throws IOException {
         sendUpTo(body.length);
         return answer();
     }
 
-    /** The status of the answer. */
+    /** Reads the response status. */
     int answer() throws IOException {
         String answer = new String(socket.getInputStream().readAllBytes(), StandardCharsets.ISO_8859_1);
         if (!answer.startsWith("HTTP/1.1 ")) {

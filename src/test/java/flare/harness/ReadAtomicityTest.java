@@ -26,8 +26,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * An object of several chunks is read by many while it is overwritten all the time (D3): each reads one version from its
- * first byte to its last, and that is the one whose ETag the answer has.
+ * Reads a multi-chunk object from many clients while it is continuously overwritten. Each read must return exactly one
+ * version, which must match the response's ETag.
  */
 @Tag("full")
 class ReadAtomicityTest {
@@ -36,11 +36,11 @@ class ReadAtomicityTest {
     private static final int READERS = 4;
     private static final int VERSIONS = 16;
     private static final int OBJECT_BYTES = 8 * 1024 * 1024;
-    /** Together they change the object ten times a second, if the machine lets them. */
+    /** Together, the writers overwrite the object ten times per second if the machine is fast enough. */
     private static final int WRITERS = 3;
 
     private static final Duration CHANGE_EVERY = Duration.ofMillis(300);
-    /** Readers that take all they can would leave the writers no machine to write with. */
+    /** Limits the readers, which would otherwise starve the writers of CPU time. */
     private static final int READS_A_CHANGE = 2;
 
     @TempDir
@@ -55,10 +55,10 @@ class ReadAtomicityTest {
     private final ConcurrentLinkedQueue<String> wrong = new ConcurrentLinkedQueue<>();
 
     @Test
-    void eachReadIsOfOneVersion() throws Exception {
+    void eachReadReturnsOneVersion() throws Exception {
         long seed = Seed.VALUE;
         try (Topology topology = new Topology(directory, 2, 3, 2)) {
-            // It runs for minutes.
+            // The test runs for minutes, so full JIT compilation pays off.
             topology.all().forEach(process -> process.jvm("-XX:TieredStopAtLevel=4"));
             topology.set("flare.chunk-size", 1024 * 1024)
                     .set("flare.data.trash-ttl", "1s")

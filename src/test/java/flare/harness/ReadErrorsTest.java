@@ -21,8 +21,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * From one moment on every read of one data node's disk fails with EIO (A7), as the kernel has it: strace answers in its
- * place. Clients that read meanwhile see nothing of it, and no operator acts.
+ * Uses strace to fail every read on one data node's disk with EIO. Concurrent client reads must succeed, and the
+ * cluster must recover without an operator.
  */
 @Tag("full")
 class ReadErrorsTest {
@@ -40,7 +40,7 @@ class ReadErrorsTest {
     Path directory;
 
     @Test
-    void noReadFailsTheDiskIsToldAsFailedAndItsCopiesAreMadeElsewhere() throws Exception {
+    void readsSucceedWhileDiskIsReportedFailedAndHealed() throws Exception {
         long seed = Seed.VALUE;
         try (Topology topology = new Topology(directory, 1, 4, COPIES)) {
             topology.set("flare.chunk-size", CHUNK_BYTES)
@@ -106,7 +106,10 @@ class ReadErrorsTest {
         }
     }
 
-    /** As 'flare doctor' has it: the disk can't confirm a delete, and need not once the node is LOST. */
+    /**
+     * Removes the node as 'flare doctor' advises. The disk cannot confirm deletes, which a LOST node does not have to
+     * do.
+     */
     private static void remove(ServerProcess api, ServerProcess node) throws IOException {
         String orders = "/admin/nodes/" + Admin.nodeOf(api, node).path("id").asInt();
         Admin.post(api, orders + "/lost");
@@ -119,7 +122,7 @@ class ReadErrorsTest {
                         .isEqualTo("removed"));
     }
 
-    /** Of all chunk files there are: a JVM reads its classes by this call, too. */
+    /** Fails reads of the existing chunk files only, because the JVM loads classes with the same system call. */
     private static Strace failReads(ServerProcess node, Path trace) throws IOException {
         List<String> options = new ArrayList<>(List.of("-y", "-e", "trace=pread64", "-e", "inject=pread64:error=EIO"));
         for (Path file : DiskCensus.chunkFiles(node.directory())) {
@@ -132,7 +135,7 @@ class ReadErrorsTest {
         return Admin.nodeOf(api, node).path("copies").asLong();
     }
 
-    /** Not as the metadata says: as the disks of the others have it. */
+    /** Checks the number of copies on the other nodes' disks, without consulting the metadata. */
     private static void assertFullCopies(Topology topology, ServerProcess failed) throws IOException {
         Map<String, Integer> copies = new HashMap<>();
         for (ServerProcess node : topology.datas()) {

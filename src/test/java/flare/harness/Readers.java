@@ -9,10 +9,10 @@ import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** Clients that read and list, as fast as they can, what does not change meanwhile, and know what they must find. */
+/** Clients that read and list unchanging objects as fast as they can, and verify the results. */
 final class Readers extends Load {
 
-    /** What was read since the one before. */
+    /** Read statistics since the previous measurement. */
     record Reading(int reads, double bytesPerSecond, double p50Millis, double p99Millis) {}
 
     private static final int LIST_PAGE = 40;
@@ -27,7 +27,11 @@ final class Readers extends Load {
     private long bytes;
     private long sinceNanos = System.nanoTime();
 
-    /** @param expected what each key holds; empty: there is no such object */
+    /**
+     * Creates the clients.
+     *
+     * @param expected the content of each key, or empty if the object must not exist
+     */
     Readers(ObjectClient client, Map<String, Optional<Body>> expected) {
         this.client = client;
         this.expected = List.copyOf(expected.entrySet());
@@ -40,7 +44,7 @@ final class Readers extends Load {
         }
     }
 
-    /** One more, which lists what begins with the prefix: the keys that hold something, and no other. */
+    /** Starts another client that lists the prefix and expects exactly the existing keys. */
     void startListing(String prefix) {
         List<String> keys = expected.stream()
                 .filter(one -> one.getKey().startsWith(prefix) && one.getValue().isPresent())
@@ -112,7 +116,7 @@ final class Readers extends Load {
         return lists.get();
     }
 
-    /** Reads and lists that failed or gave something else, in words. */
+    /** Returns a description of each read or listing that failed or returned a wrong result. */
     List<String> failures() {
         return List.copyOf(failures);
     }

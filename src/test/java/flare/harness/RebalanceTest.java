@@ -15,7 +15,9 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Disks that come get their share, and one that is drained and taken back, too; in one process. */
+/**
+ * Checks in a single process that new disks, and a disk that is drained and reactivated, get their share of the copies.
+ */
 class RebalanceTest {
 
     private static final int OBJECTS = 60;
@@ -26,7 +28,7 @@ class RebalanceTest {
     Path directory;
 
     @Test
-    void disksThatComeGetTheirShareAndEveryByteStays() throws Exception {
+    void newDisksGetTheirShareWithoutDataLoss() throws Exception {
         try (Flare small = start(3)) {
             for (int i = 0; i < OBJECTS; i++) {
                 assertThat(client(small).put("key-" + i, new Body(i, OBJECT_BYTES).bytes()))
@@ -86,7 +88,7 @@ class RebalanceTest {
         return first.path("copies").asLong();
     }
 
-    /** On the disks themselves, once what was moved away is deleted. */
+    /** Asserts that the disks themselves are balanced, after the moved copies have been deleted. */
     private void assertLevel(int nodes, double tolerance) {
         await().atMost(LIMIT).untilAsserted(() -> {
             List<Integer> counts = new ArrayList<>();

@@ -20,11 +20,11 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Reclaim at its most eager against reads and uploads that take their time (reliability catalogue E2, E3). */
+/** Races the most aggressive reclaim settings against slow reads and uploads. */
 class ReclaimRaceTest {
 
     private static final int CHUNK_BYTES = 256 * 1024;
-    /** Far more than all buffers between disk and reader hold. */
+    /** Much larger than all buffers between the disk and the reader. */
     private static final int OBJECT_BYTES = 64 * CHUNK_BYTES;
 
     private static final int READERS = 4;
@@ -51,7 +51,7 @@ class ReclaimRaceTest {
     }
 
     @Test
-    void slowReadersOfDeletedAndOverwrittenObjectsGetEveryByteAndThenTheChunksGo() throws Exception {
+    void reclaimWaitsForSlowReadersOfDeletedAndOverwrittenObjects() throws Exception {
         try (Flare flare = start("")) {
             ObjectClient client = new ObjectClient(flare::objects);
             Body overwritten = new Body(1, OBJECT_BYTES);
@@ -78,7 +78,7 @@ class ReclaimRaceTest {
     }
 
     @Test
-    void aReadOlderThanTheLimitIsCutAndHoldsBackNothingAnyMore() throws Exception {
+    void readPastTimeLimitIsAbortedAndNoLongerBlocksReclaim() throws Exception {
         try (Flare flare = start("flare.session.max-read-age = 500ms")) {
             ObjectClient client = new ObjectClient(flare::objects);
             Body body = new Body(1, OBJECT_BYTES);
@@ -98,7 +98,7 @@ class ReclaimRaceTest {
     }
 
     @Test
-    void chunksOfAStalledUploadAreKeptFromTheSweepAndFromReclaimNow() throws Exception {
+    void stalledUploadIsProtectedFromSweepAndManualReclaim() throws Exception {
         try (Flare flare = start("")) {
             ObjectClient client = new ObjectClient(flare::objects);
             Body body = new Body(1, 8 * CHUNK_BYTES);
@@ -117,7 +117,7 @@ class ReclaimRaceTest {
     }
 
     @Test
-    void chunksOfAnUploadThatWasCutOffAreGivenBack() throws Exception {
+    void reclaimsChunksOfAbortedUpload() throws Exception {
         try (Flare flare = start("")) {
             ObjectClient client = new ObjectClient(flare::objects);
             Body body = new Body(1, 8 * CHUNK_BYTES);
@@ -143,7 +143,7 @@ class ReclaimRaceTest {
         return Admin.status(flare.admin()).path("counts");
     }
 
-    /** In their places: not in the trash, from where they can still be fetched by hand. */
+    /** Returns the live chunk files. Files in the trash, which can still be recovered manually, are excluded. */
     private List<Path> chunkFiles() throws IOException {
         List<Path> found = new ArrayList<>();
         for (int node = 1; node <= 2; node++) {

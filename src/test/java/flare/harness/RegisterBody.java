@@ -3,15 +3,15 @@ package flare.harness;
 import java.nio.ByteBuffer;
 
 /**
- * The value of a register as an object's bytes, the number over and over. Every second one is too large to be kept in the
- * metadata: its history is the data nodes', too.
+ * Encodes a register value as an object body by repeating the number. Every second value is too large to be stored
+ * inline, so that the history also covers the data nodes.
  */
 final class RegisterBody {
 
-    /** What no client wrote: bytes of two values, or not all of one. */
+    /** The value of a torn body, which is incomplete or mixes two values. */
     static final long TORN = Long.MIN_VALUE;
 
-    /** More than the default of {@code flare.inline-limit}. */
+    /** Larger than the default {@code flare.inline-limit}. */
     private static final int LARGE_BYTES = 6_000;
 
     private RegisterBody() {}

@@ -12,11 +12,12 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Whether a history of one register is linearizable: Wing and Gong's search with Lowe's memory of visited configurations
- * (G. Lowe, "Testing for linearizability", 2016). An operation of unknown outcome may take effect at any time after its
- * invocation, or never.
+ * Linearizability checker for the history of one register. Uses Wing and Gong's search with Lowe's memoization of
+ * visited configurations (G. Lowe, "Testing for linearizability", 2016). An operation with an unknown outcome may take
+ * effect at any time after its invocation, or never.
  *
- * <p>Histories of several keys are checked key by key, which is sound: linearizability is local (Herlihy and Wing, 1990).
+ * <p>Histories of several keys are checked key by key, which is sound because linearizability is local (Herlihy and
+ * Wing, 1990).
  */
 final class RegisterChecker {
 
@@ -41,7 +42,7 @@ final class RegisterChecker {
                 answersLeft++;
             }
         }
-        // At equal times calls come first: the operations then overlap, which is the weaker claim.
+        // At equal times, calls sort first. The operations then overlap, which is the weaker constraint.
         events.sort(Comparator.comparingLong(Event::time).thenComparing(event -> event.isCall ? 0 : 1));
         Event last = head;
         for (Event event : events) {
@@ -52,8 +53,8 @@ final class RegisterChecker {
     }
 
     /**
-     * Writes of unknown outcome whose value nobody read are left out: an order with such a write is one without it as well,
-     * and each would double what a search without success must go through.
+     * Checks the history, ignoring writes with an unknown outcome whose value was never read. A valid order remains
+     * valid without such a write, and each one would double the search space.
      */
     static boolean isLinearizable(List<RegisterOperation> history) {
         Set<Long> read = history.stream()
@@ -72,7 +73,7 @@ final class RegisterChecker {
             if (event.isCall) {
                 event = tryToLinearize(event) ? head.next : event.next;
             } else {
-                // An operation returned that no order found so far accounts for: go back one step and try the next one.
+                // An operation returned before it was linearized. Backtrack one step and try the next candidate.
                 if (taken.isEmpty()) {
                     return false;
                 }
@@ -122,7 +123,7 @@ final class RegisterChecker {
 
     private record Step(Event call, long registerBefore) {}
 
-    /** A call or an answer in a doubly linked list from which linearized operations are lifted out. */
+    /** A call or return event in a doubly linked list, from which linearized operations are removed. */
     private static final class Event {
 
         private final @Nullable RegisterOperation operation;
@@ -139,7 +140,7 @@ final class RegisterChecker {
 
         RegisterOperation operation() {
             if (operation == null) {
-                throw new IllegalStateException("the head of the list is no operation");
+                throw new IllegalStateException("the head of the list is not an operation");
             }
             return operation;
         }

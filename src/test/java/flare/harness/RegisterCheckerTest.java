@@ -21,17 +21,17 @@ class RegisterCheckerTest {
     }
 
     @Test
-    void refusesAReadOfAnOverwrittenValue() {
+    void rejectsReadOfOverwrittenValue() {
         assertThat(check(put(1, 0, 1), put(2, 2, 3), get(1, 4, 5))).isFalse();
     }
 
     @Test
-    void refusesALostAcknowledgedWrite() {
+    void rejectsLostAcknowledgedWrite() {
         assertThat(check(put(1, 0, 1), get(0, 2, 3))).isFalse();
     }
 
     @Test
-    void refusesAResurrectedValue() {
+    void rejectsResurrectedValue() {
         assertThat(check(put(1, 0, 1), delete(2, 3), get(1, 4, 5))).isFalse();
     }
 
@@ -55,13 +55,13 @@ class RegisterCheckerTest {
     }
 
     @Test
-    void refusesAReadFromTheFuture() {
+    void rejectsReadFromTheFuture() {
         assertThat(check(get(1, 0, 1), put(1, 2, 3))).isFalse();
     }
 
-    /** Against the dumb twin that tries every order of up to six operations. */
+    /** Compares the checker with a brute-force search over all orders of up to six operations. */
     @Test
-    void agreesWithTryingEveryOrder() {
+    void agreesWithBruteForceSearch() {
         int refused = 0;
         for (long seed = 0; seed < 3_000; seed++) {
             List<RegisterOperation> history = randomHistory(new Random(seed));

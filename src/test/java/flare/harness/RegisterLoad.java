@@ -11,7 +11,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 
-/** Clients that read, write and delete a few keys through all API nodes, and the history of each key. */
+/** Clients that read, write and delete a few keys through all API nodes and record the history of each key. */
 final class RegisterLoad extends Load {
 
     private static final int KEYS = 6;
@@ -20,12 +20,20 @@ final class RegisterLoad extends Load {
     private final AtomicLong values = new AtomicLong();
     private final Map<String, List<RegisterOperation>> histories = new ConcurrentHashMap<>();
 
-    /** @param apis where the clients send to, each to one of them */
+    /**
+     * Creates the clients.
+     *
+     * @param apis the API nodes; each client uses one of them
+     */
     RegisterLoad(List<Supplier<URI>> apis, int clients, long seed) {
         this(apis, clients, seed, "");
     }
 
-    /** @param prefix of its keys: a load takes them for absent when it begins */
+    /**
+     * Creates the clients.
+     *
+     * @param prefix the prefix of the keys, which must not exist yet
+     */
     RegisterLoad(List<Supplier<URI>> apis, int clients, long seed, String prefix) {
         this.prefix = prefix;
         for (int i = 0; i < clients; i++) {
@@ -52,7 +60,7 @@ final class RegisterLoad extends Load {
             } else {
                 write(client, key, RegisterOperation.Kind.DELETE, RegisterOperation.ABSENT);
             }
-            // Long histories without a pause make the search long, not better.
+            // Without a pause, the histories would only take longer to check.
             Sleep.millis(20);
         }
     }
@@ -92,7 +100,7 @@ final class RegisterLoad extends Load {
         return histories.values().stream().mapToLong(List::size).sum();
     }
 
-    /** Keys whose history no order of its operations explains. */
+    /** Returns the keys whose histories are not linearizable. */
     List<String> notLinearizable() {
         return histories.entrySet().stream()
                 .filter(history -> !RegisterChecker.isLinearizable(List.copyOf(history.getValue())))

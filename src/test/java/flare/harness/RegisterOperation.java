@@ -1,11 +1,12 @@
 package flare.harness;
 
 /**
- * One client operation on one key, as its client saw it.
+ * One operation on one key, as observed by its client.
  *
- * @param value written or read; 0 stands for "no such key". Written values are unique within a history
- * @param invoked nanoseconds, before the request was sent
- * @param returned nanoseconds, after the whole answer was read; {@link #NEVER} when the outcome is unknown
+ * @param value the value written or read, or 0 for a missing key; written values are unique within a history
+ * @param invoked the time in nanoseconds before the request was sent
+ * @param returned the time in nanoseconds after the whole response was read, or {@link #NEVER} if the outcome is
+ *     unknown
  */
 record RegisterOperation(Kind kind, long value, long invoked, long returned) {
 

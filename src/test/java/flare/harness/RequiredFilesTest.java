@@ -16,7 +16,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Files that only the next start reads are damaged or lost while the server runs. */
+/** Damages or deletes files that are read only at startup, while the server is running. */
 class RequiredFilesTest {
 
     @TempDir

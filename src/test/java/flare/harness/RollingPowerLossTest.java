@@ -20,9 +20,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * The power of one node after the other goes under load, and then of a peer and as many data nodes at once as a chunk has
- * copies but one (A3). Each has a file system of its own, which forgets what was not flushed. They come back soon, as most
- * nodes do, so no copies are made again but of what was written without them. Needs root and loop devices.
+ * Cuts the power of one node after another under load. Then cuts the power of one peer and of one fewer data nodes than
+ * a chunk has copies, all at once. Each node has its own file system, which loses unflushed data. The nodes return
+ * quickly, so only chunks written during the outage need healing. Needs root and loop devices.
  */
 @Tag("full")
 class RollingPowerLossTest {
@@ -34,7 +34,7 @@ class RollingPowerLossTest {
     private static final int TOGETHER = Integer.getInteger("storm.power-together", 3);
     private static final int CHUNK_BYTES = 512 * 1024;
     private static final int OBJECT_BYTES = 2 * CHUNK_BYTES;
-    /** With their copies they come to a gibibyte. */
+    /** The objects take 1 GiB including their copies. */
     private static final int OBJECTS = (1 << 30) / COPIES / OBJECT_BYTES + 1;
 
     private static final int WRITERS = 4;
@@ -45,7 +45,7 @@ class RollingPowerLossTest {
 
     private final long seed = Seed.VALUE;
     private final Ledger ledger = new Ledger();
-    /** From when the power went until all nodes were usable again, and from then until every chunk had its copies. */
+    /** The time from each power cut until all nodes were usable, and from then until every chunk had all its copies. */
     private final List<Double> awaySeconds = new ArrayList<>();
 
     private final List<Double> healSeconds = new ArrayList<>();
@@ -56,7 +56,7 @@ class RollingPowerLossTest {
     Path directory;
 
     @Test
-    void losesNothingAcknowledgedWhenNodesLoseTheirPowerInTurn() throws IOException {
+    void losesNothingAcknowledgedInRollingPowerLoss() throws IOException {
         try (Topology topology = new Topology(directory, PEERS, DATA_NODES, COPIES);
                 PoweredDisks disks = PoweredDisks.of(topology, directory, "A3 rolling power loss")) {
             topology.set("flare.chunk-size", CHUNK_BYTES)
@@ -114,7 +114,7 @@ class RollingPowerLossTest {
         }
     }
 
-    /** Returns when they are back and every chunk has its copies. */
+    /** Cuts the nodes' power and waits until they are back and every chunk has all its copies. */
     private void losePower(Topology topology, PoweredDisks disks, List<ServerProcess> nodes) {
         Sleep.millis(WRITING_MILLIS);
         long lost = System.nanoTime();
@@ -131,7 +131,7 @@ class RollingPowerLossTest {
         healSeconds.add((System.nanoTime() - back) / 1e9);
     }
 
-    /** Until any API node's status is so. */
+    /** Waits until the status of any API node matches the predicate. */
     private void await(Topology topology, Predicate<JsonNode> wanted) {
         Awaitility.await()
                 .atMost(LIMIT)
@@ -145,7 +145,7 @@ class RollingPowerLossTest {
                 });
     }
 
-    /** None are named while the metadata can't be read. */
+    /** Returns true if all nodes are usable. The list is empty while the metadata is unavailable. */
     private static boolean areUsable(JsonNode nodes) {
         int usable = 0;
         for (JsonNode node : nodes) {

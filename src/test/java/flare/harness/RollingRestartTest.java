@@ -10,8 +10,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Each process is stopped and started again, one after the other, under load (E7). A client that tries again, elsewhere,
- * sees no failure and never another value than the last one it wrote.
+ * Restarts each process in turn under load. A client that retries on another node must see no failure and no value
+ * other than the last one it wrote.
  */
 class RollingRestartTest {
 
@@ -23,14 +23,14 @@ class RollingRestartTest {
 
     @Tag("full")
     @Test
-    void nobodyWhoTriesAgainNoticesThatEachProcessIsRestarted() throws Exception {
+    void rollingRestartIsInvisibleToRetryingClients() throws Exception {
         int rounds = Integer.getInteger("storm.rolling", 3);
         long seed = Seed.VALUE;
         try (Topology topology = new Topology(directory, 3, 3, 2);
                 PatientClients clients = new PatientClients(topology)) {
             topology.start();
             clients.start(CLIENTS, seed);
-            // The first requests wait for code to be compiled.
+            // The first requests are slow because of JIT compilation.
             Sleep.millis(HEALTHY_MILLIS);
             long healthy = System.nanoTime();
             Sleep.millis(HEALTHY_MILLIS);

@@ -20,17 +20,17 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * A cluster of an older build is restarted with this one, a process after the other, under load, and back again (E8). What
- * {@link RollingRestartTest} wants holds throughout, and what either build stored is whole for both. Copies move off a data node
- * and back meanwhile, so that coordinators of both builds do their work. Once the upgrade is finished, the older build says that it
- * is too old.
+ * Performs a rolling upgrade from an older build to this one under load, and rolls it back. The guarantees of
+ * {@link RollingRestartTest} must hold throughout, and each build must read the other's data. Meanwhile, copies move
+ * off a data node and back, so that the coordinators of both builds are exercised. After the upgrade is finished, the
+ * older build must report that it is too old.
  */
 class RollingUpgradeTest {
 
     private static final int CLIENTS = 4;
     private static final int WRITERS = 2;
     private static final int CHUNK_BYTES = 256 * 1024;
-    /** Each mixture of builds is worked with for so long. */
+    /** The time for which each mix of builds runs under load. */
     private static final int MIXED_MILLIS = 3_000;
 
     private static final Duration LIMIT = Duration.ofMinutes(2);
@@ -43,7 +43,7 @@ class RollingUpgradeTest {
 
     @Tag("full")
     @Test
-    void nobodyWhoTriesAgainNoticesAnUpgradeNorTheWayBack() throws Exception {
+    void upgradeAndRollbackAreInvisibleToRetryingClients() throws Exception {
         String older = older();
         String newer = System.getProperty("java.class.path");
         try (Topology topology = new Topology(directory, 3, 4, 2).set("flare.chunk-size", CHUNK_BYTES)) {
@@ -57,12 +57,12 @@ class RollingUpgradeTest {
     }
 
     /**
-     * The next build has commands, fields, values and faults that the older one would stop at ({@link NewerBuild}). While the older one
-     * runs, they are refused or something stands in for them, whoever leads and whoever is asked.
+     * The {@link NewerBuild} has commands, fields, values and faults that would halt the older build. While an older
+     * process runs, they must be rejected or replaced by fallbacks, whichever node leads or receives the request.
      */
     @Tag("full")
     @Test
-    void whatAnOlderProcessCanNotReadNeverReachesIt() throws Exception {
+    void olderProcessNeverReceivesNewerFormats() throws Exception {
         String older = older();
         String newer = NewerBuild.in(directory.resolve("newer"));
         byte[] content = new byte[CHUNK_BYTES + 1];
@@ -84,7 +84,7 @@ class RollingUpgradeTest {
                             .as("%s, led by %s", api.name(), leader.name())
                             .isEqualTo(api == old ? "200 200 200 BucketNotEmpty" : "501 501 501 BucketNotEmpty");
                 }
-                // Copies are retired by the leader.
+                // The leader removes the old copies.
                 empty(topology, topology.data(leader == old ? 3 : 2));
                 setState(topology, topology.data(leader == old ? 3 : 2), "active");
                 topology.restart(leader);
@@ -97,7 +97,7 @@ class RollingUpgradeTest {
         }
     }
 
-    /** Of a newer command, value and field, and the fault that a bucket is refused to be deleted with. */
+    /** Returns the results of using a newer command, value and field, and the error from a rejected bucket deletion. */
     private static String outcomes(ServerProcess api) throws IOException {
         ObjectClient client = client(api);
         String versioning = "<VersioningConfiguration><Status>Enabled</Status></VersioningConfiguration>";
@@ -134,7 +134,7 @@ class RollingUpgradeTest {
         while (level < to) {
             level++;
             String raise = "/admin/settings?feature-level=" + level;
-            // Refused while an older process counts as live that could not say goodbye.
+            // The request is rejected while an older process that did not shut down cleanly still counts as live.
             await().atMost(LIMIT)
                     .pollInterval(Duration.ofSeconds(1))
                     .ignoreExceptionsInstanceOf(IOException.class)
@@ -153,7 +153,8 @@ class RollingUpgradeTest {
         left.stop();
         left.classPath(older).start();
         assertThat(left.awaitExit(LIMIT)).isNotZero();
-        assertThat(left.logTail()).contains("Start a newer version on this node");
+        // Builds differ in the capitalization of this message.
+        assertThat(left.logTail()).containsIgnoringCase("start a newer version on this node");
     }
 
     private static void empty(Topology topology, ServerProcess node) throws IOException {

@@ -15,7 +15,7 @@ import java.time.Instant;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A lifecycle rule from the PUT that sets it to the object that is gone, with a day of a second. */
+/** End-to-end test of a lifecycle expiration rule, with a day shortened to one second. */
 class RuleExpiryTest {
 
     private static final Duration LIMIT = Duration.ofMinutes(1);
@@ -24,7 +24,7 @@ class RuleExpiryTest {
     private final HttpClient client = HttpClient.newHttpClient();
 
     @Test
-    void anObjectTellsWhenItGoesAndIsGoneThen(@TempDir Path directory) throws Exception {
+    void objectReportsItsExpirationAndThenExpires(@TempDir Path directory) throws Exception {
         try (Flare flare = Flare.start(Settings.load("""
                 flare.data-dir = "%s", flare.http.port = 0, flare.admin.port = 0, flare.raft.port = 0, flare.data.port = 0
                 flare.lifecycle.day = 1s

@@ -23,7 +23,7 @@ import org.w3c.dom.Node;
 import org.w3c.dom.NodeList;
 import org.xml.sax.SAXException;
 
-/** Requests to a server, their documents read by an XML parser, and all of them noted. */
+/** Sends S3 requests, parses the XML responses, and keeps a log of the requests. */
 final class S3Exchange {
 
     private static final Duration LIMIT = Duration.ofSeconds(30);
@@ -32,7 +32,11 @@ final class S3Exchange {
     private final Supplier<URI> base;
     private final List<String> told = new ArrayList<>();
 
-    /** @param base asked for each request */
+    /**
+     * Creates a client.
+     *
+     * @param base supplies the server for each request
+     */
     S3Exchange(Supplier<URI> base) {
         this.base = base;
     }
@@ -48,12 +52,15 @@ final class S3Exchange {
             return response.body();
         }
 
-        /** Empty if there is none. */
+        /** Returns the header's value, or an empty string if the header is missing. */
         String header(String name) {
             return response.headers().firstValue(name).orElse("");
         }
 
-        /** Of each element of the document with that name the text of its first child with the other, if it has one. */
+        /**
+         * Returns, for each element with the given name, the text of its first child named {@code child}, if it has
+         * one.
+         */
         List<String> texts(String element, String child) {
             List<String> texts = new ArrayList<>();
             for (Element parent : elements(document(), element)) {
@@ -65,7 +72,7 @@ final class S3Exchange {
             return texts;
         }
 
-        /** As {@link BucketModel#listedVersions}. */
+        /** Returns the versions in the format of {@link BucketModel#listedVersions}. */
         List<String> versions() {
             List<String> versions = new ArrayList<>();
             NodeList all = document().getChildNodes();
@@ -85,7 +92,7 @@ final class S3Exchange {
             return elements(parent, child).get(0).getTextContent();
         }
 
-        /** With the element itself. */
+        /** Returns the elements with this name, including {@code within} itself. */
         private static List<Element> elements(Element within, String name) {
             List<Element> elements = new ArrayList<>();
             if (within.getTagName().equals(name)) {
@@ -140,7 +147,7 @@ final class S3Exchange {
         }
     }
 
-    /** What was asked since the last time, a line each. */
+    /** Returns the requests since the previous call, one per line. */
     List<String> take() {
         List<String> lines = List.copyOf(told);
         told.clear();

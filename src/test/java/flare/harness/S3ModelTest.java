@@ -16,14 +16,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * The S3 API of a whole server against maps, over random histories: objects, versions, conditions, ranges, copies, uploads in
- * parts and listings, with restarts, reclaim, scrubbing and rebalancing between them (D10). Of a history that ends otherwise
- * than its model only those steps are told that it takes.
+ * Compares a server's S3 API with an in-memory model over random histories. The histories cover objects, versions,
+ * conditions, ranges, copies, multipart uploads and listings, interleaved with restarts, reclaim, scrubbing and
+ * rebalancing. A failing history is shrunk to the steps that are needed to reproduce the failure.
  */
 class S3ModelTest {
 
     private static final int STEPS = 100;
-    /** Steps between two restarts of the server, on average. */
+    /** The average number of steps between server restarts. */
     private static final int RESTART_ONE_IN = 2_000;
 
     private static final int WORK_ONE_IN = 100;
@@ -42,7 +42,7 @@ class S3ModelTest {
 
     @Tag("full")
     @Test
-    void agreesWithAModelForLong() throws IOException {
+    void agreesWithModelInLongRun() throws IOException {
         run(Integer.getInteger("storm.histories", 1_000));
     }
 
@@ -74,7 +74,7 @@ class S3ModelTest {
                 .record();
     }
 
-    /** What is wrong after these steps on a new bucket, if anything is. */
+    /** Runs the steps on a new bucket and returns the failure, if any. */
     private Optional<Throwable> outcome(Restarted server, List<Long> steps) {
         try {
             ModelledBucket bucket = new ModelledBucket(server.exchange, "model-" + buckets++);
@@ -96,7 +96,7 @@ class S3ModelTest {
         }
     }
 
-    /** Leaves out ever shorter runs of steps, as long as something stays wrong. */
+    /** Removes ever shorter runs of steps for as long as the history still fails. */
     private List<Long> shrunk(Restarted server, List<Long> steps) {
         List<Long> least = steps;
         for (int run = steps.size() / 2; run > 0; run /= 2) {

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Scrubbing finds damage that nobody reads, and goes on with its pass after a kill. */
+/** Checks that scrubbing finds damage in unread chunks and resumes its pass after a kill. */
 @Tag("full")
 class ScrubTest {
 
@@ -76,7 +76,7 @@ class ScrubTest {
     }
 
     @Test
-    void findsFlippedBitsAndDeletedFilesAlsoOverAKillAndHealingMakesThemGood() throws IOException {
+    void findsAndHealsFlippedBitsAndDeletedFilesAcrossKill() throws IOException {
         TreeMap<String, List<Path>> copies = new TreeMap<>(DiskCensus.copiesByChunk(server.directory()));
         assertThat(copies).hasSizeGreaterThanOrEqualTo(2 * OBJECTS);
         Path flipped = copies.firstEntry().getValue().get(0);
@@ -114,9 +114,9 @@ class ScrubTest {
         assertAllRight();
     }
 
-    /** Clients read the objects that were there before, and none of those that are damaged. */
+    /** The clients read only the objects that existed beforehand, none of which are damaged. */
     @Test
-    void findsEachFlippedCopyOfAThousandChunksInOnePassBesideClients() throws IOException {
+    void findsAllFlippedCopiesOfAThousandChunksInOnePassUnderLoad() throws IOException {
         long seed = Seed.VALUE;
         SplittableRandom random = new SplittableRandom(seed);
         Map<String, Optional<Body>> read = new TreeMap<>();
@@ -127,7 +127,7 @@ class ScrubTest {
         for (int i = 0; i < MANY_CHUNKS; i++) {
             put(1 + random.nextInt(MOST_BYTES));
         }
-        // The pass that begins by itself.
+        // Wait for the automatic first pass.
         await().atMost(LIMIT).until(() -> scrub().path("state").asText().equals("waiting"));
         Map<String, List<Path>> chunks = DiskCensus.copiesByChunk(server.directory());
         int copies = chunks.values().stream().mapToInt(List::size).sum();

@@ -17,8 +17,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Two servers go from one cluster secret to another while a client writes and reads. Both copies of each chunk must be
- * there for a write to succeed, so that a single refused call between the two would be seen.
+ * Rotates the cluster secret of two servers while a client writes and reads. A write needs both copies of each chunk,
+ * so a single rejected call between the servers would fail the test.
  */
 @Tag("long")
 class SecretChangeTest {
@@ -89,13 +89,13 @@ class SecretChangeTest {
         return directory.resolve(name + ".secret");
     }
 
-    /** As an operator should: never half a file. */
+    /** Replaces the file atomically, as an operator should. */
     private void write(String name, String text) throws IOException {
         Path next = Files.writeString(directory.resolve(name + ".next"), text);
         Files.move(next, file(name), StandardCopyOption.ATOMIC_MOVE);
     }
 
-    /** What the server's doctor says is in use, without the permissions. */
+    /** Returns the secrets in use as reported by the server's doctor, without the file permissions. */
     private static String secret(ServerProcess server) throws IOException {
         for (JsonNode finding : Admin.get(server, "/admin/doctor").path("findings")) {
             if (finding.path("check").asText().equals("cluster secret")) {

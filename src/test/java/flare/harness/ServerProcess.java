@@ -19,7 +19,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** One Flare process: started, killed, paused and started again with the same ports and directory. */
+/** A Flare process that can be started, killed, suspended and restarted with the same ports and directory. */
 final class ServerProcess implements AutoCloseable {
 
     private static final Duration READY_LIMIT = Duration.ofMinutes(2);
@@ -28,19 +28,23 @@ final class ServerProcess implements AutoCloseable {
     private final String name;
     private final Path directory;
     private final Map<String, String> settings = new LinkedHashMap<>();
-    /** Processes that live for seconds: what the second compiler does would cost more than it gives. */
+    /** The processes live for only seconds, so the optimizing JIT compiler would cost more than it saves. */
     private final List<String> jvmOptions =
             new ArrayList<>(List.of("-Xmx256m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"));
 
     private final Map<String, String> environment = new LinkedHashMap<>();
     private final Ports ports;
-    /** Of another build than this one. */
+    /** The class path of a different build, if one is used. */
     private Optional<String> classPath = Optional.empty();
 
     private Path log;
     private @Nullable Process process;
 
-    /** @param directory its data directory; the log goes beside it */
+    /**
+     * Creates the process without starting it.
+     *
+     * @param directory the data directory; the log file is written next to it
+     */
     ServerProcess(String name, Path directory) {
         this.name = name;
         this.directory = directory;
@@ -63,7 +67,7 @@ final class ServerProcess implements AutoCloseable {
         return this;
     }
 
-    /** Of another build than this one, from its next start on. */
+    /** Runs a different build from the next start on. */
     ServerProcess classPath(String classPath) {
         this.classPath = Optional.of(classPath);
         return this;
@@ -139,7 +143,7 @@ final class ServerProcess implements AutoCloseable {
         }
     }
 
-    /** SIGKILL; returns when the process is gone. */
+    /** Sends SIGKILL and waits for the process to exit. */
     void kill() {
         if (process != null) {
             process.destroyForcibly();
@@ -147,7 +151,7 @@ final class ServerProcess implements AutoCloseable {
         }
     }
 
-    /** SIGTERM; returns the exit status. */
+    /** Sends SIGTERM and returns the exit status. */
     int stop() {
         if (process == null) {
             throw new IllegalStateException(name + " was not started");
@@ -170,7 +174,7 @@ final class ServerProcess implements AutoCloseable {
         }
     }
 
-    /** It stands still, its sockets stay open (SIGSTOP). */
+    /** Suspends the process with SIGSTOP. Its sockets stay open. */
     void suspend() throws IOException {
         signal("STOP");
     }
@@ -204,7 +208,7 @@ final class ServerProcess implements AutoCloseable {
         return process.pid();
     }
 
-    /** Resident memory now and at its highest, in bytes, as Linux counts it. */
+    /** Returns the peak resident memory in bytes, as reported by Linux. */
     long peakResidentBytes() {
         try {
             return Files.readAllLines(Path.of("/proc/" + pid() + "/status")).stream()
@@ -217,7 +221,7 @@ final class ServerProcess implements AutoCloseable {
         }
     }
 
-    /** Files and sockets it holds open. */
+    /** Returns the number of open files and sockets. */
     int descriptors() {
         try (Stream<Path> files = Files.list(Path.of("/proc/" + pid() + "/fd"))) {
             return (int) files.count();
@@ -246,7 +250,7 @@ final class ServerProcess implements AutoCloseable {
         return URI.create("http://127.0.0.1:" + ports.admin() + path);
     }
 
-    /** Of all its lives. */
+    /** Returns the log output of all runs of this process. */
     String log() throws IOException {
         return Files.readString(log);
     }
@@ -270,7 +274,7 @@ final class ServerProcess implements AutoCloseable {
         kill();
     }
 
-    /** In a row; past the last one are those of further data nodes in the process. */
+    /** Consecutive ports. Additional data nodes in the process use the ports after the last one. */
     record Ports(int http, int admin, int raft, int data) {
 
         private static final int RUN = 8;

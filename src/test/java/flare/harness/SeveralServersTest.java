@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Several servers on one machine, told apart by environment variables alone. */
+/** Runs several servers on one machine, configured only through environment variables. */
 @Tag("long")
 class SeveralServersTest {
 
@@ -26,7 +26,7 @@ class SeveralServersTest {
     Path directory;
 
     @Test
-    void twoServersRunSideBySideAndASigtermEndsThemWithSuccess() throws Exception {
+    void twoServersRunSideBySideAndExitCleanlyOnSigterm() throws Exception {
         List<Process> processes = new ArrayList<>();
         try {
             ServerProcess.Ports one = ServerProcess.Ports.free();

@@ -15,8 +15,8 @@ import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
 
 /**
- * The classes of this build as a server has them once it has started, archived for all that are started after it (JEP 350).
- * They start in two thirds of the time, and tests start many.
+ * A class data sharing archive (JEP 350) of a started server. It cuts the startup time of later servers by a third,
+ * which matters because the tests start many.
  */
 final class SharedClasses {
 
@@ -31,7 +31,7 @@ final class SharedClasses {
         Runtime.getRuntime().addShutdownHook(new Thread(this::delete));
         List<String> entries = new ArrayList<>();
         for (String entry : System.getProperty("java.class.path").split(File.pathSeparator, -1)) {
-            // An archive knows classes from jars only.
+            // The archive can only contain classes from jar files.
             entries.add(Files.isDirectory(Path.of(entry)) ? jar(Path.of(entry), entries.size()) : entry);
         }
         this.classPath = String.join(File.pathSeparator, entries);
@@ -58,7 +58,7 @@ final class SharedClasses {
         return classPath;
     }
 
-    /** Where the archive can't be used, its classes are loaded as ever. */
+    /** Returns the JVM options. If the archive cannot be used, classes are loaded normally. */
     List<String> jvmOptions() {
         return List.of("-XX:SharedArchiveFile=" + file(), "-Xlog:cds=off", "-Xlog:cds+dynamic=off");
     }

@@ -1,6 +1,6 @@
 package flare.harness;
 
-/** A pause of a test that drives real processes and real time. */
+/** Sleeps in tests that drive real processes in real time. */
 final class Sleep {
 
     private Sleep() {}

@@ -16,8 +16,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * A thousand clients at once that send next to nothing, so as to keep their connections, and never close one (catalogue F2).
- * They are refused and cut, and others go on reading meanwhile.
+ * Opens a thousand connections that transfer almost nothing and never close. The server must reject or disconnect them
+ * while other clients keep reading.
  */
 @Tag("full")
 class SlowClientsTest {
@@ -31,7 +31,7 @@ class SlowClientsTest {
     private static final long ARRIVAL_MILLIS = 10_000;
 
     private static final int HEAP_MIB = 512;
-    /** Five eighths of the heap at most are for downloads, and each holds four pieces of 256 KiB. */
+    /** Downloads may use at most five eighths of the heap, and each one holds four buffers of 256 KiB. */
     private static final int MOST_READERS = HEAP_MIB / 8 * 5 * 1024 / 1056;
 
     private static final int MIB = 1024 * 1024;
@@ -39,19 +39,19 @@ class SlowClientsTest {
     private static final Duration GIVE_UP = Duration.ofMinutes(3);
     private static final Duration SETTLE_LIMIT = Duration.ofSeconds(30);
 
-    /** For the first turn of the crowd, the accepting of a thousand connections, and a busy machine. */
+    /** Slack for the swarm's first step, for accepting a thousand connections, and for a busy machine. */
     private static final long SPARE_MILLIS = 15_000;
 
     private static final long HEAD_MILLIS = 10_000;
     private static final long BODY_MILLIS = 60_000;
-    /** One that was refused has so long to take the answer and close. */
+    /** The time that a rejected client has to read the response and close the connection. */
     private static final long LINGER_MILLIS = 10_000;
 
     @TempDir
     Path directory;
 
     @Test
-    void headsThatComeByteByByteAreRefused() throws Exception {
+    void rejectsHeadersSentByteByByte() throws Exception {
         String head = "GET /object/others HTTP/1.1\r\nHost: localhost\r\nX-Slow: ";
         Seen seen = attack("heads", Crowd.Manner.slowHead(head, TURN));
         assertThat(seen.answers).containsOnlyKeys("HTTP/1.1 400 Bad Request");
@@ -60,9 +60,12 @@ class SlowClientsTest {
         assertThat(seen.failedWrites).isEmpty();
     }
 
-    /** As many as there may be uploads are waited for; meanwhile writes of others are refused, as the rest of these are. */
+    /**
+     * The server admits slow bodies up to its upload limit. Meanwhile it rejects the rest, and other clients' writes
+     * too.
+     */
     @Test
-    void bodiesBelowTheLeastRateAreRefused() throws Exception {
+    void rejectsBodiesBelowMinimumRate() throws Exception {
         String head = "PUT /object/slow HTTP/1.1\r\nHost: localhost\r\nContent-Length: " + MIB + "\r\n\r\n";
         Seen seen = attack("bodies", Crowd.Manner.slowBody(head, TURN, 512));
         assertThat(seen.answers).containsOnlyKeys("HTTP/1.1 400 Bad Request", "HTTP/1.1 503 Service Unavailable");
@@ -71,9 +74,11 @@ class SlowClientsTest {
         assertThat(seen.failedWrites.keySet()).isSubsetOf("status 503");
     }
 
-    /** As many as the heap has room for are answered, the rest refused with 503; others go on reading what is smaller. */
+    /**
+     * Downloads are served up to the memory budget and the rest get 503. Other clients can still read smaller objects.
+     */
     @Test
-    void readersBelowTheLeastRateAreCut() throws Exception {
+    void disconnectsReadersBelowMinimumRate() throws Exception {
         String request = "GET /object/large HTTP/1.1\r\nHost: localhost\r\n\r\n";
         Seen seen = attack("readers", Crowd.Manner.slowRead(request, TURN, 512));
         assertThat(seen.answers).containsOnlyKeys("HTTP/1.1 200 OK", "HTTP/1.1 503 Service Unavailable");
@@ -83,9 +88,11 @@ class SlowClientsTest {
     }
 
     /**
-     * @param answers first lines, and how many had each
-     * @param answeredMillis until the last one was answered and saw the end of its stream
-     * @param heldMillis until the server's process held nothing of the last one
+     * The observations of one run.
+     *
+     * @param answers the number of responses with each status line
+     * @param answeredMillis the time until the last client got its response and reached the end of the stream
+     * @param heldMillis the time until the server released the last connection
      */
     private record Seen(
             Map<String, Integer> answers,
@@ -112,7 +119,7 @@ class SlowClientsTest {
                 try (during) {
                     seen = untilAllAreCut(server, crowd, during);
                 }
-                // The crowd still holds its own ends.
+                // The clients still hold their ends of the connections open.
                 await().atMost(SETTLE_LIMIT)
                         .untilAsserted(() ->
                                 assertThat(server.descriptors()).isLessThanOrEqualTo(descriptors + SPARE_DESCRIPTORS));
@@ -159,7 +166,7 @@ class SlowClientsTest {
         long heldNanos = 0;
         while (!open.isEmpty()) {
             long now = System.nanoTime();
-            assertThat(now).as("%d connections are held still", open.size()).isLessThan(giveUp);
+            assertThat(now).as("%d connections are still open", open.size()).isLessThan(giveUp);
             Set<String> held = HeldConnections.of(server.ports().http());
             for (Map.Entry<String, Long> one : Map.copyOf(open).entrySet()) {
                 if (!held.contains(one.getKey())) {

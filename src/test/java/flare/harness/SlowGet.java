@@ -9,7 +9,7 @@ import java.net.Socket;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 
-/** A download that takes its time: a small receive buffer and small reads, so that the server has to wait for it. */
+/** A slow download. A small receive buffer and small reads make the server wait for the client. */
 final class SlowGet implements AutoCloseable {
 
     private static final int WINDOW_BYTES = 16 * 1024;
@@ -18,7 +18,7 @@ final class SlowGet implements AutoCloseable {
     private final Socket socket = new Socket();
     private final InputStream in;
 
-    /** Asks, and reads the head of the answer; throws if it is not 200. */
+    /** Sends the request and reads the response headers. Throws if the status is not 200. */
     SlowGet(URI server, String key) throws IOException {
         socket.setReceiveBufferSize(WINDOW_BYTES);
         socket.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), server.getPort()));
@@ -38,7 +38,7 @@ final class SlowGet implements AutoCloseable {
         }
     }
 
-    /** Reads to the end, evenly over so long a time. */
+    /** Reads the rest of the body at an even rate over the given time. */
     byte[] readOver(long millis, int expectedBytes) throws IOException {
         ByteArrayOutputStream body = new ByteArrayOutputStream(expectedBytes);
         byte[] piece = new byte[READ_BYTES];

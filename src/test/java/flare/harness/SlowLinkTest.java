@@ -18,8 +18,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * One data node of four behind a narrow or a long line (reliability catalogue C10): every request succeeds, and what it
- * costs is told.
+ * Puts one of four data nodes behind a low-bandwidth or high-latency link. Every request must succeed. Records the
+ * effect on latency.
  */
 @Tag("full")
 class SlowLinkTest {
@@ -30,7 +30,7 @@ class SlowLinkTest {
     private static final long EIGHT_MEGABIT = 1_000_000;
     private static final long DELAY_MILLIS = 200;
     private static final long SEED = Seed.VALUE;
-    /** What a copy that gives nothing at all may cost: flare.read-stall-timeout. */
+    /** The maximum delay that a completely stalled copy may cause, which is flare.read-stall-timeout. */
     private static final long STALL_LIMIT_MILLIS = 10_000;
 
     @TempDir
@@ -54,7 +54,7 @@ class SlowLinkTest {
     }
 
     @Test
-    void oneSlowLinkFailsNothing() throws Exception {
+    void noRequestFailsWithOneSlowLink() throws Exception {
         ExecutorService threads = Executors.newFixedThreadPool(CLIENTS);
         try (Topology topology = new Topology(directory, 1, 4, 3);
                 TcpProxy link = new TcpProxy(topology.data(4).ports().data())) {
@@ -68,7 +68,7 @@ class SlowLinkTest {
             link.toTarget().narrowTo(EIGHT_MEGABIT);
             link.fromTarget().narrowTo(EIGHT_MEGABIT);
             measure(threads, client, "8 Mbit/s");
-            // Three in four of those have a copy there; of what was written since, hardly any.
+            // Three in four of these objects have a copy on the slow node, whereas almost no newer object has one.
             run(threads, client, "healthy", false);
             assertThat(Admin.status(topology.api(1)).path("nodes").findValuesAsText("lags"))
                     .contains("reads and writes");
@@ -85,7 +85,7 @@ class SlowLinkTest {
                     .with("reads", reads)
                     .with("asked a second copy", hedged)
                     .record();
-            assertThat(hedged).as("a tenth, and ten that may come at once").isBetween(1.0, reads / 10.0 + 10);
+            assertThat(hedged).as("one tenth, plus a burst of ten").isBetween(1.0, reads / 10.0 + 10);
         } finally {
             threads.shutdownNow();
         }

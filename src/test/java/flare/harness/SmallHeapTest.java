@@ -17,12 +17,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** More clients than the heap has room for, though fewer than any setting forbids. */
-@Tag("full")
+/** Tests more clients than fit into the heap, although fewer than any configured limit. */
 class SmallHeapTest {
 
-    private static final int READERS = 300;
-    private static final int OTHERS = 8_000;
     private static final String OK = "HTTP/1.1 200 OK";
     private static final String REFUSED = "HTTP/1.1 503 Service Unavailable";
     private static final Duration LIMIT = Duration.ofMinutes(2);
@@ -31,10 +28,21 @@ class SmallHeapTest {
     Path directory;
 
     @Test
-    void someAreRefusedAndTheServerGoesOn() throws Exception {
+    void rejectsExcessClientsWithTinyHeap() throws Exception {
+        assertRejectsExcessClients(192, 150, 4_000);
+    }
+
+    @Tag("full")
+    @Test
+    void rejectsExcessClientsAndKeepsRunning() throws Exception {
+        assertRejectsExcessClients(256, 300, 8_000);
+    }
+
+    private void assertRejectsExcessClients(int heapMebibytes, int readerCount, int idleCount) throws Exception {
         byte[] large = new byte[32 * 1024 * 1024];
         new Random(1).nextBytes(large);
-        try (ServerProcess server = new ServerProcess("small", directory.resolve("data")).jvm("-Xmx256m")) {
+        try (ServerProcess server =
+                new ServerProcess("small", directory.resolve("data")).jvm("-Xmx" + heapMebibytes + "m")) {
             server.start().awaitReady();
             ObjectClient client = new ObjectClient(() -> server.object("/"));
             assertThat(client.put("large", large)).isEqualTo(200);
@@ -42,13 +50,13 @@ class SmallHeapTest {
             int descriptors = server.descriptors();
 
             Crowd.Manner slow = Crowd.Manner.slowRead(get("large"), Duration.ofSeconds(1), 512);
-            try (Crowd readers = new Crowd(server.object("/"), READERS, slow)) {
+            try (Crowd readers = new Crowd(server.object("/"), readerCount, slow)) {
                 await().atMost(LIMIT).until(() -> !answers(readers).contains(""));
                 assertThat(answers(readers)).containsOnly(OK, REFUSED);
-                try (Crowd others = new Crowd(server.object("/"), OTHERS, Crowd.Manner.idle(get("small")))) {
+                try (Crowd others = new Crowd(server.object("/"), idleCount, Crowd.Manner.idle(get("small")))) {
                     await().atMost(LIMIT).until(() -> answers(others).contains(REFUSED) || !server.isAlive());
                     await().during(Duration.ofSeconds(5)).until(server::isAlive);
-                    // Behind those that are told so, more wait to be accepted.
+                    // Besides the rejected connections, more are waiting to be accepted.
                     assertThat(answers(others)).contains(OK, REFUSED).isSubsetOf(OK, REFUSED, "");
                 }
             }
@@ -58,8 +66,9 @@ class SmallHeapTest {
         }
     }
 
+    @Tag("full")
     @Test
-    void idleHttpsConnectionsKeepNothingOfTheirLastAnswer() throws Exception {
+    void idleHttpsConnectionsDoNotRetainTheirLastResponse() throws Exception {
         byte[] object = new byte[250_000];
         SSLSocketFactory sockets = TlsFiles.trusting("ec.crt").getSocketFactory();
         List<Socket> idle = new ArrayList<>();
@@ -70,7 +79,7 @@ class SmallHeapTest {
                 .set("flare.http.idle-timeout", "10m")) {
             server.start().awaitReady();
             String put = "PUT /object/a HTTP/1.1\r\nHost: localhost\r\nContent-Length: " + object.length + "\r\n\r\n";
-            // Together their answers are more than the heap.
+            // Together, the responses are larger than the heap.
             for (int i = 0; i < 1_200; i++) {
                 Socket socket = sockets.createSocket(
                         InetAddress.getLoopbackAddress(), server.ports().http());

@@ -16,7 +16,7 @@ import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The figures of {@code /admin/space}, to the byte, as objects come, share bytes and go; in one process. */
+/** Checks the exact byte counts of {@code /admin/space} as objects are created, share data and are deleted. */
 class SpaceToldTest {
 
     private static final Duration LIMIT = Duration.ofSeconds(30);
@@ -26,7 +26,7 @@ class SpaceToldTest {
     private final HttpClient http = HttpClient.newHttpClient();
 
     @Test
-    void tellsWhatIsStoredAndWhereItStays(@TempDir Path directory) throws Exception {
+    void reportsStoredAndRetainedBytes(@TempDir Path directory) throws Exception {
         try (Flare flare = Flare.start(Settings.load("""
                 flare.data-dir = "%s", flare.http.port = 0, flare.admin.port = 0, flare.raft.port = 0, flare.data.port = 0
                 flare.chunk-size = 256KiB, flare.data { nodes = 3, trash-ttl = 1h }, flare.copies = 2
@@ -40,7 +40,8 @@ class SpaceToldTest {
             assertThat(client.put("small", new Body(2, 100).bytes())).isEqualTo(200);
             assertStored(flare, BIG + 100, BIG, 0, 2L * BIG);
 
-            // Overwritten: the old bytes leave the bucket at once, and the nodes once nobody reads them.
+            // After an overwrite, the old bytes leave the bucket's total at once, and the nodes once no reader needs
+            // them.
             assertThat(client.put("big", new Body(3, BIG).bytes())).isEqualTo(200);
             await().atMost(LIMIT).untilAsserted(() -> assertStored(flare, BIG + 100, BIG, 0, 2L * BIG));
             await().atMost(LIMIT)
@@ -76,7 +77,7 @@ class SpaceToldTest {
                     .isEqualTo(200);
             assertStored(flare, BIG + 100 + SLICE, BIG, 0, 2L * BIG);
 
-            // The slice holds all of the blob that it is of.
+            // The slice retains the entire blob that it refers to.
             assertThat(client.delete("big")).isEqualTo(204);
             assertStored(flare, 100 + SLICE, BIG, BIG - SLICE, 2L * BIG);
             assertThat(told(flare).path("waiting").toString())

@@ -16,8 +16,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Processes that stand still for a while, as in a long pause of garbage collection, and then go on as if nothing had been
- * (C9): the old leader above all, which does not know yet that another one was elected.
+ * Suspends and resumes processes, as in a long garbage collection pause. The main case is an old leader that does not
+ * yet know that a new leader was elected.
  */
 class StoppedProcessTest {
 
@@ -27,10 +27,12 @@ class StoppedProcessTest {
     @TempDir
     Path directory;
 
-    /** The read is in the old leader's socket when it wakes up, so it is answered before it hears of the new one. */
+    /**
+     * The read is already in the old leader's socket when it resumes, so it is handled before the new leader is known.
+     */
     @Tag("long")
     @Test
-    void aLeaderThatWakesUpGivesNoOldValue() throws Exception {
+    void resumedLeaderReturnsNoStaleValue() throws Exception {
         int rounds = Integer.getInteger("storm.stopped-leaders", 3);
         int stale = 0;
         List<String> answers = new ArrayList<>();
@@ -58,15 +60,15 @@ class StoppedProcessTest {
         }
         Results.of("C9 a stopped leader wakes up")
                 .with("rounds", rounds)
-                .with("stale answers", stale)
+                .with("stale responses", stale)
                 .with("answers", answers)
                 .record();
-        assertThat(stale).as("stale answers").isZero();
+        assertThat(stale).as("stale responses").isZero();
     }
 
     @Tag("full")
     @Test
-    void staysLinearizableWhileProcessesStandStill() throws Exception {
+    void staysLinearizableWhileProcessesAreSuspended() throws Exception {
         long seed = Seed.VALUE;
         try (Topology topology = new Topology(directory, 3, 3, 2)) {
             topology.start();
@@ -109,7 +111,7 @@ class StoppedProcessTest {
         throw new IllegalStateException("no write was acknowledged while the leader stood still");
     }
 
-    /** Empty if it refuses. */
+    /** Returns the value, or empty if the request fails. */
     private static Optional<Long> get(ServerProcess api) {
         try {
             return new ObjectClient(() -> api.object("/")).get("register").map(RegisterBody::read);

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What released versions left on people's disks (E8). */
+/** Starts this build on data directories that released versions wrote. */
 class StoredServerTest {
 
     @TempDir
@@ -24,7 +24,7 @@ class StoredServerTest {
 
     @ParameterizedTest
     @CsvSource({"0.1.0, 1", "level-4, 4"})
-    void serversThatReleasedVersionsLeftAreWholeAndGoOn(String version, int level) throws Exception {
+    void readsAndWritesDataDirectoriesOfReleasedVersions(String version, int level) throws Exception {
         String archive = "server-" + version + ".zip";
         try (InputStream stored = StoredServerTest.class.getResourceAsStream(archive)) {
             GoldenServer.unpack(Objects.requireNonNull(stored, archive), directory);
@@ -35,7 +35,7 @@ class StoredServerTest {
             assertThat(featureLevel(flare))
                     .as("the old version can still be started")
                     .isEqualTo(level);
-            // Refused until the session of the killed older process has expired.
+            // The request is rejected until the session of the killed older process has expired.
             await().atMost(Duration.ofMinutes(1))
                     .ignoreExceptionsInstanceOf(IOException.class)
                     .until(() -> Admin.post(flare.admin(), "/admin/settings?feature-level=" + FeatureLevel.SUPPORTED)

@@ -11,7 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/** strace at a running process: tells its system calls, or fails them. */
+/** Attaches strace to a running process to record its system calls or inject failures. */
 final class Strace implements AutoCloseable {
 
     private static final long DETACH_SECONDS = 20;
@@ -23,10 +23,10 @@ final class Strace implements AutoCloseable {
     }
 
     /**
-     * Returns once all threads are traced; aborts the test, loudly, where that is not to be had.
+     * Attaches and waits until all threads are traced. Skips the test with a message if strace is unavailable.
      *
-     * @param test what is skipped then
-     * @param trace gets the calls
+     * @param test the test name for the skip message
+     * @param trace the output file
      */
     static Strace attach(String test, long pid, Path trace, String... options) throws IOException {
         List<String> command = new ArrayList<>(List.of("strace", "-f", "-o", trace.toString()));
@@ -45,7 +45,7 @@ final class Strace implements AutoCloseable {
     }
 
     private static Strace skip(String test, String reason) {
-        System.out.println(test + ": SKIPPED, this host gives no strace: " + reason);
+        System.out.println(test + ": SKIPPED, this host does not support strace: " + reason);
         return abort(reason);
     }
 
@@ -53,7 +53,7 @@ final class Strace implements AutoCloseable {
         return process.isAlive();
     }
 
-    /** Lets the process go on by itself; returns when the trace is written. */
+    /** Detaches from the process and waits until the trace is written. */
     @Override
     public void close() {
         process.destroy();

@@ -17,8 +17,9 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * What a server asks of the kernel, told by strace: row 42 of the bad-input table, and the order that makes a chunk durable
- * (I8). That a missing sync loses chunks is shown with a fake in every run; here, that the real disk is asked for them.
+ * Uses strace to check that no object key makes the server access files outside its directory, and that it syncs in the
+ * order that makes a chunk durable (I8). Tests with a fake disk show that a missing sync loses chunks; this test shows
+ * that the real disk gets the syncs.
  */
 @Timeout(120)
 class SystemCallsTest {
@@ -30,7 +31,7 @@ class SystemCallsTest {
             "/object/C:%5Cflare-was-here",
             "/object/flare-was-here" + "/".repeat(300));
 
-    /** Thread, call, arguments; what is left of a call that was interrupted by another's line is passed over. */
+    /** Matches the thread, call and arguments. The continuation line of an interrupted call is ignored. */
     private static final Pattern CALL = Pattern.compile("(\\d+) +(\\w+)\\((.*)");
 
     private static final Pattern QUOTED = Pattern.compile("\"((?:[^\"\\\\]|\\\\.)*)\"");
@@ -53,7 +54,7 @@ class SystemCallsTest {
                     .toList();
         }
 
-        /** The file synced; empty for other calls. */
+        /** Returns the synced file, or an empty string for other calls. */
         String synced() {
             Matcher file = DESCRIPTOR.matcher(arguments);
             return name.matches("fsync|fdatasync") && file.lookingAt() ? file.group(1) : "";
@@ -61,7 +62,7 @@ class SystemCallsTest {
     }
 
     @Test
-    void row42KeepsToItsDirectoryWhateverTheKeysAndSyncsEachChunkBeforeAndAfterItsRename() throws Exception {
+    void row42StaysInDataDirectoryAndSyncsEachChunkBeforeAndAfterRename() throws Exception {
         Path directory = temporary.toRealPath().resolve("server");
         List<Call> calls;
         try (ServerProcess server = new ServerProcess("traced", directory)) {
@@ -98,7 +99,10 @@ class SystemCallsTest {
         assertThat(syncedRenames(calls)).hasSizeGreaterThanOrEqualTo(TARGETS.size());
     }
 
-    /** The chunks that got their names, each synced before by the thread that renamed it, and its directory next. */
+    /**
+     * Returns the renamed chunks. Asserts that the same thread synced each file before the rename and its directory
+     * after.
+     */
     private static List<String> syncedRenames(List<Call> calls) {
         List<String> renamed = new ArrayList<>();
         for (int at = 0; at < calls.size(); at++) {

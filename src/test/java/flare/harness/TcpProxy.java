@@ -12,7 +12,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** A bad link: passes connections on to a port and flips bits on the way, cuts them, or lets bytes through slowly. */
+/** A TCP proxy that simulates a bad link by flipping bits, closing connections, or slowing down traffic. */
 final class TcpProxy implements AutoCloseable {
 
     private static final int PIECE_BYTES = 64 * 1024;
@@ -25,7 +25,7 @@ final class TcpProxy implements AutoCloseable {
     private final Direction fromTarget = new Direction();
     private volatile boolean closed;
 
-    /** What happens to bytes that go one way, on all connections together. */
+    /** The faults for one direction, shared by all connections. */
     static final class Direction {
         private volatile long flipEvery = NEVER;
         private volatile long bytesPerSecond = NEVER;
@@ -38,14 +38,14 @@ final class TcpProxy implements AutoCloseable {
         private final AtomicLong pieces = new AtomicLong();
         private final AtomicLong cut = new AtomicLong();
 
-        /** Flips a bit of one byte in so many. */
+        /** Flips one bit in every {@code bytes} bytes. */
         void flipEvery(long bytes) {
             flipEvery = bytes;
         }
 
         /**
-         * Ends the connection in place of passing on one in so many pieces, such as a small message. What went the other
-         * way has arrived: cut from the target, a request has its effect and no answer.
+         * Closes the connection instead of forwarding one in every {@code count} reads. Traffic in the other direction
+         * has already arrived, so dropping a response leaves a request that took effect but was not answered.
          */
         void cutEvery(long count) {
             cutEvery = count;
@@ -69,17 +69,17 @@ final class TcpProxy implements AutoCloseable {
             return cuts;
         }
 
-        /** For each connection. */
+        /** Limits the rate of each connection. */
         void throttle(long limitBytesPerSecond) {
             bytesPerSecond = limitBytesPerSecond;
         }
 
-        /** For all connections together, one after the other, as on a narrow line. */
+        /** Limits the combined rate of all connections, like a low-bandwidth link. */
         void narrowTo(long limitBytesPerSecond) {
             lineBytesPerSecond = limitBytesPerSecond;
         }
 
-        /** How much later all bytes arrive, on connections made from now on; as many a second as ever. */
+        /** Adds latency to new connections without limiting their rate. */
         void delay(long millis) {
             delayMillis = millis;
         }
@@ -112,7 +112,7 @@ final class TcpProxy implements AutoCloseable {
         }
     }
 
-    /** Listens on a port of its own. */
+    /** Starts listening on a free port. */
     TcpProxy(int target) throws IOException {
         this.target = target;
         this.listening = new ServerSocket(0, 1024, InetAddress.getLoopbackAddress());
@@ -147,12 +147,15 @@ final class TcpProxy implements AutoCloseable {
                 start(() -> pass(client, server, toTarget));
                 start(() -> pass(server, client, fromTarget));
             } catch (IOException e) {
-                // Closed, or the target does not listen: the next connection may fare better.
+                // The proxy is closed or the target is not listening. The next connection may succeed.
             }
         }
     }
 
-    /** Where nothing listens, the client is to hear of it at once, and not when its socket is collected as garbage. */
+    /**
+     * Connects to the target. On failure, closes the client's socket immediately instead of leaving it to the
+     * collector.
+     */
     private Socket reach(Socket client) throws IOException {
         try {
             return new Socket(InetAddress.getLoopbackAddress(), target);
@@ -180,7 +183,7 @@ final class TcpProxy implements AutoCloseable {
                 }
             }
         } catch (IOException e) {
-            // One side is gone, and with it goes the other.
+            // One side has closed, so close the other side too.
         } finally {
             sockets.remove(from);
             sockets.remove(to);

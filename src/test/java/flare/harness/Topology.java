@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** A Flare of separate processes on loopback: API nodes that form one Raft group, and data nodes. */
+/** A cluster of separate processes on loopback, with API nodes that form one Raft group, and data nodes. */
 final class Topology implements AutoCloseable {
 
     static final String SECRET = "0123456789abcdef0123456789abcdef0123456789abcdef";
@@ -70,7 +70,7 @@ final class Topology implements AutoCloseable {
         apis.forEach(ServerProcess::awaitReady);
     }
 
-    /** Stops the process, and returns when it is up again. */
+    /** Restarts the process and waits until it is up. */
     void restart(ServerProcess process) {
         process.stop();
         process.start();
@@ -81,7 +81,10 @@ final class Topology implements AutoCloseable {
         }
     }
 
-    /** A process that lost its metadata comes back under a new id, as docs/cluster.md tells, and votes in its old place. */
+    /**
+     * Rejoins a process that lost its metadata under a new id, replacing its old voter, as described in
+     * docs/cluster.md.
+     */
     void joinAnew(ServerProcess api, String peer, ServerProcess other) throws IOException {
         api.set("flare.raft.peer", peer)
                 .set("flare.raft.join", true)
@@ -91,7 +94,7 @@ final class Topology implements AutoCloseable {
         Admin.post(other, "/admin/raft/add?peer=" + peer + "&replace=" + api.name());
     }
 
-    /** The API process that leads the Raft group now. */
+    /** Waits for a Raft leader and returns its process. */
     ServerProcess awaitLeader() {
         long deadline = System.nanoTime() + LEADER_LIMIT.toNanos();
         while (System.nanoTime() < deadline) {

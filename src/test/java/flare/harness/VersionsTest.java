@@ -16,7 +16,7 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Buckets, versions, tags and copies as a client sees them, over the real store. */
+/** End-to-end tests of buckets, versions, tags and copies against the real store. */
 class VersionsTest {
 
     private final HttpClient client = HttpClient.newHttpClient();
@@ -70,9 +70,9 @@ class VersionsTest {
         }
     }
 
-    /** As recorded of S3: reads and copies tell the null version where there are versions, puts don't. */
+    /** As recorded from AWS S3, reads and copies report the null version in a versioned bucket, but puts do not. */
     @Test
-    void tellsTheNullVersionWhereTheBucketHasVersions(@TempDir Path directory) throws Exception {
+    void reportsNullVersionInVersionedBucket(@TempDir Path directory) throws Exception {
         try (Flare flare = Flare.start(Settings.load("""
                 flare.data-dir = "%s", flare.http.port = 0, flare.admin.port = 0, flare.raft.port = 0, flare.data.port = 0
                 """.formatted(directory)))) {

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A server warms up, and nothing of that shows in its store, its figures or its log but the two lines that say so. */
+/** Checks that the warm-up leaves no trace in the server's store, metrics or log, except for its own two log lines. */
 @Tag("long")
 class WarmUpTest {
 
@@ -50,7 +50,7 @@ class WarmUpTest {
     }
 
     @Test
-    void beforeItIsReadyWithSignedRequestsAndInNoPlaceOfTheServers() throws Exception {
+    void warmsUpBeforeReadinessWithoutTouchingServerState() throws Exception {
         Path disk = directory.resolve("disk");
         try (ServerProcess server = server()) {
             server.set("flare.warm-up.when", "start")
@@ -79,7 +79,7 @@ class WarmUpTest {
     }
 
     @Test
-    void meanwhileItServesStopsAndIsKilledAsAtAnyTime() throws Exception {
+    void servesStopsAndSurvivesKillDuringWarmUp() throws Exception {
         try (ServerProcess server = server()) {
             server.start().awaitReady();
             ObjectClient client = new ObjectClient(() -> server.object("/"));
@@ -103,7 +103,7 @@ class WarmUpTest {
     }
 
     @Test
-    void notWhileAnUploadIsUnderWay() throws Exception {
+    void doesNotWarmUpDuringUpload() throws Exception {
         try (ServerProcess server = server()) {
             server.set("flare.warm-up.limit", "1s").start();
             URI object = server.object("/");

@@ -17,15 +17,15 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Bytes change between the API node and its data nodes (reliability catalogue B6), in either direction, in bodies and in
- * headers alike: what was acknowledged is right, what is read is right or not read.
+ * Corrupts headers and bodies in both directions between the API node and its data nodes. Acknowledged writes must be
+ * intact, and reads must either return correct data or fail.
  */
 class WireCorruptionTest {
 
     private static final int NODES = 3;
     private static final int CHUNK_BYTES = 64 * 1024;
     private static final int OBJECTS = 24;
-    /** About one chunk in three meets a flipped bit. */
+    /** About one chunk in three gets a flipped bit. */
     private static final long FLIP_EVERY = 3 * CHUNK_BYTES + 17;
 
     private static final String SECRET = "0123456789abcdef0123456789abcdef0123456789abcdef";
@@ -83,7 +83,7 @@ class WireCorruptionTest {
     }
 
     @Test
-    void aWriteThroughOneBadLinkIsKeptByTheOtherCopies() throws IOException {
+    void writeThroughOneBadLinkSucceedsOnOtherCopies() throws IOException {
         links.get(0).toTarget().flipEvery(FLIP_EVERY);
         for (int i = 0; i < OBJECTS; i++) {
             assertThat(client.put("o" + i, body(i).bytes())).isEqualTo(200);
@@ -96,7 +96,7 @@ class WireCorruptionTest {
     }
 
     @Test
-    void whatIsAcknowledgedThroughBadLinksOnlyIsRight() throws IOException {
+    void acknowledgedWritesAreIntactWhenAllLinksAreBad() throws IOException {
         links.forEach(link -> link.toTarget().flipEvery(FLIP_EVERY));
         List<Integer> acknowledged = new ArrayList<>();
         int refused = 0;
@@ -133,14 +133,14 @@ class WireCorruptionTest {
     }
 
     @Test
-    void aReadThroughBadLinksOnlyIsRightOrFailsAndTheCopiesAreKept() throws IOException {
+    void readsAreCorrectOrFailAndCopiesAreKeptWhenAllLinksAreBad() throws IOException {
         fill();
         links.forEach(link -> link.fromTarget().flipEvery(FLIP_EVERY));
         for (int i = 0; i < OBJECTS; i++) {
             try {
                 assertThat(isRight(i)).as("o" + i).isTrue();
             } catch (IOException e) {
-                // No copy came through. That is for the reader to know and no reason to give up a copy.
+                // No copy arrived intact. The read must fail, but that is no reason to discard a copy.
             }
         }
         links.forEach(link -> link.fromTarget().sound());
@@ -164,7 +164,7 @@ class WireCorruptionTest {
         return found.isPresent() && body(number).is(found.get());
     }
 
-    /** Nodes that looked dead through their links take a moment to be found alive. */
+    /** Waits for a correct read. Nodes that appeared dead because of their links take a moment to be seen as alive. */
     private void awaitRight(int number) {
         Awaitility.await().ignoreExceptionsInstanceOf(IOException.class).until(() -> isRight(number));
     }

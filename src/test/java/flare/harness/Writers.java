@@ -4,10 +4,7 @@ import java.io.IOException;
 import java.util.Optional;
 import java.util.SplittableRandom;
 
-/**
- * Clients that put, overwrite and delete until told to stop, each on keys of its own, and enter what they were told into
- * a ledger.
- */
+/** Clients that put, overwrite and delete their own keys until stopped, and record the outcomes in a ledger. */
 final class Writers extends Load {
 
     private static final int KEYS_EACH = 40;
@@ -18,13 +15,17 @@ final class Writers extends Load {
     private final int[] sizes;
     private final Outcomes outcomes = new Outcomes();
 
-    /** @param sizes of objects, picked at random */
+    /**
+     * Creates the clients.
+     *
+     * @param sizes the object sizes to choose from at random
+     */
     Writers(Ledger ledger, int[] sizes) {
         this.ledger = ledger;
         this.sizes = sizes.clone();
     }
 
-    /** The sizes at which chunking changes its behaviour. */
+    /** Returns the sizes at which chunking changes its behavior. */
     static int[] sizesAround(int chunkBytes) {
         return new int[] {0, 1, 4096, 4097, 65_536, chunkBytes - 1, chunkBytes, chunkBytes + 1, chunkBytes * 7 / 2};
     }

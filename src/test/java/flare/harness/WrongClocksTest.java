@@ -30,8 +30,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * The clock of one process is wrong by minutes, by a day, or jumps each second (reliability catalogue C12): nothing is lost
- * or reordered, nothing ends before its time, and objects have the time of the other clocks.
+ * Sets one process's clock off by minutes or by a day, or makes it jump every second. Nothing may be lost, reordered or
+ * expire early, and object timestamps must follow the other clocks.
  */
 @Tag("full")
 class WrongClocksTest {
@@ -40,7 +40,7 @@ class WrongClocksTest {
     private static final int PHASE_MILLIS = Integer.getInteger("storm.clock-millis", 10_000);
     private static final Duration DAY = Duration.ofDays(1);
     private static final Duration QUARTER = Duration.ofMinutes(15);
-    /** A new leader's log time stands still until it has heard of the others' clocks. */
+    /** A new leader's log time does not advance until it has received the other peers' clocks. */
     private static final Duration TIME_LIMIT = Duration.ofSeconds(20);
 
     private static final long SEED = Seed.VALUE;
@@ -65,7 +65,7 @@ class WrongClocksTest {
     }
 
     @Test
-    void aWrongClockLosesReordersAndEndsNothing() throws Exception {
+    void wrongClockCausesNoLossReorderingOrEarlyExpiry() throws Exception {
         Ledger ledger = new Ledger();
         try (Topology topology = new Topology(directory, 3, 3, 2)) {
             topology.set("flare.chunk-size", CHUNK_BYTES)
@@ -99,7 +99,7 @@ class WrongClocksTest {
                 }
                 assertThat(sessions(topology)).as("sessions").isEqualTo(sessions);
                 refusedByClocks = ledger.unknown();
-                // Whoever leads next has heard nobody yet, and looks for uploads that are too old.
+                // The next leader has no clock reports from the other peers yet when it looks for expired uploads.
                 leader = topology.awaitLeader();
                 clock(other(topology, leader)).wrongBy(DAY);
                 probe(topology, 2_000);
@@ -128,7 +128,7 @@ class WrongClocksTest {
             assertThat(wrong).as("seed %d", SEED).isEmpty();
             assertThat(registers.notLinearizable()).as("seed %d", SEED).isEmpty();
             assertThat(farthest).isLessThan(TIME_LIMIT);
-            assertThat(open).as("an upload begun minutes ago").isEqualTo(200);
+            assertThat(open).as("an upload started minutes ago").isEqualTo(200);
         }
     }
 
@@ -152,7 +152,7 @@ class WrongClocksTest {
         return ids;
     }
 
-    /** Objects are written one after the other, and have times in that order, near the true one. */
+    /** Writes objects sequentially and checks that their timestamps are in order and close to the real time. */
     private void probe(Topology topology, long millis) throws Exception {
         long end = System.nanoTime() + millis * 1_000_000;
         while (System.nanoTime() < end) {

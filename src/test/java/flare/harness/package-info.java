@@ -1,4 +1,4 @@
-/** Flare as separate processes under load and faults, and the judges of what it answered. */
+/** Tests that run Flare as separate processes under load and faults, and the checkers that verify the results. */
 @NullMarked
 package flare.harness;
 

@@ -39,7 +39,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tests properties F8 and F10 against a real server. Every route, with each signature location and payload mode,
+ * Tests authentication against a real server. Every route, with each signature location and payload mode,
  * accepts a correct signature and otherwise fails with the right error code and without side effects. No secret or
  * correct signature appears in a response or in the DEBUG log.
  *

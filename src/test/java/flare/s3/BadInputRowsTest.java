@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Disabled;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 
-/** Checks that each row of the bad-input table has a test named after its number. */
+/** Checks that none of the 80 numbered invalid-input cases, whose tests are named {@code rowN...}, has lost its test. */
 class BadInputRowsTest {
 
     private static final int ROWS = 80;

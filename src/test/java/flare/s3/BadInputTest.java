@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests the rows of the bad-input table on names, headers, conditions and listings. */
+/** Tests invalid names, headers, conditions and listings. */
 class BadInputTest {
 
     private static TestPort port;

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests the rows of the bad-input table on aws-chunked bodies. An existing object must stay unchanged. */
+/** Tests invalid aws-chunked bodies. An existing object must stay unchanged. */
 class ChunkRowsTest {
 
     private static final String OBJECT = "0123456789".repeat(30);

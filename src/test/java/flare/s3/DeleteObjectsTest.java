@@ -25,7 +25,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.slf4j.LoggerFactory;
 
-/** Tests DeleteObjects against its documentation and rows 65 to 69 of the bad-input table. */
+/** Tests DeleteObjects against its documentation and with invalid input. */
 class DeleteObjectsTest {
 
     private static final TestPort port = new TestPort();

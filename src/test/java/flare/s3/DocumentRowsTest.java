@@ -23,7 +23,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests the rows of the bad-input table on XML documents. The object named in a rejected request must survive. */
+/** Tests invalid XML documents. The object named in a rejected request must survive. */
 class DocumentRowsTest {
 
     private static final TestPort port = new TestPort();

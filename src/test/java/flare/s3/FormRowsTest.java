@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests the row of the bad-input table on POST forms. A rejected form must not store or overwrite anything. */
+/** Tests invalid POST forms. A rejected form must not store or overwrite anything. */
 class FormRowsTest {
 
     private static final Duration HOUR = Duration.ofHours(1);

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Tests property D4. A key that exists throughout a listing appears exactly once, and a key that was deleted before the
+ * Tests listing consistency. A key that exists throughout a listing appears exactly once, and a key that was deleted before the
  * listing never appears. This holds during concurrent writes, for every page size, with or without a delimiter, and in
  * both API versions.
  */

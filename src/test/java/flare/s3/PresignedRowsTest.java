@@ -21,7 +21,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests the rows of the bad-input table on presigned URLs and unusual request targets. */
+/** Tests invalid presigned URLs and unusual request targets. */
 class PresignedRowsTest {
 
     private static final Duration MINUTE = Duration.ofMinutes(1);

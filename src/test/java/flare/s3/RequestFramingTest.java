@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests lengths, bodies and request smuggling: rows 50 to 58 and 61 of the bad-input table, and property F11. */
+/** Tests lengths, bodies and request smuggling. */
 class RequestFramingTest {
 
     private static final String HIDDEN = "GET /object/hidden HTTP/1.1\r\nHost: x\r\n\r\n";

@@ -23,7 +23,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests the rows of the bad-input table on header signatures. An existing object must stay unchanged. */
+/** Tests invalid header signatures. An existing object must stay unchanged. */
 class SignatureRowsTest {
 
     private static SignedPort port;

@@ -34,7 +34,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Tests signed requests over HTTP, including those of rows 1 to 37 of the bad-input table that need only one operation.
+ * Tests signed requests over HTTP, including the invalid requests that need only one operation.
  */
 class SignedRequestTest {
 

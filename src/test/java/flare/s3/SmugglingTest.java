@@ -12,7 +12,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Tests property F11 with ambiguous framing that hides a second request. The server must send one error response, close
+ * Tests ambiguous framing that hides a second request. The server must send one error response, close
  * the connection, and never execute the hidden request.
  */
 class SmugglingTest {

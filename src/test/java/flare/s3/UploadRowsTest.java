@@ -20,7 +20,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Tests the rows of the bad-input table on multipart uploads, copies and missing resources against a real server.
+ * Tests invalid multipart uploads, invalid copies and missing resources against a real server.
  * Existing parts and objects must stay unchanged.
  */
 class UploadRowsTest {

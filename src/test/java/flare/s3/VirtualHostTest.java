@@ -29,7 +29,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests virtual-hosted-style requests, signed and unsigned, and row 47 of the bad-input table. */
+/** Tests virtual-hosted-style requests, signed and unsigned, including invalid ones. */
 class VirtualHostTest {
 
     private static final String REGION = "us-east-1";

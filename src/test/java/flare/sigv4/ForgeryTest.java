@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Checks that every correctly signed request is accepted, and is rejected once a byte changes (test catalog F7). Covers
+ * Checks that every correctly signed request is accepted, and is rejected once a byte changes. Covers
  * unusual requests from Flare's own signer and requests recorded from real clients.
  */
 class ForgeryTest {
@@ -29,7 +29,7 @@ class ForgeryTest {
     }
 
     @Test
-    @Tag("full") // The number of changes that the test catalog requires.
+    @Tag("full") // Tries many more changes than the default run.
     void acceptsSignedRequestsAndRejects100000Changes() {
         require(100_000);
     }

@@ -4,22 +4,22 @@ import java.io.IOException;
 import java.net.ServerSocket;
 
 /**
- * Ports for the servers of tests, which also have them after a restart: below the kernel's ephemeral range, so that no
- * outgoing connection takes one meanwhile, and in a range that no other process of tests is given.
+ * Allocates ports for test servers that stay available across restarts. The ports are below the kernel's ephemeral
+ * range, so that outgoing connections cannot take them, and each test process has its own range.
  */
 public final class FreePorts {
 
     private static final int FIRST = 20_000;
     private static final int LAST = 30_000;
     private static final int RANGE = 2_000;
-    /** The first port of this process's range, held for as long as it lives. */
+    /** Reserves this process's range by holding its first port until the process exits. */
     private static final ServerSocket CLAIM = claim();
 
     private static int next = CLAIM.getLocalPort() + 1;
 
     private FreePorts() {}
 
-    /** The first of so many in a row, all free now. */
+    /** Returns the first of the given number of consecutive free ports. */
     public static synchronized int run(int ports) {
         int end = CLAIM.getLocalPort() + RANGE;
         for (int tried = 0; tried < RANGE; tried += ports) {

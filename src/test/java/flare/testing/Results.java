@@ -15,8 +15,8 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
- * The figures of one test: printed, and added to target/results.jsonl, from which {@code bin/results} makes
- * docs/development/results.md. Tests record before they assert, so that the figures of a failure are seen, too.
+ * The measurements of one test. They are printed and appended to target/results.jsonl, from which {@code bin/results}
+ * generates docs/development/results.md. Tests record before they assert, so that failed runs are recorded too.
  */
 public final class Results {
 
@@ -34,15 +34,19 @@ public final class Results {
     }
 
     /**
-     * To be called by the test itself: the file's outermost class is recorded.
+     * Starts a result. The test itself must call this method, because the caller's top-level class is recorded.
      *
-     * @param name what was tried, in a few words: a later result of the same name replaces this one
+     * @param name a short description; a later result with the same name replaces this one
      */
     public static Results of(String name) {
         return new Results(STACK.getCallerClass().getNestHost().getSimpleName(), name);
     }
 
-    /** @param what with its unit, if it has one, in brackets at the end: {@code "longest gap (ms)"} */
+    /**
+     * Adds a measurement.
+     *
+     * @param what its name, with any unit in parentheses at the end, such as {@code "longest gap (ms)"}
+     */
     public Results with(String what, Object figure) {
         figures.put(what, figure instanceof Double number ? rounded(number) : wholeOrText(figure));
         return this;
@@ -55,7 +59,7 @@ public final class Results {
                         .collect(Collectors.joining(", ")));
         try {
             Files.createDirectories(FILE.getParent());
-            // One write, so that lines of test processes side by side stay whole.
+            // Use a single write, so that lines from concurrent test processes do not interleave.
             Files.writeString(FILE, json() + "\n", StandardOpenOption.CREATE, StandardOpenOption.APPEND);
         } catch (IOException e) {
             throw new UncheckedIOException(e);

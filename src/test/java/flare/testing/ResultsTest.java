@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 class ResultsTest {
 
     @Test
-    void aLineHoldsTheFiguresAndTheClassThatRecordedThem() throws Exception {
+    void lineContainsMeasurementsAndRecordingClass() throws Exception {
         JsonNode line = new ObjectMapper()
                 .readTree(Nested.result()
                         .with("kills", 20)

@@ -6,32 +6,32 @@ import java.time.Instant;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
 
-/** A wall clock that stands where a test sets it, or runs with the system's, off by what the test says. */
+/** A wall clock for tests that is either fixed or follows the system clock with an offset. */
 public final class SetClock extends Clock {
 
-    /** Where it stands at first. */
+    /** The initial time. */
     public static final Instant START = Instant.ofEpochMilli(1_800_000_000_000L);
 
     private volatile Clock shown = Clock.fixed(START, ZoneOffset.UTC);
 
-    /** One that runs, and is right until a test sets it. */
+    /** Returns a clock that follows the system clock until a test changes it. */
     public static SetClock right() {
         SetClock clock = new SetClock();
         clock.wrongBy(Duration.ZERO);
         return clock;
     }
 
-    /** Has it stand there. */
+    /** Fixes the clock at the given time. */
     public void set(Instant now) {
         shown = Clock.fixed(now, ZoneOffset.UTC);
     }
 
-    /** Moves it from where it is. */
+    /** Moves the clock by the given amount. */
     public void move(Duration distance) {
         shown = Clock.offset(shown, distance);
     }
 
-    /** Has it run with the system's, off by so much. */
+    /** Makes the clock follow the system clock with the given offset. */
     public void wrongBy(Duration distance) {
         shown = Clock.offset(Clock.systemUTC(), distance);
     }

@@ -1,4 +1,4 @@
-/** What tests of several packages share. */
+/** Utilities shared by the tests of several packages. */
 @NullMarked
 package flare.testing;
 

@@ -180,7 +180,7 @@ class PackCompactionTest {
         }
     }
 
-    /** P7: a reader that has looked up a location finds the copy even if compaction moves it meanwhile. */
+    /** A reader that has looked up a location finds the copy even if compaction moves it meanwhile. */
     @Test
     void readsContinueWhilePacksAreReplaced() {
         try (PackFixture packs = new PackFixture(1, SMALL)) {

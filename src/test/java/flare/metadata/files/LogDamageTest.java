@@ -28,7 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Checks that log corruption is reported and never silently truncated (reliability catalogue A9, B8). */
+/** Checks that log corruption is reported and never silently truncated. */
 class LogDamageTest {
 
     private static final String PEER = "a";

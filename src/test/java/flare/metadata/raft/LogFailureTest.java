@@ -17,7 +17,7 @@ import org.apache.ratis.protocol.RaftPeerId;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests the handling of a failed write or fsync in the Ratis log worker (reliability catalogue A5). */
+/** Tests the handling of a failed write or fsync in the Ratis log worker. */
 class LogFailureTest {
 
     @TempDir

@@ -28,7 +28,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * Cuts a peer's power right after it grants a vote (reliability catalogue A12). After the restart it must not grant
+ * Cuts a peer's power right after it grants a vote. After the restart it must not grant
  * another vote in that term, or two leaders could be elected. Compares its responses with the contents of its disk.
  * Needs root and loop devices.
  */

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** One of three peers comes back with an older copy of its directory (E4). */
+/** Restarts one of three peers with an older copy of its directory. */
 class RollbackCheckTest {
 
     private static final int COMMANDS = 20;

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Tests the error codes for the signature rows of the bad-input table. */
+/** Tests the error codes for invalid signatures. */
 class SignatureErrorsTest {
 
     @ParameterizedTest
