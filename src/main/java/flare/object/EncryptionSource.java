@@ -15,8 +15,4 @@ public record EncryptionSource(Path keyFile, Optional<Path> marker, List<Path> c
     public EncryptionSource {
         chunks = List.copyOf(chunks);
     }
-
-    public EncryptionSource(Path keyFile, List<Path> chunks, EncryptionKeys.Peers peers) {
-        this(keyFile, Optional.empty(), chunks, peers);
-    }
 }

@@ -71,18 +71,7 @@ public interface MultipartService {
             Optional<ChecksumAlgorithm> algorithm,
             Checksum.Type checksumType,
             Optional<Encryption> encryption,
-            WriteCondition condition) {
-
-        public CreateRequest(
-                BucketId bucket,
-                ObjectKey key,
-                ObjectAttributes attributes,
-                ObjectExtras extras,
-                Optional<ChecksumAlgorithm> algorithm,
-                Checksum.Type checksumType) {
-            this(bucket, key, attributes, extras, algorithm, checksumType, Optional.empty(), WriteCondition.NONE);
-        }
-    }
+            WriteCondition condition) {}
 
     /** A request to upload a part, like {@link ObjectService.PutRequest}. An SSE-C upload needs its original key. */
     record PartRequest(
@@ -91,13 +80,7 @@ public interface MultipartService {
             Optional<Long> length,
             Optional<byte[]> contentMd5,
             BodyChecks checks,
-            Optional<CustomerKey> customerKey) {
-
-        public PartRequest(
-                UploadRef upload, int number, Optional<Long> length, Optional<byte[]> contentMd5, BodyChecks checks) {
-            this(upload, number, length, contentMd5, checks, Optional.empty());
-        }
-    }
+            Optional<CustomerKey> customerKey) {}
 
     /**
      * A request to copy a part.
@@ -110,16 +93,7 @@ public interface MultipartService {
             int number,
             ObjectService.CopySource source,
             Function<ObjectInfo, Optional<ByteRange>> range,
-            Optional<CustomerKey> customerKey) {
-
-        public CopyPartRequest(
-                UploadRef upload,
-                int number,
-                ObjectService.CopySource source,
-                Function<ObjectInfo, Optional<ByteRange>> range) {
-            this(upload, number, source, range, Optional.empty());
-        }
-    }
+            Optional<CustomerKey> customerKey) {}
 
     /** A copied part, the source as it was when it was copied, and the upload's encryption mode. */
     record CopiedPart(PartInfo part, ObjectInfo source, Optional<WrappedKey.Mode> encryption) {}
@@ -143,17 +117,7 @@ public interface MultipartService {
             Optional<Checksum.Type> type,
             Optional<Long> size,
             Optional<CustomerKey> customerKey,
-            WriteCondition condition) {
-
-        public CompleteRequest(
-                UploadRef upload,
-                List<CompletedPart> parts,
-                Optional<String> checksum,
-                Optional<Long> size,
-                WriteCondition condition) {
-            this(upload, parts, checksum, Optional.empty(), size, Optional.empty(), condition);
-        }
-    }
+            WriteCondition condition) {}
 
     /** One page of parts. {@code truncated} is true if further parts follow. */
     record PartsPage(UploadInfo upload, List<PartInfo> parts, boolean truncated) {}

@@ -208,12 +208,7 @@ public interface ObjectService {
             ObjectKey key,
             Optional<VersionId> version,
             Consumer<ObjectInfo> check,
-            Optional<CustomerKey> customerKey) {
-
-        public CopySource(BucketId bucket, ObjectKey key, Optional<VersionId> version, Consumer<ObjectInfo> check) {
-            this(bucket, key, version, check, Optional.empty());
-        }
-    }
+            Optional<CustomerKey> customerKey) {}
 
     /**
      * A request to copy an object.
@@ -237,22 +232,7 @@ public interface ObjectService {
             Optional<String> acl,
             VersionLock lock,
             Optional<Encryption> encryption,
-            WriteCondition condition) {
-
-        public CopyRequest(
-                CopySource source,
-                BucketRef bucket,
-                ObjectKey key,
-                UnaryOperator<ObjectAttributes> attributes,
-                Optional<Map<String, String>> tags,
-                Optional<ChecksumAlgorithm> checksum,
-                Optional<String> owner,
-                Optional<String> acl,
-                VersionLock lock,
-                WriteCondition condition) {
-            this(source, bucket, key, attributes, tags, checksum, owner, acl, lock, Optional.empty(), condition);
-        }
-    }
+            WriteCondition condition) {}
 
     /** The new object, and the source as it was when it was copied. */
     record Copied(ObjectInfo copy, ObjectInfo source) {}

@@ -156,7 +156,7 @@ public final class ObjectFixture implements AutoCloseable {
                 new MemoryBudget(settings.clientBudget()),
                 session,
                 () -> cluster,
-                new EncryptionSource(keyFile(), List.of(), EncryptionKeys.Peers.NONE),
+                new EncryptionSource(keyFile(), Optional.empty(), List.of(), EncryptionKeys.Peers.NONE),
                 meters,
                 System::nanoTime,
                 SystemMaterializer.get(system).materializer());

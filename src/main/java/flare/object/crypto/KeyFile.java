@@ -49,10 +49,6 @@ public final class KeyFile {
     private boolean existed;
     private volatile Contents contents = new Contents(Set.of(), Optional.empty());
 
-    public KeyFile(Path path, SecureRandom random) {
-        this(path, Optional.empty(), random);
-    }
-
     /** Creates a key file. The marker, on the data disk, records for later starts that the key file has existed. */
     public KeyFile(Path path, Optional<Path> marker, SecureRandom random) {
         this.path = path.toAbsolutePath();

@@ -12,6 +12,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.security.SecureRandom;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -23,7 +24,7 @@ class KeyFileTest {
     private Path directory;
 
     private KeyFile file() {
-        return new KeyFile(directory.resolve("encryption-key"), random);
+        return new KeyFile(directory.resolve("encryption-key"), Optional.empty(), random);
     }
 
     @Test

@@ -300,6 +300,8 @@ class EncryptedObjectsTest {
                         .toList(),
                 Optional.empty(),
                 Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
                 WriteCondition.NONE)));
     }
 

@@ -137,12 +137,12 @@ class MultipartRoundTripTest {
         await(uploads.complete(
                 complete(first, parts(put(first, 1, large, BodyChecks.NONE), put(first, 2, small, BodyChecks.NONE)))));
         ByteString expected = ByteString.fromArray(large).concat(ByteString.fromArray(small));
-        CopySource itself = new CopySource(ID, KEY, Optional.empty(), sourceInfo -> {});
+        CopySource itself = new CopySource(ID, KEY, Optional.empty(), sourceInfo -> {}, Optional.empty());
         for (int doubled = 0; doubled < 12; doubled++) {
             UploadRef upload = begin(Optional.empty(), Checksum.Type.FULL_OBJECT);
             List<PartInfo> halves = Stream.of(1, 2)
                     .map(number -> await(uploads.copyPart(new MultipartService.CopyPartRequest(
-                                    upload, number, itself, sourceInfo -> Optional.empty())))
+                                    upload, number, itself, sourceInfo -> Optional.empty(), Optional.empty())))
                             .part())
                     .toList();
             await(uploads.complete(complete(upload, parts(halves.toArray(PartInfo[]::new)))));
@@ -165,14 +165,16 @@ class MultipartRoundTripTest {
                         ObjectAttributes.NONE,
                         ObjectExtras.NONE,
                         Optional.empty(),
-                        Checksum.Type.COMPOSITE))));
-        CopySource from = new CopySource(ID, KEY, Optional.empty(), sourceInfo -> {});
+                        Checksum.Type.COMPOSITE,
+                        Optional.empty(),
+                        WriteCondition.NONE))));
+        CopySource from = new CopySource(ID, KEY, Optional.empty(), sourceInfo -> {}, Optional.empty());
         ByteRange range = new ByteRange(CHUNK_BYTES - 3, CHUNK_BYTES);
-        PartInfo one = await(uploads.copyPart(
-                        new MultipartService.CopyPartRequest(upload, 1, from, sourceInfo -> Optional.of(range))))
+        PartInfo one = await(uploads.copyPart(new MultipartService.CopyPartRequest(
+                        upload, 1, from, sourceInfo -> Optional.of(range), Optional.empty())))
                 .part();
-        PartInfo two = await(uploads.copyPart(
-                        new MultipartService.CopyPartRequest(upload, 2, from, sourceInfo -> Optional.empty())))
+        PartInfo two = await(uploads.copyPart(new MultipartService.CopyPartRequest(
+                        upload, 2, from, sourceInfo -> Optional.empty(), Optional.empty())))
                 .part();
         assertThat(one.etag()).hasSize(34).endsWith("-1");
         assertThat(two.etag()).isEqualTo(await(flare.service.head(BUCKET, KEY)).etag());
@@ -183,7 +185,7 @@ class MultipartRoundTripTest {
         await(flare.service.delete(BUCKET, KEY, WriteCondition.NONE));
         ObjectKey third = ObjectKey.of("third");
         ObjectService.Copied copied = await(flare.service.copy(new CopyRequest(
-                new CopySource(ID, other, Optional.of(VersionId.NULL), sourceInfo -> {}),
+                new CopySource(ID, other, Optional.of(VersionId.NULL), sourceInfo -> {}, Optional.empty()),
                 BucketRef.named(BUCKET),
                 third,
                 own -> own,
@@ -192,6 +194,7 @@ class MultipartRoundTripTest {
                 Optional.empty(),
                 Optional.empty(),
                 VersionLock.NONE,
+                Optional.empty(),
                 WriteCondition.NONE)));
         assertThat(copied.copy().etag()).isEqualTo(copied.source().etag());
         assertThat(await(flare.read(await(flare.service.get(BUCKET, third, info -> Optional.empty()))))
@@ -214,7 +217,13 @@ class MultipartRoundTripTest {
             PartInfo two = put(upload, 2, second, checks(algorithm, value(algorithm, second)));
             assertThat(one.checksum().orElseThrow().value()).isEqualTo(value(algorithm, first));
             CompleteRequest wrong = new CompleteRequest(
-                    upload, parts(one, two), Optional.of("AAAA"), Optional.empty(), WriteCondition.NONE);
+                    upload,
+                    parts(one, two),
+                    Optional.of("AAAA"),
+                    Optional.empty(),
+                    Optional.empty(),
+                    Optional.empty(),
+                    WriteCondition.NONE);
             assertThat(fault(uploads.complete(wrong))).isEqualTo(Fault.BAD_DIGEST);
             ObjectInfo info = await(uploads.complete(complete(upload, parts(one, two))));
             String kept = info.extras().checksum().orElseThrow().value();
@@ -234,7 +243,13 @@ class MultipartRoundTripTest {
             UploadRef upload = begin(Optional.empty(), Checksum.Type.FULL_OBJECT);
             PartInfo part = put(upload, 1, bytes, BodyChecks.NONE);
             ObjectInfo info = await(uploads.complete(new CompleteRequest(
-                    upload, parts(part), Optional.of(announced), Optional.empty(), WriteCondition.NONE)));
+                    upload,
+                    parts(part),
+                    Optional.of(announced),
+                    Optional.empty(),
+                    Optional.empty(),
+                    Optional.empty(),
+                    WriteCondition.NONE)));
             assertThat(info.size()).isEqualTo(bytes.length);
             assertThat(info.extras().checksum()).isEmpty();
         }
@@ -256,7 +271,13 @@ class MultipartRoundTripTest {
         CompletedPart claimed = new CompletedPart(1, one.etag(), Optional.of("AAAA"));
         assertThat(fault(uploads.complete(complete(upload, List.of(claimed))))).isEqualTo(Fault.INVALID_PART);
         assertThat(fault(uploads.complete(new CompleteRequest(
-                        upload, parts(one), Optional.empty(), Optional.of(1L), WriteCondition.NONE))))
+                        upload,
+                        parts(one),
+                        Optional.empty(),
+                        Optional.empty(),
+                        Optional.of(1L),
+                        Optional.empty(),
+                        WriteCondition.NONE))))
                 .isEqualTo(Fault.INVALID_REQUEST);
         assertThat(fault(uploads.putPart(request(upload, 0, new byte[1], BodyChecks.NONE), body(new byte[1]))))
                 .isEqualTo(Fault.INVALID_ARGUMENT);
@@ -325,7 +346,14 @@ class MultipartRoundTripTest {
                 ID,
                 KEY,
                 await(uploads.create(new MultipartService.CreateRequest(
-                        ID, KEY, ObjectAttributes.NONE, ObjectExtras.NONE, algorithm, type))));
+                        ID,
+                        KEY,
+                        ObjectAttributes.NONE,
+                        ObjectExtras.NONE,
+                        algorithm,
+                        type,
+                        Optional.empty(),
+                        WriteCondition.NONE))));
     }
 
     private PartInfo put(UploadRef upload, int number, byte[] bytes, BodyChecks checks) {
@@ -335,7 +363,8 @@ class MultipartRoundTripTest {
     }
 
     private static PartRequest request(UploadRef upload, int number, byte[] bytes, BodyChecks checks) {
-        return new PartRequest(upload, number, Optional.of((long) bytes.length), Optional.empty(), checks);
+        return new PartRequest(
+                upload, number, Optional.of((long) bytes.length), Optional.empty(), checks, Optional.empty());
     }
 
     private static BodyChecks checks(ChecksumAlgorithm algorithm, String expected) {
@@ -356,6 +385,13 @@ class MultipartRoundTripTest {
     }
 
     private static CompleteRequest complete(UploadRef upload, List<CompletedPart> parts) {
-        return new CompleteRequest(upload, parts, Optional.empty(), Optional.empty(), WriteCondition.NONE);
+        return new CompleteRequest(
+                upload,
+                parts,
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                WriteCondition.NONE);
     }
 }
