@@ -40,11 +40,7 @@ public final class Conditions {
         return new Conditions(headers);
     }
 
-    /**
-     * Like {@link #of}, but also rejects invalid dates. Use this if the conditions guard a write.
-     *
-     * @param prefix the prefix of the header names, for error messages
-     */
+    /** Like {@link #of}, but rejects invalid dates, as writes require. The prefix is for header names in errors. */
     public static Conditions strict(Headers headers, String prefix) {
         for (String name : List.of("if-modified-since", "if-unmodified-since")) {
             Optional<String> date = headers.first(name);

@@ -144,11 +144,7 @@ final class ChunkFiles {
         disk.syncDirectory(fanOut(chunk));
     }
 
-    /**
-     * Saves the remains of a packed copy as a quarantined chunk file.
-     *
-     * @param content the data, followed by its block checksums
-     */
+    /** Saves the remaining data and block checksums of a packed copy as a quarantined chunk file. */
     void quarantineRemains(ChunkFile.Header header, int length, ByteBuffer content, Exception reason)
             throws IOException {
         ChunkId chunk = header.chunk();

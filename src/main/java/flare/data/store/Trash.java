@@ -94,11 +94,7 @@ final class Trash {
         removeUnlessBusy(since -> since <= limit, () -> {});
     }
 
-    /**
-     * Removes all files, unless another thread is already removing files.
-     *
-     * @param afterEach runs after each file
-     */
+    /** Removes all files and calls {@code afterEach} after each, unless another thread is already removing files. */
     void empty(Runnable afterEach) {
         removeUnlessBusy(since -> true, afterEach);
     }

@@ -54,11 +54,7 @@ final class NodeConnection {
     interface Owner {
         void idle(NodeConnection connection);
 
-        /**
-         * Called exactly once.
-         *
-         * @param broken true unless this side closed the connection deliberately
-         */
+        /** Called exactly once. {@code broken} is true unless this side closed the connection deliberately. */
         void closed(NodeConnection connection, boolean broken);
     }
 

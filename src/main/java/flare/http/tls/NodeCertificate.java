@@ -89,7 +89,8 @@ public final class NodeCertificate implements PortTls {
 
     /** Returns a trust manager that follows reloads. */
     public X509ExtendedTrustManager trust() {
-        return new CaOnlyTrustManager(() -> certificate.current().trust(), reason -> refused("a Raft peer", reason));
+        return new CaOnlyTrustManager(
+                () -> certificate.current().trust(), reason -> logRejection("a Raft peer", reason));
     }
 
     public State state() {
@@ -99,10 +100,10 @@ public final class NodeCertificate implements PortTls {
 
     @Override
     public void onHandshakeFailed(InetSocketAddress from, String reason) {
-        refused(from.toString(), reason);
+        logRejection(from.toString(), reason);
     }
 
-    private synchronized void refused(String peer, String reason) {
+    private synchronized void logRejection(String peer, String reason) {
         Instant now = clock.instant();
         if (now.isBefore(nextLog)) {
             suppressed++;

@@ -19,11 +19,7 @@ final class PassThrough extends AbstractInOutHandler {
         this.out = out;
     }
 
-    /**
-     * Replaces the current handlers of the inlet and outlet.
-     *
-     * @param taken bytes already read from the inlet
-     */
+    /** Replaces the current handlers and forwards {@code taken}, the bytes already read from the inlet. */
     void begin(ByteString taken) {
         logic.setHandler(in, this);
         logic.setHandler(out, this);

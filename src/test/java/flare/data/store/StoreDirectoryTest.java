@@ -18,6 +18,7 @@ import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
@@ -28,7 +29,12 @@ class StoreDirectoryTest {
     private static final StoreLayout LAYOUT = new StoreLayout(ROOT);
 
     private final StoreFixture fixture = new StoreFixture();
-    private final ForgetfulDisk disk = new ForgetfulDisk(new Random(1));
+    private ForgetfulDisk disk = new ForgetfulDisk(new Random(1));
+
+    @BeforeEach
+    void useNewDisk() {
+        disk = new ForgetfulDisk(new Random(1));
+    }
 
     @AfterAll
     void close() {

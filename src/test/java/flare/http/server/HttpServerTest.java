@@ -40,6 +40,7 @@ import org.apache.pekko.http.scaladsl.model.ContentType;
 import org.apache.pekko.http.scaladsl.model.EntityStreamException;
 import org.apache.pekko.http.scaladsl.model.HttpEntity.ChunkStreamPart;
 import org.apache.pekko.http.scaladsl.model.HttpEntity.Chunked;
+import org.apache.pekko.http.scaladsl.model.HttpEntity.LastChunk$;
 import org.apache.pekko.stream.javadsl.Sink;
 import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
@@ -201,7 +202,7 @@ final class HttpServerTest {
     @Test
     void failsAChunkedBodyThatCompletesWithoutItsFinalChunk() {
         HttpEntity.ChunkStreamPart data = HttpEntity.ChunkStreamPart.create(ByteString.fromString("a"));
-        assertEquals("a", readChunked(List.of(data, HttpEntity.ChunkStreamPart.LAST)));
+        assertEquals("a", readChunked(List.of(data, LastChunk$.MODULE$)));
         CompletionException failure = assertThrows(CompletionException.class, () -> readChunked(List.of(data)));
         assertInstanceOf(EntityStreamException.class, failure.getCause());
     }

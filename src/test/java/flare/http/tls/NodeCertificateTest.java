@@ -136,10 +136,10 @@ class NodeCertificateTest {
     void rejectsDataNodeUrlsWithTheWrongScheme() {
         String secret = "flare.cluster-secret = \"0123456789abcdef0123456789abcdef\"\n";
         assertThatThrownBy(() -> Settings.load(secret + "flare.data-nodes = [\"https://10.0.0.7:9000\"]"))
-                .hasMessageContaining("is not allowed without flare.nodes-tls: URLs with http:// are");
+                .hasMessageContaining("is not allowed without flare.nodes-tls: expected http:// URLs");
         String tls = "flare.nodes-tls { ca = a, certificate = b, key = c }\n";
         assertThatThrownBy(() -> Settings.load(secret + tls + "flare.data-nodes = [\"http://10.0.0.7:9000\"]"))
-                .hasMessageContaining("is not allowed with flare.nodes-tls: URLs with https:// are");
+                .hasMessageContaining("is not allowed with flare.nodes-tls: expected https:// URLs");
         assertThat(Settings.load(secret + tls + "flare.data-nodes = [\"https://10.0.0.7:9000\"]")
                         .nodesTls()
                         .isOn())

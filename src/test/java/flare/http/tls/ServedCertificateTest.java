@@ -138,8 +138,8 @@ class ServedCertificateTest {
         served.refresh();
         served.refresh();
         assertThat(served.state().problem())
-                .hasValueSatisfying(
-                        problem -> assertThat(problem).contains("tls.key: the key does not match the certificate"));
+                .hasValueSatisfying(problem ->
+                        assertThat(problem).contains("tls.key: the key is corrupt or does not match the certificate"));
         assertThat(served.state().notAfter()).isEqualTo(before);
         Files.delete(dir.resolve("tls.crt"));
         served.refresh();
