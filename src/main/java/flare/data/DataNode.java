@@ -53,7 +53,7 @@ public interface DataNode {
     CompletionStage<Boolean> delete(ChunkId chunk, long freedIndex);
 
     /** Makes the node fetch a copy from another node, verify it and store it with the requested generation. */
-    CompletionStage<CopyReceipt> pull(ChunkId chunk, PullRequest order);
+    CompletionStage<CopyReceipt> pull(ChunkId chunk, PullRequest request);
 
     /** Lists the stored chunk ids after {@code after}, in id order. A page shorter than {@code limit} is the last. */
     CompletionStage<List<ChunkId>> inventory(Optional<ChunkId> after, int limit);

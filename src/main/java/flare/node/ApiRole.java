@@ -217,7 +217,7 @@ final class ApiRole {
                 new Repair.NodeSources(
                         () -> Stream.concat(ownNodes.stream(), settings.node().dataNodes().stream())
                                 .toList(),
-                        clients::spoken,
+                        clients::withCurrentScheme,
                         clients::identify,
                         nodes.probing()),
                 new Repair.WorkerSettings(

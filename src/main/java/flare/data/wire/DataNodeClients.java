@@ -67,7 +67,7 @@ public final class DataNodeClients implements AutoCloseable {
     }
 
     /** Returns the URL with the scheme now in use, because TLS may have been switched since the URL was recorded. */
-    public URI spoken(URI url) {
+    public URI withCurrentScheme(URI url) {
         String address = url.toString();
         return URI.create((tls.isPresent() ? "https" : "http") + address.substring(address.indexOf(':')));
     }
