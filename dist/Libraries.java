@@ -16,10 +16,11 @@ import java.util.zip.ZipFile;
 import java.util.zip.ZipOutputStream;
 
 /**
- * Puts the jars of a build into a package, with their licences: {@code java Libraries.java BUILD PACKAGE NATIVE [FOLDER]}. Of
- * RocksDB's native libraries, half of all bytes, only those whose systems the pattern NATIVE matches are kept: in the jar, which
- * unpacks one at each start, or ready to be loaded in the FOLDER. A library without a licence, in its jar or in
- * dist/licenses/LIBRARIES, fails the package.
+ * Copies the jars of a build and their licenses into a package: {@code java Libraries.java BUILD PACKAGE NATIVE [FOLDER]}.
+ *
+ * <p>RocksDB's native libraries make up half of the size, so only those whose platform matches the pattern NATIVE are kept. They
+ * stay in the jar, which extracts one at each start, or are extracted into FOLDER if it is given. Packaging fails if a library
+ * has no license in its jar or in dist/licenses/LIBRARIES.
  */
 final class Libraries {
 
@@ -76,7 +77,7 @@ final class Libraries {
         return known;
     }
 
-    /** How many there are. */
+    /** Copies the license files of the jar and returns their number. */
     private static int copyLicenses(Path jar, String name, Path licenses) throws IOException {
         int count = 0;
         try (ZipFile zip = new ZipFile(jar.toFile())) {

@@ -1,4 +1,4 @@
-# One server; its objects are in the volume "data".
+# A single server that stores its data in the volume "data".
 #     export FLARE_ROOT_SECRET_KEY=…          # 8 to 128 characters of your choice
 #     docker compose -f dist/compose/one-node.yml up -d
 name: flare
@@ -9,7 +9,7 @@ services:
     environment:
       FLARE_ROOT_ACCESS_KEY: admin
       FLARE_ROOT_SECRET_KEY: ${FLARE_ROOT_SECRET_KEY:?}
-      # If it is set: for commands such as "docker compose exec flare flare status", and for the metrics.
+      # Optional. Required for commands such as "docker compose exec flare flare status", and for metrics.
       FLARE_ADMIN_TOKEN:
     ports:
       - "8000:8000"
@@ -20,7 +20,7 @@ services:
     cap_drop: [ALL]
     security_opt: ["no-new-privileges:true"]
     mem_limit: 2g
-    # Longer than flare.shutdown-limit: transfers under way may end.
+    # Longer than flare.shutdown-limit, so that transfers in flight can finish.
     stop_grace_period: 90s
     restart: unless-stopped
 volumes:

@@ -1,7 +1,7 @@
-# Three nodes that keep a copy of everything each, behind a proxy: any one of them may fail. On one machine they share its fate: for
-# three machines see docs/cluster.md.
+# Three nodes behind a proxy. Each node stores a full copy of the data, so the cluster survives the loss of any one container.
+# It does not survive the loss of the host. For a cluster on three machines, see docs/cluster.md.
 #     export FLARE_ROOT_SECRET_KEY=… FLARE_ADMIN_TOKEN=…               # of your choice
-#     export FLARE_CLUSTER_SECRET=$(head -c 32 /dev/urandom | od -An -tx1 | tr -d ' \n')      # keep it: the nodes need it again
+#     export FLARE_CLUSTER_SECRET=$(head -c 32 /dev/urandom | od -An -tx1 | tr -d ' \n')      # save it: every start needs it
 #     docker compose -f dist/compose/three-nodes.yml up -d
 name: flare-cluster
 x-node: &node
@@ -11,7 +11,7 @@ x-node: &node
   cap_drop: [ALL]
   security_opt: ["no-new-privileges:true"]
   mem_limit: 2g
-  # Longer than flare.shutdown-limit: transfers under way may end.
+  # Longer than flare.shutdown-limit, so that transfers in flight can finish.
   stop_grace_period: 90s
   restart: unless-stopped
 x-environment: &environment
@@ -51,7 +51,7 @@ services:
 networks:
   default:
     ipam:
-      # Fixed, so that three-nodes.conf can trust the proxy alone. If the subnet is in use, change it in both files.
+      # The subnet is fixed so that three-nodes.conf can trust only the proxy's address. If it is in use, change both files.
       config: [{subnet: 172.30.83.0/24, gateway: 172.30.83.1, ip_range: 172.30.83.128/25}]
 volumes:
   node-1:

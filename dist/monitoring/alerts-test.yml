@@ -1,8 +1,8 @@
-# promtool test rules alerts-test.yml: each alert fires where it should, and none does in a sound cluster.
+# Checks that each alert fires when it should, and that none fires in a healthy cluster. Run: promtool test rules alerts-test.yml
 rule_files: [alerts.yml]
 evaluation_interval: 1m
 tests:
-  - name: a sound cluster
+  - name: a healthy cluster
     interval: 1m
     input_series:
       - {series: 'up{job="flare", instance="a"}', values: '1x180'}
@@ -18,7 +18,7 @@ tests:
       - {series: 'flare_metadata_files_lost{instance="a"}', values: '0x180'}
       - {series: 'flare_required_files_problems{instance="a"}', values: '0x180'}
       - {series: 'flare_snapshot_failures{instance="a"}', values: '0x180'}
-      # Healing, which gets on.
+      # Healing is making progress.
       - {series: 'flare_repair_queue{instance="a"}', values: '1000-5x180'}
       - {series: 'flare_repair_alarm{instance="a", worker="heal"}', values: '0x180'}
       - {series: 'flare_scrub_last_pass_end{instance="a"}', values: '0x180'}
@@ -35,7 +35,7 @@ tests:
     promql_expr_test:
       - {expr: 'count by (alertname) (ALERTS{alertstate="firing"})', eval_time: 3h, exp_samples: []}
 
-  - name: all that can be wrong
+  - name: every alert condition at once
     interval: 1m
     input_series:
       - {series: 'up{job="flare", instance="a"}', values: '0x180'}

@@ -3,7 +3,7 @@ Version: @VERSION@
 Release: 1
 Summary: Distributed object store with an S3 interface
 License: Apache-2.0
-# The files are made by bin/package: nothing is built, stripped or packed anew here. Most are compressed already.
+# bin/package builds the files, so nothing is built, stripped or repacked here. Most files are already compressed.
 %global debug_package %{nil}
 %global __os_install_post %{nil}
 %global _build_id_links none
@@ -15,8 +15,8 @@ Requires(pre): shadow-utils
 Provides: flare = %{version}-%{release}
 
 %description
-Stores objects and gives back exactly the bytes it was given. One server is enough to start with; several form a cluster that
-repairs itself. The service starts after the installation and listens on 127.0.0.1 only. The package brings its own Java.
+Flare is an S3-compatible object store that verifies checksums on every read. It runs as a single server or as a replicated,
+self-healing cluster. The service starts after installation and listens on 127.0.0.1 only. The package includes a Java runtime.
 
 %install
 cp -a @TREE@/. %{buildroot}/
@@ -35,7 +35,7 @@ cp -a @TREE@/. %{buildroot}/
 %pre
 getent passwd flare >/dev/null ||
     useradd --system --user-group --home-dir /var/lib/flare --no-create-home --shell /sbin/nologin flare
-# A running server loads classes from files that the upgrade replaces.
+# Stop the server first, because it loads classes from files that the upgrade replaces.
 if [ "$1" -gt 1 ] && [ -d /run/systemd/system ]; then
     systemctl stop flare.service || :
 fi
