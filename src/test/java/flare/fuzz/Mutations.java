@@ -10,8 +10,9 @@ final class Mutations {
     private static final int MAX_BYTES = 16 * 1024;
 
     /** Bytes that have a special meaning in at least one grammar. */
-    private static final byte[] TELLING = "\0\t\n\r \"#%&'()*+,-./0159:;<=>?@A[\\]^`az{|}~\u007f\u0080\u00c3\u00ff"
-            .getBytes(java.nio.charset.StandardCharsets.ISO_8859_1);
+    private static final byte[] SPECIAL_BYTES =
+            "\0\t\n\r \"#%&'()*+,-./0159:;<=>?@A[\\]^`az{|}~\u007f\u0080\u00c3\u00ff"
+                    .getBytes(java.nio.charset.StandardCharsets.ISO_8859_1);
 
     private Mutations() {}
 
@@ -27,7 +28,7 @@ final class Mutations {
     private static byte[] changed(byte[] input, byte[] other, Random random) {
         int at = random.nextInt(input.length + 1);
         int end = at + random.nextInt(Math.min(64, input.length - at) + 1);
-        byte telling = TELLING[random.nextInt(TELLING.length)];
+        byte telling = SPECIAL_BYTES[random.nextInt(SPECIAL_BYTES.length)];
         return switch (random.nextInt(7)) {
             case 0 -> joined(input, at, new byte[] {telling}, at);
             case 1 -> joined(input, at, new byte[0], end);

@@ -57,7 +57,7 @@ class AbortedUploadsTest {
                     abort(server, key, new Body(i, LENGTH).bytes(), random.nextInt(LENGTH), i % 3);
                 }
             }
-            assertThat(KillStormTest.judgeAll(ledger, client)).isEmpty();
+            assertThat(KillStormTest.verifyAll(ledger, client)).isEmpty();
             var report = Admin.reclaim(server);
             Results.of("E1 aborted uploads")
                     .with("aborted", UPLOADS * 9 / 10)
@@ -65,7 +65,7 @@ class AbortedUploadsTest {
                     .record();
             assertThat(report.path("complete").asBoolean()).isTrue();
             DiskCensus.assertExact(server);
-            assertThat(KillStormTest.judgeAll(ledger, client)).isEmpty();
+            assertThat(KillStormTest.verifyAll(ledger, client)).isEmpty();
         }
     }
 
@@ -112,16 +112,16 @@ class AbortedUploadsTest {
                     .with("copies left until reclaim", left)
                     .record();
             assertThat(left).as("copies that the uploads left").isPositive();
-            assertThat(KillStormTest.judgeAll(ledger, client)).isEmpty();
+            assertThat(KillStormTest.verifyAll(ledger, client)).isEmpty();
         }
     }
 
     /**
      * Sends the body up to an offset and closes the connection.
      *
-     * @param manner 0 for FIN, 1 for RST, 2 for a half-close followed by a close
+     * @param behavior 0 for FIN, 1 for RST, 2 for a half-close followed by a close
      */
-    private static void abort(ServerProcess server, String key, byte[] body, int at, int manner) throws IOException {
+    private static void abort(ServerProcess server, String key, byte[] body, int at, int behavior) throws IOException {
         try (Socket socket =
                 new Socket(InetAddress.getLoopbackAddress(), server.ports().http())) {
             OutputStream out = socket.getOutputStream();
@@ -130,9 +130,9 @@ class AbortedUploadsTest {
             out.write(head.getBytes(StandardCharsets.US_ASCII));
             out.write(body, 0, at);
             out.flush();
-            if (manner == 1) {
+            if (behavior == 1) {
                 socket.setSoLinger(true, 0);
-            } else if (manner == 2) {
+            } else if (behavior == 2) {
                 socket.shutdownOutput();
                 socket.setSoTimeout(2_000);
                 drain(socket);

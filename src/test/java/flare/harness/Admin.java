@@ -112,12 +112,12 @@ final class Admin {
 
     private static String text(HttpRequest.Builder request) throws IOException {
         try {
-            HttpResponse<String> answer = HTTP.send(request.build(), BodyHandlers.ofString());
+            HttpResponse<String> response = HTTP.send(request.build(), BodyHandlers.ofString());
             // A slow operation gets status 200 before its result is known, so the body may still hold an error.
-            if (answer.statusCode() != 200 || answer.body().stripLeading().startsWith("{\"error\":\"")) {
-                throw new IOException("status " + answer.statusCode() + ": " + answer.body());
+            if (response.statusCode() != 200 || response.body().stripLeading().startsWith("{\"error\":\"")) {
+                throw new IOException("status " + response.statusCode() + ": " + response.body());
             }
-            return answer.body();
+            return response.body();
         } catch (InterruptedException e) {
             throw new IOException(e);
         }

@@ -39,10 +39,10 @@ class BadLinksTest {
 
     @BeforeEach
     void needsRoot() {
-        if (!CutCluster.isAllowed()) {
+        if (!PartitionedCluster.isAllowed()) {
             System.out.println("C6 bad links: SKIPPED, network namespaces need root and the program ip");
         }
-        assumeThat(CutCluster.isAllowed()).isTrue();
+        assumeThat(PartitionedCluster.isAllowed()).isTrue();
     }
 
     @Test
@@ -54,10 +54,10 @@ class BadLinksTest {
             "flare.session.renew-every=1s",
             "flare.session.expire-after=10s"
         };
-        try (CutCluster cluster = new CutCluster(directory, 3, 4, 2, settings)) {
-            cluster.awaitWhole();
+        try (PartitionedCluster cluster = new PartitionedCluster(directory, 3, 4, 2, settings)) {
+            cluster.awaitHealthy();
             load(cluster, ledger, 0, () -> Sleep.millis(PHASE_SECONDS * 500L));
-            Map<String, CutCluster.Held> before = held(cluster);
+            Map<String, PartitionedCluster.Resources> before = held(cluster);
             List<Integer> acknowledged = new ArrayList<>(List.of(ledger.acknowledged()));
             long[] seen = new long[2];
             Collection<String> notLinearizable = new ArrayList<>();
@@ -67,11 +67,12 @@ class BadLinksTest {
             acknowledged.add(ledger.acknowledged());
             notLinearizable.addAll(load(cluster, ledger, 3, () -> seen[1] = resetConnections(cluster)));
             acknowledged.add(ledger.acknowledged());
-            cluster.awaitWhole();
+            cluster.awaitHealthy();
             Map<String, Integer> wrong = new TreeMap<>();
             for (String api : cluster.apis()) {
                 wrong.put(
-                        api, KillStormTest.judgeAll(ledger, cluster.client(api)).size());
+                        api,
+                        KillStormTest.verifyAll(ledger, cluster.client(api)).size());
             }
             Results.of("C6 bad links")
                     .with("seed", SEED)
@@ -96,7 +97,7 @@ class BadLinksTest {
     }
 
     /** Runs a load during the fault and returns the keys whose histories are not linearizable. */
-    private static Collection<String> load(CutCluster cluster, Ledger ledger, int phase, Fault fault)
+    private static Collection<String> load(PartitionedCluster cluster, Ledger ledger, int phase, Fault fault)
             throws IOException {
         RegisterLoad registers = new RegisterLoad(cluster.objects(), 3, SEED + phase, "phase-" + phase + "-");
         try (registers;
@@ -110,7 +111,7 @@ class BadLinksTest {
     }
 
     /** Takes a node's link down and up at one-second intervals, and moves to another node after a few cycles. */
-    private void flap(CutCluster cluster) throws IOException {
+    private void flap(PartitionedCluster cluster) throws IOException {
         long end = System.nanoTime() + Duration.ofSeconds(PHASE_SECONDS).toNanos();
         while (System.nanoTime() < end) {
             String node = anyOf(cluster);
@@ -123,19 +124,19 @@ class BadLinksTest {
         }
     }
 
-    private static long losePackets(CutCluster cluster) throws IOException {
+    private static long losePackets(PartitionedCluster cluster) throws IOException {
         for (String node : cluster.all()) {
-            cluster.loseSome(node);
+            cluster.startPacketLoss(node);
         }
         Sleep.millis(PHASE_SECONDS * 1_000L);
         long lost = 0;
         for (String node : cluster.all()) {
-            lost += cluster.loseNone(node);
+            lost += cluster.stopPacketLoss(node);
         }
         return lost;
     }
 
-    private long resetConnections(CutCluster cluster) throws IOException {
+    private long resetConnections(PartitionedCluster cluster) throws IOException {
         long end = System.nanoTime() + Duration.ofSeconds(PHASE_SECONDS).toNanos();
         long reset = 0;
         while (System.nanoTime() < end) {
@@ -145,12 +146,12 @@ class BadLinksTest {
         return reset;
     }
 
-    private String anyOf(CutCluster cluster) {
+    private String anyOf(PartitionedCluster cluster) {
         return cluster.all().get(random.nextInt(cluster.all().size()));
     }
 
-    private static Map<String, CutCluster.Held> held(CutCluster cluster) throws IOException {
-        Map<String, CutCluster.Held> held = new TreeMap<>();
+    private static Map<String, PartitionedCluster.Resources> held(PartitionedCluster cluster) throws IOException {
+        Map<String, PartitionedCluster.Resources> held = new TreeMap<>();
         for (String node : cluster.all()) {
             held.put(node, cluster.held(node));
         }
@@ -158,11 +159,11 @@ class BadLinksTest {
     }
 
     /** Waits for abandoned connections to time out, and checks that no process holds more resources than before. */
-    private static void assertNoLeak(CutCluster cluster, Map<String, CutCluster.Held> before) {
+    private static void assertNoLeak(PartitionedCluster cluster, Map<String, PartitionedCluster.Resources> before) {
         long begin = System.nanoTime();
         try {
             await().atMost(CALM_LIMIT).pollInterval(Duration.ofSeconds(1)).untilAsserted(() -> {
-                Map<String, CutCluster.Held> now = held(cluster);
+                Map<String, PartitionedCluster.Resources> now = held(cluster);
                 before.forEach((node, then) -> {
                     assertThat(Objects.requireNonNull(now.get(node)).threads())
                             .as(node)

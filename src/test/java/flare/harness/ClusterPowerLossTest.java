@@ -53,10 +53,10 @@ class ClusterPowerLossTest {
                     disks.cutPower(topology.all());
                 }
                 long back = System.nanoTime();
-                disks.giveBack(topology.all());
+                disks.restorePower(topology.all());
                 topology.awaitReady();
                 longestSeconds = Math.max(longestSeconds, (System.nanoTime() - back) / 1e9);
-                wrong.addAll(KillStormTest.judgeAll(ledger, client));
+                wrong.addAll(KillStormTest.verifyAll(ledger, client));
             }
             topology.all().forEach(ServerProcess::kill);
         }

@@ -58,7 +58,7 @@ class ConditionalLeaderKillTest {
     private int unheard;
 
     /** A writer's body and response status. The status is 0 if there was no response. */
-    private record Answer(String body, int status) {
+    private record Response(String body, int status) {
         boolean mayHaveWon() {
             return status == 0 || status >= 500;
         }
@@ -110,7 +110,7 @@ class ConditionalLeaderKillTest {
         int spreadMillis = SPREADS_MILLIS[random.nextInt(SPREADS_MILLIS.length)];
         int killAfterMillis = random.nextInt(spreadMillis + MAX_LATER_MILLIS);
         ServerProcess leader = topology.awaitLeader();
-        List<CompletableFuture<Answer>> writers = new ArrayList<>();
+        List<CompletableFuture<Response>> writers = new ArrayList<>();
         for (int writer = 0; writer < WRITERS; writer++) {
             ServerProcess target = topology.api(writer % 3 + 1);
             String body = body(key + " writer " + writer, SIZES[random.nextInt(SIZES.length)]);
@@ -122,47 +122,47 @@ class ConditionalLeaderKillTest {
         Sleep.millis(killAfterMillis);
         leader.kill();
         leader.start();
-        List<Answer> answers = writers.stream().map(CompletableFuture::join).toList();
+        List<Response> answers = writers.stream().map(CompletableFuture::join).toList();
         topology.awaitReady();
         return judge(topology, key, answers);
     }
 
-    private String judge(Topology topology, String key, List<Answer> answers) throws Exception {
-        for (Answer answer : answers) {
-            assertThat(answer.status).as("%s", answer).isIn(0, 200, 409, 412, 503);
-            if (answer.status == 0) {
+    private String judge(Topology topology, String key, List<Response> answers) throws Exception {
+        for (Response response : answers) {
+            assertThat(response.status).as("%s", response).isIn(0, 200, 409, 412, 503);
+            if (response.status == 0) {
                 unheard++;
             } else {
-                statuses.merge(answer.status, 1, Integer::sum);
+                statuses.merge(response.status, 1, Integer::sum);
             }
         }
-        List<Answer> told =
-                answers.stream().filter(answer -> answer.status == 200).toList();
-        assertThat(told).as("winners of %s", key).hasSizeLessThanOrEqualTo(1);
+        List<Response> reported =
+                answers.stream().filter(response -> response.status == 200).toList();
+        assertThat(reported).as("winners of %s", key).hasSizeLessThanOrEqualTo(1);
         Optional<String> first = read(topology.api(1), key);
         assertThat(first).as("%s has a winner: %s", key, statuses(answers)).isPresent();
         for (ServerProcess api : topology.apis()) {
             assertThat(read(api, key)).as("%s on %s", key, api.name()).isEqualTo(first);
             assertThat(versions(api, key)).as("versions of %s", key).isEqualTo(1);
         }
-        Answer winner = answers.stream()
-                .filter(answer -> answer.body.equals(first.get()))
+        Response winner = answers.stream()
+                .filter(response -> response.body.equals(first.get()))
                 .findFirst()
                 .orElseThrow(() -> new AssertionError(key + " holds what nobody wrote: " + first.get()));
-        if (told.isEmpty()) {
+        if (reported.isEmpty()) {
             assertThat(winner.mayHaveWon())
                     .as("%s was rejected but won", winner)
                     .isTrue();
             winsUnheard++;
         } else {
-            assertThat(winner).as("acknowledged winner of %s", key).isEqualTo(told.get(0));
+            assertThat(winner).as("acknowledged winner of %s", key).isEqualTo(reported.get(0));
             winsAnswered++;
         }
         return first.get();
     }
 
-    private static String statuses(List<Answer> answers) {
-        return answers.stream().map(Answer::status).toList().toString();
+    private static String statuses(List<Response> answers) {
+        return answers.stream().map(Response::status).toList().toString();
     }
 
     private static String body(String name, int length) {
@@ -181,20 +181,20 @@ class ConditionalLeaderKillTest {
                         == 200);
     }
 
-    private CompletableFuture<Answer> put(ServerProcess api, String key, String body) {
+    private CompletableFuture<Response> put(ServerProcess api, String key, String body) {
         HttpRequest request = HttpRequest.newBuilder(api.object("/races/" + key))
                 .header("If-None-Match", "*")
                 .timeout(Duration.ofSeconds(60))
                 .PUT(BodyPublishers.ofString(body))
                 .build();
         return http.sendAsync(request, BodyHandlers.ofString())
-                .handle((answer, failure) -> new Answer(body, failure == null ? answer.statusCode() : 0));
+                .handle((response, failure) -> new Response(body, failure == null ? response.statusCode() : 0));
     }
 
     /** Returns the key's content, or empty if the key does not exist. Retries while the Raft group has no leader. */
     private Optional<String> read(ServerProcess api, String key) {
-        HttpResponse<String> answer = answered(api, "/races/" + key);
-        return answer.statusCode() == 200 ? Optional.of(answer.body()) : Optional.empty();
+        HttpResponse<String> response = answered(api, "/races/" + key);
+        return response.statusCode() == 200 ? Optional.of(response.body()) : Optional.empty();
     }
 
     private int versions(ServerProcess api, String key) {
@@ -207,7 +207,7 @@ class ConditionalLeaderKillTest {
                 .ignoreExceptionsInstanceOf(IOException.class)
                 .until(
                         () -> send(api, target, "GET", ""),
-                        answer -> answer.statusCode() == 200 || answer.statusCode() == 404);
+                        response -> response.statusCode() == 200 || response.statusCode() == 404);
     }
 
     private HttpResponse<String> send(ServerProcess api, String target, String method, String body)

@@ -105,13 +105,13 @@ class ConditionalRaceTest {
         }
         int winner = -1;
         for (int client = 0; client < CLIENTS; client++) {
-            HttpResponse<String> answer = answers.get(client).get();
-            if (answer.statusCode() == 200) {
+            HttpResponse<String> response = answers.get(client).get();
+            if (response.statusCode() == 200) {
                 assertThat(winner).as("another client won already").isNegative();
                 winner = client;
             } else {
-                assertThat(answer.statusCode()).isEqualTo(412);
-                assertThat(answer.body()).contains("<Code>PreconditionFailed</Code>");
+                assertThat(response.statusCode()).isEqualTo(412);
+                assertThat(response.body()).contains("<Code>PreconditionFailed</Code>");
             }
         }
         assertThat(winner).as("one must win").isNotNegative();

@@ -121,10 +121,10 @@ class CorruptionTest {
             for (int number : order) {
                 assertRight(number);
             }
-            Collection<Path> found = DiskCensus.setAside(directory).values();
+            Collection<Path> found = DiskCensus.quarantined(directory).values();
             foundFirst = rounds == 1 ? found.size() : foundFirst;
             await().atMost(REPAIR_LIMIT).until(() -> {
-                madeAnew.putAll(flipped.madeAnew(directory));
+                madeAnew.putAll(flipped.repaired(directory));
                 return madeAnew.keySet().containsAll(found);
             });
         }
@@ -219,7 +219,7 @@ class CorruptionTest {
         Admin.post(flare.admin(), "/admin/scrub/start");
         await().atMost(REPAIR_LIMIT).pollInterval(Duration.ofMillis(50)).untilAsserted(() -> {
             for (Path bad : damaged) {
-                assertThat(isMadeGood(bad, Objects.requireNonNull(before.get(bad))))
+                assertThat(isRepaired(bad, Objects.requireNonNull(before.get(bad))))
                         .as("%s", bad)
                         .isTrue();
             }
@@ -248,7 +248,7 @@ class CorruptionTest {
             assertRight(random.nextInt(OBJECTS));
             List<Path> left = new ArrayList<>();
             for (Map.Entry<Path, byte[]> file : damaged.entrySet()) {
-                if (!isMadeGood(file.getKey(), file.getValue())) {
+                if (!isRepaired(file.getKey(), file.getValue())) {
                     left.add(file.getKey());
                 }
             }
@@ -263,7 +263,7 @@ class CorruptionTest {
                 .isTrue();
     }
 
-    private boolean isMadeGood(Path file, byte[] damaged) throws IOException {
+    private boolean isRepaired(Path file, byte[] damaged) throws IOException {
         return DiskCensus.isCopyOf(file, Objects.requireNonNull(sound.get(file)))
                 && !Arrays.equals(Files.readAllBytes(file), damaged);
     }

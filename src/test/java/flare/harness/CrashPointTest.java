@@ -62,9 +62,9 @@ class CrashPointTest {
         try (ServerProcess server = server("after")) {
             server.start().awaitReady();
             ObjectClient client = new ObjectClient(() -> server.object("/"));
-            assertThat(KillStormTest.judgeAll(ledger, client)).as("%s", point).isEmpty();
+            assertThat(KillStormTest.verifyAll(ledger, client)).as("%s", point).isEmpty();
             retryEverything(client);
-            assertThat(KillStormTest.judgeAll(ledger, client))
+            assertThat(KillStormTest.verifyAll(ledger, client))
                     .as("%s, after retry", point)
                     .isEmpty();
             assertThat(Admin.reclaim(server).path("complete").asBoolean()).isTrue();

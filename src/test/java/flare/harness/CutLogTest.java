@@ -174,10 +174,10 @@ class CutLogTest {
                             HttpRequest request = HttpRequest.newBuilder(
                                             topology.api(1).object("/kept?versions&prefix=" + key + "&max-keys=1000"))
                                     .build();
-                            var answer = http.send(request, BodyHandlers.ofString());
-                            return answer.statusCode() != 200
+                            var response = http.send(request, BodyHandlers.ofString());
+                            return response.statusCode() != 200
                                     ? -1
-                                    : answer.body().split("<Key>" + key + "<", -1).length - 1;
+                                    : response.body().split("<Key>" + key + "<", -1).length - 1;
                         },
                         count -> count >= 0);
     }

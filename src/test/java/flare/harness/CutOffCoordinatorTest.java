@@ -40,10 +40,10 @@ class CutOffCoordinatorTest {
 
     @BeforeEach
     void needsRoot() {
-        if (!CutCluster.isAllowed()) {
+        if (!PartitionedCluster.isAllowed()) {
             System.out.println("C8 cut-off coordinator: SKIPPED, network namespaces need root and the program ip");
         }
-        assumeThat(CutCluster.isAllowed()).isTrue();
+        assumeThat(PartitionedCluster.isAllowed()).isTrue();
     }
 
     @Test
@@ -59,8 +59,8 @@ class CutOffCoordinatorTest {
             "flare.session.renew-every=1s",
             "flare.session.expire-after=10s"
         };
-        try (CutCluster cluster = new CutCluster(directory, 3, 4, 2, settings)) {
-            cluster.awaitWhole();
+        try (PartitionedCluster cluster = new PartitionedCluster(directory, 3, 4, 2, settings)) {
+            cluster.awaitHealthy();
             String leader = cluster.awaitLeader(cluster.apis());
             long slowest = 0;
             int refused = 0;
@@ -91,7 +91,7 @@ class CutOffCoordinatorTest {
                 lostAfter = nanosSince(cut) / 1_000_000;
                 await().atMost(LIMIT)
                         .until(() -> cluster.nodeOf(leader, CUT).path("copies").asLong() == 0);
-                cluster.mend(leader, CUT);
+                cluster.heal(leader, CUT);
                 mended = System.nanoTime();
                 await().atMost(LIMIT).until(() -> state(cluster, leader).equals("active"));
             }
@@ -100,7 +100,8 @@ class CutOffCoordinatorTest {
             Map<String, Integer> wrong = new TreeMap<>();
             for (String api : cluster.apis()) {
                 wrong.put(
-                        api, KillStormTest.judgeAll(ledger, cluster.client(api)).size());
+                        api,
+                        KillStormTest.verifyAll(ledger, cluster.client(api)).size());
             }
             Results.of("C8 coordinator cut off from a data node")
                     .with("seed", SEED)
@@ -120,8 +121,8 @@ class CutOffCoordinatorTest {
     }
 
     /** Waits until each chunk has the configured number of copies and the disks hold exactly the recorded copies. */
-    private void awaitExact(CutCluster cluster, String leader, long mended) {
-        await().atMost(CALM_LIMIT.minusNanos(nanosSince(mended)))
+    private void awaitExact(PartitionedCluster cluster, String leader, long healed) {
+        await().atMost(CALM_LIMIT.minusNanos(nanosSince(healed)))
                 .pollInterval(Duration.ofSeconds(1))
                 .ignoreExceptionsInstanceOf(IOException.class)
                 .untilAsserted(() -> {
@@ -138,11 +139,11 @@ class CutOffCoordinatorTest {
                 });
     }
 
-    private static String state(CutCluster cluster, String api) throws IOException {
+    private static String state(PartitionedCluster cluster, String api) throws IOException {
         return cluster.nodeOf(api, CUT).path("state").asText();
     }
 
-    private static long done(CutCluster cluster, String api, String worker) throws IOException {
+    private static long done(PartitionedCluster cluster, String api, String worker) throws IOException {
         return cluster.workerOf(api, worker).path("done").asLong();
     }
 

@@ -77,7 +77,7 @@ class DamagedPeerTest {
                 assertThat(ofLog.awaitExit(LIMIT)).isNotZero();
                 assertThat(ofLog.logTail()).contains("(the files were left unchanged): Raft log entry ");
                 Files.move(ofLog.directory().resolve("meta"), directory.resolve("damaged-log"));
-                topology.joinAnew(ofLog, "api-4", sound);
+                topology.rejoinAsNewPeer(ofLog, "api-4", sound);
 
                 writers.stop();
             }
@@ -85,7 +85,7 @@ class DamagedPeerTest {
             topology.awaitLeader();
             int wrong = 0;
             for (ServerProcess api : List.of(ofState, ofLog)) {
-                wrong += KillStormTest.judgeAll(ledger, new ObjectClient(() -> api.object("/")))
+                wrong += KillStormTest.verifyAll(ledger, new ObjectClient(() -> api.object("/")))
                         .size();
             }
             Results.of("A9, B7, B8 damaged peer")

@@ -37,7 +37,7 @@ final class DiskCensus {
     /** Matches a chunk file name. In the trash, the name is prefixed with the deletion time. */
     private static final Pattern CHUNK_NAME = Pattern.compile("[0-9a-f]{32}-[0-9a-f]{8}");
 
-    private static final String SET_ASIDE = ".corrupt";
+    private static final String QUARANTINE = ".corrupt";
     private static final Set<String> LEFTOVERS = Set.of("temporary", "trash");
     private static final int HEADER_BYTES = 64;
     private static final int FOOTER_BYTES = 32;
@@ -49,8 +49,8 @@ final class DiskCensus {
      */
     static List<Path> chunkFiles(Path directory) throws IOException {
         return files(directory).stream()
-                .filter(file -> !file.toString().contains(SET_ASIDE))
-                .filter(DiskCensus::beginsAsAChunk)
+                .filter(file -> !file.toString().contains(QUARANTINE))
+                .filter(DiskCensus::hasChunkHeader)
                 .sorted()
                 .toList();
     }
@@ -94,11 +94,11 @@ final class DiskCensus {
     }
 
     /** Returns the quarantined files, each mapped to its original path. */
-    static Map<Path, Path> setAside(Path directory) throws IOException {
+    static Map<Path, Path> quarantined(Path directory) throws IOException {
         Map<Path, Path> aside = new TreeMap<>();
         for (Path file : files(directory)) {
             String name = file.getFileName().toString();
-            if (name.endsWith(SET_ASIDE)) {
+            if (name.endsWith(QUARANTINE)) {
                 aside.put(file, file.resolveSibling(name.substring(0, name.indexOf('.'))));
             }
         }
@@ -218,7 +218,7 @@ final class DiskCensus {
         assertThat(disks.path("notAsked")).as("%s", disks).isEmpty();
     }
 
-    private static boolean beginsAsAChunk(Path file) {
+    private static boolean hasChunkHeader(Path file) {
         try (InputStream in = Files.newInputStream(file)) {
             return Arrays.equals(in.readNBytes(CHUNK_MAGIC.length), CHUNK_MAGIC);
         } catch (NoSuchFileException e) {

@@ -46,7 +46,7 @@ class FailedSyncsTest {
                 writers.start(WRITERS, seed, client);
 
                 ServerProcess node = topology.data(1 + random.nextInt(4));
-                double told;
+                double reported;
                 try (Strace strace = failSyncs(node)) {
                     long began = System.nanoTime();
                     await().atMost(LIMIT)
@@ -55,7 +55,7 @@ class FailedSyncsTest {
                                     .path("reason")
                                     .asText()
                                     .contains("disk failed"));
-                    told = (System.nanoTime() - began) / 1e9;
+                    reported = (System.nanoTime() - began) / 1e9;
                     awaitWrites();
                     assertThat(strace.isAttached()).isTrue();
                 }
@@ -75,11 +75,11 @@ class FailedSyncsTest {
                 leader.start().awaitReady();
                 writers.stop();
 
-                var wrong = KillStormTest.judgeAll(ledger, client);
+                var wrong = KillStormTest.verifyAll(ledger, client);
                 Results.of("A5 failed syncs")
                         .with("seed", seed)
                         .with("one fsync fails in", ONE_IN)
-                        .with("disk reported as failed after (s)", told)
+                        .with("disk reported as failed after (s)", reported)
                         .with("leader stopped after (s)", halted)
                         .with("acknowledged", ledger.acknowledged())
                         .with("of unknown outcome", ledger.unknown())

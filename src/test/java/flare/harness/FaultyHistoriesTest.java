@@ -47,21 +47,21 @@ class FaultyHistoriesTest {
 
     @Test
     void historiesAreLinearizableUnderFaults() throws IOException {
-        assumeThat(CutCluster.isAllowed())
+        assumeThat(PartitionedCluster.isAllowed())
                 .as("network namespaces need root and the program ip")
                 .isTrue();
         Map<Fault, Integer> histories = new TreeMap<>();
         List<String> broken = new ArrayList<>();
         long operations = 0;
         long slowestMillis = 0;
-        try (CutCluster cluster = new CutCluster(directory, 3, 3, 2)) {
+        try (PartitionedCluster cluster = new PartitionedCluster(directory, 3, 3, 2)) {
             for (int i = 0; i < HISTORIES; i++) {
                 Fault fault = Fault.values()[i % Fault.values().length];
                 RegisterLoad load = new RegisterLoad(cluster.objects(), CLIENTS, SEED + 100L * i, "history-" + i + "-");
                 try (load) {
                     Sleep.millis(HEALTHY_MILLIS);
-                    strike(cluster, fault);
-                    cluster.awaitWhole();
+                    inject(cluster, fault);
+                    cluster.awaitHealthy();
                     Sleep.millis(HEALTHY_MILLIS);
                 }
                 long began = System.nanoTime();
@@ -84,7 +84,7 @@ class FaultyHistoriesTest {
     }
 
     /** Injects the fault and returns after reverting it. */
-    private void strike(CutCluster cluster, Fault fault) throws IOException {
+    private void inject(PartitionedCluster cluster, Fault fault) throws IOException {
         String leader = cluster.awaitLeader(cluster.apis());
         String data = "data-" + random.nextInt(1, 4);
         switch (fault) {
@@ -99,17 +99,17 @@ class FaultyHistoriesTest {
             }
             case LEADER_UNHEARD -> {
                 for (String other : cluster.apisBut(leader)) {
-                    cluster.deafen(other, leader);
+                    cluster.block(other, leader);
                 }
                 endure();
                 for (String other : cluster.apisBut(leader)) {
-                    cluster.undeafen(other, leader);
+                    cluster.unblock(other, leader);
                 }
             }
             case PACKETS_LOST -> {
-                cluster.loseSome(leader);
+                cluster.startPacketLoss(leader);
                 endure();
-                cluster.loseNone(leader);
+                cluster.stopPacketLoss(leader);
             }
             case CONNECTIONS_RESET -> {
                 for (String node : cluster.all()) {
@@ -119,13 +119,13 @@ class FaultyHistoriesTest {
         }
     }
 
-    private void killForAWhile(CutCluster cluster, String node) {
+    private void killForAWhile(PartitionedCluster cluster, String node) {
         cluster.kill(node);
         endure();
         cluster.start(node);
     }
 
-    private void stopForAWhile(CutCluster cluster, String node) throws IOException {
+    private void stopForAWhile(PartitionedCluster cluster, String node) throws IOException {
         cluster.suspend(node);
         endure();
         cluster.resume(node);

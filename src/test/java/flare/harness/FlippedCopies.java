@@ -60,9 +60,9 @@ final class FlippedCopies {
      * Returns the repaired copies, each with the time from quarantine to repair. Asserts that every quarantined file
      * under the directory is identical to a damaged copy and was quarantined only once.
      */
-    Map<Path, Duration> madeAnew(Path directory) throws IOException {
+    Map<Path, Duration> repaired(Path directory) throws IOException {
         Map<Path, Duration> madeAnew = new TreeMap<>();
-        for (Map.Entry<Path, Path> aside : DiskCensus.setAside(directory).entrySet()) {
+        for (Map.Entry<Path, Path> aside : DiskCensus.quarantined(directory).entrySet()) {
             Path file = aside.getValue();
             Flipped flipped = copies.get(file);
             if (flipped == null) {

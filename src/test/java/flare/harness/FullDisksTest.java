@@ -202,12 +202,12 @@ class FullDisksTest {
 
     private NavigableSet<String> listed(ServerProcess api) throws Exception {
         URI list = api.object("/object?list-type=2");
-        HttpResponse<String> answer =
+        HttpResponse<String> response =
                 http.send(HttpRequest.newBuilder(list).timeout(LIMIT).build(), HttpResponse.BodyHandlers.ofString());
-        assertThat(answer.statusCode()).isEqualTo(200);
-        assertThat(answer.body()).contains("<IsTruncated>false</IsTruncated>");
+        assertThat(response.statusCode()).isEqualTo(200);
+        assertThat(response.body()).contains("<IsTruncated>false</IsTruncated>");
         NavigableSet<String> keys = new TreeSet<>();
-        Matcher matcher = KEY.matcher(answer.body());
+        Matcher matcher = KEY.matcher(response.body());
         while (matcher.find()) {
             keys.add(matcher.group(1));
         }

@@ -91,7 +91,7 @@ class FullMetadataDiskTest {
                 }
             }
             topology.awaitLeader();
-            assertThat(KillStormTest.judgeAll(ledger, other)).isEmpty();
+            assertThat(KillStormTest.verifyAll(ledger, other)).isEmpty();
             assertThat(space(topology.api(1))).contains("flare.raft.reserve");
 
             long began = System.nanoTime();
@@ -100,7 +100,7 @@ class FullMetadataDiskTest {
             }
             await().atMost(LIMIT).until(() -> put(one, OBJECTS, 0) == 200 && put(other, OBJECTS + 2, 0) == 200);
             double seconds = (System.nanoTime() - began) / 1e9;
-            List<String> wrong = KillStormTest.judgeAll(ledger, one);
+            List<String> wrong = KillStormTest.verifyAll(ledger, one);
             Results.of("A8 full metadata disks")
                     .with("writes refused", refused)
                     .with("deletes done", deleted)

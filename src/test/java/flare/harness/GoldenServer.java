@@ -122,7 +122,7 @@ final class GoldenServer {
         put("/open/public", PUBLIC);
         order(admin, "/admin/users/anna", "{\"accessKey\": \"ANNA\", \"secretKey\": \"" + ANNAS_SECRET + "\"}");
         order(admin, "/admin/users/anna/policies/readonly", "");
-        assertWhole();
+        assertIntact();
     }
 
     /** Adds the features of levels 3 and 4: a lock, a quota, encryption and lifecycle rules. Small chunks are in packs. */
@@ -145,11 +145,11 @@ final class GoldenServer {
                         + "</ServerSideEncryptionConfiguration>");
         put("/open/encrypted", ONE_CHUNK);
         Admin.post(admin, "/admin/buckets/quota?bucket=object&max-objects=4");
-        assertLevel4Whole();
+        assertLevel4Intact();
     }
 
     /** Checks the data and settings of {@link #writeLevel4}. */
-    void assertLevel4Whole() throws Exception {
+    void assertLevel4Intact() throws Exception {
         HttpResponse<String> encrypted = answer(Optional.of(ANNA), "GET", "/open/encrypted", "");
         assertThat(encrypted.body()).isEqualTo(ONE_CHUNK);
         assertThat(encrypted.headers().firstValue("x-amz-server-side-encryption"))
@@ -172,7 +172,7 @@ final class GoldenServer {
     /**
      * Asserts that all data is intact and readable by the stored user, and anonymously where a bucket policy allows it.
      */
-    void assertWhole() throws Exception {
+    void assertIntact() throws Exception {
         assertThat(read("/object/inline")).isEqualTo(INLINE);
         assertThat(read("/object/one-chunk")).isEqualTo(ONE_CHUNK);
         assertThat(read("/object/chunks")).isEqualTo(CHUNKS);
@@ -203,11 +203,11 @@ final class GoldenServer {
     }
 
     private String send(Signer signer, String method, String target, String body) throws Exception {
-        HttpResponse<String> answer = answer(Optional.of(signer), method, target, body);
-        assertThat(answer.statusCode())
-                .as("%s %s: %s", method, target, answer.body())
+        HttpResponse<String> response = answer(Optional.of(signer), method, target, body);
+        assertThat(response.statusCode())
+                .as("%s %s: %s", method, target, response.body())
                 .isIn(200, 204);
-        return answer.body();
+        return response.body();
     }
 
     private HttpResponse<String> answer(Optional<Signer> signer, String method, String target, String body)
@@ -231,13 +231,13 @@ final class GoldenServer {
     }
 
     private void order(URI admin, String path, String json) throws Exception {
-        HttpResponse<String> answer = http.send(
+        HttpResponse<String> response = http.send(
                 HttpRequest.newBuilder(admin.resolve(path))
                         .header("Content-Type", "application/json")
                         .PUT(BodyPublishers.ofString(json))
                         .build(),
                 BodyHandlers.ofString());
-        assertThat(answer.statusCode()).as(answer.body()).isEqualTo(200);
+        assertThat(response.statusCode()).as(response.body()).isEqualTo(200);
     }
 
     private static Signer signer(String key, String secret) {

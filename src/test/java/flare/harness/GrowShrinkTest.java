@@ -56,13 +56,13 @@ class GrowShrinkTest {
             awaitBalanced(api);
             try (Writers writers = new Writers(ledger, SIZES);
                     Readers readers = new Readers(client, fixed);
-                    CopyCount count = new CopyCount(directory, 2)) {
+                    CopyCountMonitor count = new CopyCountMonitor(directory, 2)) {
                 writers.start(2, seed, client);
                 readers.start(2, seed);
                 long before = moved(api);
                 long copies = copies(api);
                 grow(api);
-                callOffAndGoOn(api, before);
+                cancelAndResume(api, before);
                 awaitBalanced(api);
                 double ofTheLeast = (moved(api) - before) / (copies * 2 / 6.0);
                 double farthest = farthestOffShare(api);
@@ -73,11 +73,11 @@ class GrowShrinkTest {
                 count.stop();
                 Results.of("E6 copies move and are called off")
                         .with("seed", seed)
-                        .with("looks at the disks", count.looks())
+                        .with("looks at the disks", count.scans())
                         .with("chunks short of a copy", count.lacking().size())
                         .record();
                 assertThat(count.lacking()).isEmpty();
-                assertThat(count.looks()).isGreaterThan(10);
+                assertThat(count.scans()).isGreaterThan(10);
                 Results.of("E5 nodes come and go")
                         .with("seed", seed)
                         .with("reads", readers.reads())
@@ -117,7 +117,7 @@ class GrowShrinkTest {
         }
     }
 
-    private static void callOffAndGoOn(ServerProcess api, long before) throws IOException {
+    private static void cancelAndResume(ServerProcess api, long before) throws IOException {
         await().atMost(LIMIT).until(() -> moved(api) > before + 10);
         Admin.post(api, "/admin/rebalance/cancel");
         // Let the moves in flight finish.
@@ -231,7 +231,7 @@ class GrowShrinkTest {
             }
         }
         for (String key : ledger.keys()) {
-            ledger.judge(key, client.get(key)).ifPresent(wrong::add);
+            ledger.verify(key, client.get(key)).ifPresent(wrong::add);
         }
         return wrong;
     }

@@ -91,17 +91,17 @@ class HealUnderLoadTest {
                         .with("failed reads", readers.failures().size())
                         .with("acknowledged", ledger.acknowledged())
                         .with("of unknown outcome", ledger.unknown())
-                        .with("reads before", told(healthy))
-                        .with("reads until LOST", told(waiting))
-                        .with("reads while healing", told(healing))
-                        .with("reads after", told(after))
+                        .with("reads before", describe(healthy))
+                        .with("reads until LOST", describe(waiting))
+                        .with("reads while healing", describe(healing))
+                        .with("reads after", describe(after))
                         .record();
                 assertThat(readers.failures()).as("seed %d", seed).isEmpty();
                 assertThat(ledger.unknown()).as("writes that failed").isZero();
                 assertThat(Duration.ofNanos(healed - lost)).isLessThanOrEqualTo(HEAL_LIMIT);
             }
             for (String key : ledger.keys()) {
-                assertThat(ledger.judge(key, client.get(key)))
+                assertThat(ledger.verify(key, client.get(key)))
                         .as("seed %d", seed)
                         .isEmpty();
             }
@@ -115,7 +115,7 @@ class HealUnderLoadTest {
         }
     }
 
-    private static String told(Reading reading) {
+    private static String describe(Reading reading) {
         return "%.0f MB/s p99 %.0f ms".formatted(reading.bytesPerSecond() / 1e6, reading.p99Millis());
     }
 }

@@ -64,11 +64,11 @@ class IdleConnectionsTest {
             for (int round = 1; round <= ROUNDS; round++) {
                 alone.add(activeFor(server, PHASE_MILLIS));
                 long begin = System.nanoTime();
-                try (Crowd crowd = idle(server)) {
+                try (ConnectionSwarm swarm = idle(server)) {
                     slowestCrowdMillis = Math.max(slowestCrowdMillis, (System.nanoTime() - begin) / 1_000_000);
                     assertThat(server.descriptors()).isGreaterThan(IDLE);
                     among.add(activeFor(server, PHASE_MILLIS));
-                    assertThat(ends(crowd)).as("connections ended").isEmpty();
+                    assertThat(ends(swarm)).as("connections ended").isEmpty();
                 }
                 await().atMost(SETTLE_LIMIT).until(() -> server.descriptors() <= descriptors + SPARE_DESCRIPTORS);
             }
@@ -118,18 +118,20 @@ class IdleConnectionsTest {
     }
 
     /** Opens connections that have each requested the object and received the response. */
-    private static Crowd idle(ServerProcess server) throws IOException {
-        Crowd crowd = new Crowd(
-                server.object("/"), IDLE, Crowd.Manner.idle("GET /object/idle HTTP/1.1\r\nHost: localhost\r\n\r\n"));
+    private static ConnectionSwarm idle(ServerProcess server) throws IOException {
+        ConnectionSwarm swarm = new ConnectionSwarm(
+                server.object("/"),
+                IDLE,
+                ConnectionSwarm.Behavior.idle("GET /object/idle HTTP/1.1\r\nHost: localhost\r\n\r\n"));
         await().atMost(Duration.ofSeconds(60))
-                .until(() -> crowd.members().stream()
+                .until(() -> swarm.connections().stream()
                         .allMatch(member -> member.status().equals("HTTP/1.1 200 OK")));
-        return crowd;
+        return swarm;
     }
 
-    private static Map<String, Integer> ends(Crowd crowd) {
+    private static Map<String, Integer> ends(ConnectionSwarm swarm) {
         Map<String, Integer> ends = new TreeMap<>();
-        for (Crowd.Member member : crowd.members()) {
+        for (ConnectionSwarm.Connection member : swarm.connections()) {
             String end = member.end();
             if (end != null) {
                 ends.merge(end, 1, Integer::sum);

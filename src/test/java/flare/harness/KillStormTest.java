@@ -81,7 +81,7 @@ class KillStormTest {
                     Sleep.millis(1_000);
                 }
             }
-            List<String> wrong = judgeAll(ledger, client);
+            List<String> wrong = verifyAll(ledger, client);
             Results.of("A1 kill storm")
                     .with("seed", seed)
                     .with("kills", KILLS)
@@ -97,12 +97,12 @@ class KillStormTest {
     }
 
     /** Checks all keys against the ledger and returns the violations. No writes may be in progress. */
-    static List<String> judgeAll(Ledger ledger, ObjectClient client) throws IOException {
+    static List<String> verifyAll(Ledger ledger, ObjectClient client) throws IOException {
         List<String> wrong = new ArrayList<>();
         Set<String> listed = new HashSet<>(client.list("", LIST_PAGE));
         for (String key : ledger.keys()) {
             Optional<byte[]> found = client.get(key);
-            ledger.judge(key, found).ifPresent(wrong::add);
+            ledger.verify(key, found).ifPresent(wrong::add);
             // Check again, because a write with an unknown outcome may have taken effect between the read and the
             // listing.
             if (found.isPresent() != listed.contains(key)

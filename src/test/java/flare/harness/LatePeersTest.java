@@ -68,10 +68,10 @@ class LatePeersTest {
     }
 
     private static String reason(ServerProcess api) throws IOException, InterruptedException {
-        HttpResponse<String> answer = HttpClient.newHttpClient()
+        HttpResponse<String> response = HttpClient.newHttpClient()
                 .send(HttpRequest.newBuilder(api.admin("/health/ready")).build(), BodyHandlers.ofString());
-        assertThat(answer.statusCode()).isEqualTo(503);
-        JsonNode reasons = new ObjectMapper().readTree(answer.body()).path("reasons");
+        assertThat(response.statusCode()).isEqualTo(503);
+        JsonNode reasons = new ObjectMapper().readTree(response.body()).path("reasons");
         return reasons.path(0).asText();
     }
 }

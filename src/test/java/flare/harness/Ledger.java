@@ -47,7 +47,7 @@ final class Ledger {
     }
 
     /** Returns a description of the violation if {@code found} is not a valid content for the key. */
-    Optional<String> judge(String key, Optional<byte[]> found) {
+    Optional<String> verify(String key, Optional<byte[]> found) {
         Entry entry = entries.get(key);
         if (entry == null) {
             return found.isPresent() ? Optional.of(key + " was never written") : Optional.empty();

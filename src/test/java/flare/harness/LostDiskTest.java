@@ -160,7 +160,7 @@ class LostDiskTest {
                 first.start().awaitReady();
 
                 long began = System.nanoTime();
-                topology.joinAnew(third, "api-4", second);
+                topology.rejoinAsNewPeer(third, "api-4", second);
                 double seconds = (System.nanoTime() - began) / 1e9;
                 assertThat(third.logTail()).contains("Installing the leader's snapshot");
                 assertThat(PeerChangeTest.voters(second)).hasSize(3).noneMatch(id -> id.equals("api-3"));
@@ -184,7 +184,7 @@ class LostDiskTest {
 
     private void assertNothingLost(ObjectClient client) throws IOException {
         for (String key : ledger.keys()) {
-            assertThat(ledger.judge(key, client.get(key))).as("seed %d", seed).isEmpty();
+            assertThat(ledger.verify(key, client.get(key))).as("seed %d", seed).isEmpty();
         }
     }
 

@@ -78,7 +78,7 @@ class LostNodeTest {
                     assertThat(done(api, "node-watch"))
                             .as("nodes that became LOST so far")
                             .isZero();
-                    tell("before it was LOST", stale, removal, readers);
+                    report("before it was LOST", stale, removal, readers);
                 }
 
                 node.kill();
@@ -100,7 +100,7 @@ class LostNodeTest {
                     writers.stop();
                     // The chunks must be deleted without a manual reclaim.
                     await().atMost(LIMIT).untilAsserted(() -> DiskCensus.assertExact(api, directory));
-                    tell("after it was LOST", stale, removal, readers);
+                    report("after it was LOST", stale, removal, readers);
                 }
             }
             assertAllAsWritten(client, ledger);
@@ -182,7 +182,7 @@ class LostNodeTest {
         return found.size();
     }
 
-    private void tell(String when, Set<String> stale, Removal removal, Readers readers) {
+    private void report(String when, Set<String> stale, Removal removal, Readers readers) {
         readers.stop();
         Results.of("B10 a node returns " + when)
                 .with("seed", seed)
@@ -208,7 +208,7 @@ class LostNodeTest {
                     .isEqualTo(one.getValue().map(body -> true));
         }
         for (String key : ledger.keys()) {
-            assertThat(ledger.judge(key, client.get(key))).as("seed %d", seed).isEmpty();
+            assertThat(ledger.verify(key, client.get(key))).as("seed %d", seed).isEmpty();
         }
         Results.of("B10 writes while a node is away")
                 .with("seed", seed)

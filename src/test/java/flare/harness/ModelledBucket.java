@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import flare.harness.BucketModel.Content;
 import flare.harness.BucketModel.Version;
 import flare.harness.BucketModel.Versioning;
-import flare.harness.S3Exchange.Answer;
+import flare.harness.S3Exchange.Response;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -93,19 +93,19 @@ final class ModelledBucket {
             }
             default -> {}
         }
-        Answer answer = server.send("PUT", target(key), content.bytes(), headers.toArray(String[]::new))
+        Response response = server.send("PUT", target(key), content.bytes(), headers.toArray(String[]::new))
                 .is(wanted);
         if (wanted == 200) {
-            assertThat(answer.header(ETAG)).isEqualTo('"' + content.etag() + '"');
-            model.add(key, new Version(newVersion(model, answer), Optional.of(content)));
+            assertThat(response.header(ETAG)).isEqualTo('"' + content.etag() + '"');
+            model.add(key, new Version(newVersion(model, response), Optional.of(content)));
         }
     }
 
     /** Returns the id of the version that a request created. Versions get unique ids only if versioning is enabled. */
-    static String newVersion(BucketModel model, Answer answer) {
-        String id = answer.header(VERSION);
+    static String newVersion(BucketModel model, Response response) {
+        String id = response.header(VERSION);
         assertThat(id.isEmpty() || id.equals(NULL_VERSION))
-                .as("%s", answer)
+                .as("%s", response)
                 .isEqualTo(model.versioning != Versioning.ENABLED);
         return id.isEmpty() ? NULL_VERSION : id;
     }
@@ -127,44 +127,46 @@ final class ModelledBucket {
         Optional<Content> content = version.isPresent() ? version.get().content() : model.newest(key);
         String target = target(key, version);
         if (content.isEmpty()) {
-            Answer answer = server.send("GET", target, NOTHING).is(version.isPresent() ? 405 : 404);
-            assertThat(answer.header(MARKER)).isEqualTo(model.versions(key).isEmpty() ? "" : "true");
+            Response response = server.send("GET", target, NOTHING).is(version.isPresent() ? 405 : 404);
+            assertThat(response.header(MARKER)).isEqualTo(model.versions(key).isEmpty() ? "" : "true");
             return;
         }
         byte[] bytes = content.get().bytes();
         if (bytes.length > 0 && random.nextInt(3) == 0) {
             int from = random.nextInt(bytes.length);
             int to = from + random.nextInt(bytes.length);
-            Answer answer = server.send("GET", target, NOTHING, "Range", "bytes=" + from + "-" + to)
+            Response response = server.send("GET", target, NOTHING, "Range", "bytes=" + from + "-" + to)
                     .is(206);
-            assertThat(answer.body()).isEqualTo(Arrays.copyOfRange(bytes, from, Math.min(to + 1, bytes.length)));
+            assertThat(response.body()).isEqualTo(Arrays.copyOfRange(bytes, from, Math.min(to + 1, bytes.length)));
             return;
         }
         check(target, version.map(Version::id), content.get(), random.nextInt(4) == 0);
     }
 
     private void check(String target, Optional<String> version, Content content, boolean headOnly) throws IOException {
-        Answer answer = server.send(headOnly ? "HEAD" : "GET", target, NOTHING).is(200);
-        assertThat(answer.header("content-length")).isEqualTo("" + content.bytes().length);
-        assertThat(answer.header(ETAG)).isEqualTo('"' + content.etag() + '"');
-        assertThat(answer.header(NOTE)).isEqualTo(content.note());
+        Response response =
+                server.send(headOnly ? "HEAD" : "GET", target, NOTHING).is(200);
+        assertThat(response.header("content-length")).isEqualTo("" + content.bytes().length);
+        assertThat(response.header(ETAG)).isEqualTo('"' + content.etag() + '"');
+        assertThat(response.header(NOTE)).isEqualTo(content.note());
         if (version.isPresent() && !version.get().equals(NULL_VERSION)) {
-            assertThat(answer.header(VERSION)).isEqualTo(version.get());
+            assertThat(response.header(VERSION)).isEqualTo(version.get());
         }
-        assertThat(headOnly || Arrays.equals(answer.body(), content.bytes()))
-                .as("bytes of %s", answer)
+        assertThat(headOnly || Arrays.equals(response.body(), content.bytes()))
+                .as("bytes of %s", response)
                 .isTrue();
     }
 
     private void delete(String key, SplittableRandom random) throws IOException {
         Optional<Version> version = someVersion(key, random);
-        Answer answer = server.send("DELETE", target(key, version), NOTHING).is(204);
+        Response response = server.send("DELETE", target(key, version), NOTHING).is(204);
         if (version.isPresent()) {
-            assertThat(answer.header(MARKER)).isEqualTo(version.get().content().isEmpty() ? "true" : "");
+            assertThat(response.header(MARKER))
+                    .isEqualTo(version.get().content().isEmpty() ? "true" : "");
             model.remove(key, version.get().id());
         } else {
-            assertThat(answer.header(MARKER)).isEqualTo(model.versioning == Versioning.OFF ? "" : "true");
-            deleted(key, newVersion(model, answer));
+            assertThat(response.header(MARKER)).isEqualTo(model.versioning == Versioning.OFF ? "" : "true");
+            deleted(key, newVersion(model, response));
         }
     }
 
@@ -185,14 +187,14 @@ final class ModelledBucket {
         keys.forEach(key -> document.append("<Object><Key>").append(key).append("</Key></Object>"));
         byte[] body = document.append("</Delete>").toString().getBytes(StandardCharsets.UTF_8);
         String md5 = Base64.getEncoder().encodeToString(Content.md5(body));
-        Answer answer =
+        Response response =
                 server.send("POST", path + "?delete", body, "Content-MD5", md5).is(200);
-        List<String> told = answer.texts("Deleted", "Key");
-        assertThat(told).containsExactlyInAnyOrderElementsOf(keys);
-        List<String> markers = answer.texts("Deleted", "DeleteMarkerVersionId");
+        List<String> reported = response.texts("Deleted", "Key");
+        assertThat(reported).containsExactlyInAnyOrderElementsOf(keys);
+        List<String> markers = response.texts("Deleted", "DeleteMarkerVersionId");
         assertThat(markers).hasSize(model.versioning == Versioning.OFF ? 0 : keys.size());
         for (int i = 0; i < keys.size(); i++) {
-            deleted(told.get(i), markers.isEmpty() ? NULL_VERSION : markers.get(i));
+            deleted(reported.get(i), markers.isEmpty() ? NULL_VERSION : markers.get(i));
         }
     }
 
@@ -207,15 +209,15 @@ final class ModelledBucket {
             headers.addAll(List.of("x-amz-metadata-directive", "REPLACE", NOTE, note));
         }
         boolean ontoItself = from.equals(to) && version.isEmpty() && !noted;
-        Answer answer = server.send("PUT", target(to), NOTHING, headers.toArray(String[]::new));
+        Response response = server.send("PUT", target(to), NOTHING, headers.toArray(String[]::new));
         if (ontoItself || source.isEmpty()) {
-            answer.is(ontoItself || version.isPresent() ? 400 : 404);
+            response.is(ontoItself || version.isPresent() ? 400 : 404);
             return;
         }
-        answer.is(200);
+        response.is(200);
         Content copied = noted ? source.get().noted(note) : source.get();
-        assertThat(answer.texts("CopyObjectResult", "ETag")).containsExactly('"' + copied.etag() + '"');
-        model.add(to, new Version(newVersion(model, answer), Optional.of(copied)));
+        assertThat(response.texts("CopyObjectResult", "ETag")).containsExactly('"' + copied.etag() + '"');
+        model.add(to, new Version(newVersion(model, response), Optional.of(copied)));
     }
 
     private void setVersioning(Versioning to, SplittableRandom random) throws IOException {
@@ -243,17 +245,17 @@ final class ModelledBucket {
         List<String> found = new ArrayList<>();
         Optional<String> token = Optional.of("");
         while (token.isPresent()) {
-            Answer answer = server.send("GET", query + token.get(), NOTHING).is(200);
-            List<String> listed = new ArrayList<>(answer.texts("Contents", "Key"));
-            listed.addAll(answer.texts("CommonPrefixes", "Prefix"));
+            Response response = server.send("GET", query + token.get(), NOTHING).is(200);
+            List<String> listed = new ArrayList<>(response.texts("Contents", "Key"));
+            listed.addAll(response.texts("CommonPrefixes", "Prefix"));
             listed.sort(BucketModel.LISTED);
             found.addAll(listed);
-            token = answer.texts("ListBucketResult", "NextContinuationToken").stream()
+            token = response.texts("ListBucketResult", "NextContinuationToken").stream()
                     .findFirst()
                     .map(next -> "&continuation-token=" + S3Exchange.coded(next));
             assertThat(listed.size()).isLessThanOrEqualTo(page);
             assertThat(token.isEmpty() || listed.size() == page)
-                    .as("%s is not a complete page", answer)
+                    .as("%s is not a complete page", response)
                     .isTrue();
         }
         assertThat(found).as("%s", query).isEqualTo(model.listed(prefix, delimiter, after));
@@ -263,14 +265,14 @@ final class ModelledBucket {
         List<String> found = new ArrayList<>();
         String next = "";
         do {
-            Answer answer = server.send("GET", path + "?versions&max-keys=" + page + next, NOTHING)
+            Response response = server.send("GET", path + "?versions&max-keys=" + page + next, NOTHING)
                     .is(200);
-            found.addAll(answer.versions());
-            List<String> key = answer.texts("ListVersionsResult", "NextKeyMarker");
+            found.addAll(response.versions());
+            List<String> key = response.texts("ListVersionsResult", "NextKeyMarker");
             next = key.isEmpty()
                     ? ""
                     : "&key-marker=" + S3Exchange.coded(key.get(0))
-                            + answer.texts("ListVersionsResult", "NextVersionIdMarker").stream()
+                            + response.texts("ListVersionsResult", "NextVersionIdMarker").stream()
                                     .map(id -> "&version-id-marker=" + id)
                                     .findFirst()
                                     .orElse("");

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import flare.harness.BucketModel.Content;
 import flare.harness.BucketModel.Version;
-import flare.harness.S3Exchange.Answer;
+import flare.harness.S3Exchange.Response;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -71,18 +71,18 @@ final class ModelledUploads {
     private void begin(SplittableRandom random) throws IOException {
         String key = ModelledBucket.someKey(random);
         String note = "u" + random.nextInt(100);
-        Answer answer = server.send(
+        Response response = server.send(
                         "POST", path + "/" + S3Exchange.coded(key) + "?uploads", NOTHING, "x-amz-meta-note", note)
                 .is(200);
-        String id = answer.texts("InitiateMultipartUploadResult", "UploadId").get(0);
+        String id = response.texts("InitiateMultipartUploadResult", "UploadId").get(0);
         open.add(new Upload(key, id, note, new TreeMap<>()));
     }
 
     private void put(Upload upload, SplittableRandom random) throws IOException {
         int number = 1 + random.nextInt(MAX_PARTS);
         byte[] bytes = ModelledBucket.someBytes(random);
-        Answer answer = server.send("PUT", target(upload, number), bytes).is(200);
-        assertThat(answer.header("etag")).isEqualTo(etag(bytes));
+        Response response = server.send("PUT", target(upload, number), bytes).is(200);
+        assertThat(response.header("etag")).isEqualTo(etag(bytes));
         upload.parts.put(number, new Part(bytes, etag(bytes)));
     }
 
@@ -104,15 +104,15 @@ final class ModelledUploads {
             headers.addAll(List.of("x-amz-copy-source-range", "bytes=" + begin + "-" + end));
             bytes = Arrays.copyOfRange(bytes, begin, end + 1);
         }
-        Answer answer = server.send("PUT", target(upload, number), NOTHING, headers.toArray(String[]::new))
+        Response response = server.send("PUT", target(upload, number), NOTHING, headers.toArray(String[]::new))
                 .is(bytes.length == 0 ? 400 : 200);
         if (bytes.length > 0) {
-            upload.parts.put(number, copied(answer, bytes));
+            upload.parts.put(number, copied(response, bytes));
         }
     }
 
-    private static Part copied(Answer answer, byte[] bytes) {
-        return new Part(bytes, answer.texts("CopyPartResult", "ETag").get(0));
+    private static Part copied(Response response, byte[] bytes) {
+        return new Part(bytes, response.texts("CopyPartResult", "ETag").get(0));
     }
 
     /** Completes the upload with some of its parts. A part that has been replaced must be rejected. */
@@ -130,22 +130,22 @@ final class ModelledUploads {
             }
         }
         byte[] body = document.append("</CompleteMultipartUpload>").toString().getBytes(StandardCharsets.UTF_8);
-        Answer answer = server.send("POST", target(upload), body);
+        Response response = server.send("POST", target(upload), body);
         boolean tooSmall = parts.stream().limit(Math.max(0, parts.size() - 1)).anyMatch(part -> part.bytes.length == 0);
         if (wrong || tooSmall || parts.isEmpty()) {
-            answer.is(400);
+            response.is(400);
             return;
         }
-        answer.is(200);
+        response.is(200);
         String etag =
-                answer.texts("CompleteMultipartUploadResult", "ETag").get(0).replace("\"", "");
+                response.texts("CompleteMultipartUploadResult", "ETag").get(0).replace("\"", "");
         Content content = Content.ofParts(parts.stream().map(Part::bytes).toList(), upload.note);
         if (parts.stream().allMatch(part -> part.etag.equals(etag(part.bytes)))) {
             assertThat(etag).isEqualTo(content.etag());
         } else {
             content = new Content(content.bytes(), etag, content.note());
         }
-        model.add(upload.key, new Version(ModelledBucket.newVersion(model, answer), Optional.of(content)));
+        model.add(upload.key, new Version(ModelledBucket.newVersion(model, response), Optional.of(content)));
         open.remove(upload);
     }
 
@@ -158,10 +158,10 @@ final class ModelledUploads {
                 .containsExactlyInAnyOrderElementsOf(
                         open.stream().map(Upload::id).toList());
         for (Upload upload : open) {
-            Answer answer = server.send("GET", target(upload), NOTHING).is(200);
-            assertThat(answer.texts("Part", "ETag"))
+            Response response = server.send("GET", target(upload), NOTHING).is(200);
+            assertThat(response.texts("Part", "ETag"))
                     .isEqualTo(upload.parts.values().stream().map(Part::etag).toList());
-            assertThat(answer.texts("Part", "PartNumber"))
+            assertThat(response.texts("Part", "PartNumber"))
                     .isEqualTo(
                             upload.parts.keySet().stream().map(String::valueOf).toList());
         }

@@ -24,9 +24,9 @@ final class MultipartClient {
      * @param code the error code, which may also come from the body of a 200 response, or empty on success
      * @param etag the ETag of the new part or object, or empty if there is none
      */
-    record Answer(int status, String code, String etag) {
+    record Response(int status, String code, String etag) {
 
-        private static Answer of(HttpResponse<String> response) throws IOException {
+        private static Response of(HttpResponse<String> response) throws IOException {
             if (response.statusCode() / 100 == 5) {
                 throw new IOException("status " + response.statusCode() + ": " + response.body());
             }
@@ -34,7 +34,7 @@ final class MultipartClient {
                     .firstValue("etag")
                     .map(value -> value.replace("\"", ""))
                     .orElseGet(() -> first(ETAG, response.body()));
-            return new Answer(response.statusCode(), first(CODE, response.body()), etag);
+            return new Response(response.statusCode(), first(CODE, response.body()), etag);
         }
 
         boolean isDone() {
@@ -60,14 +60,14 @@ final class MultipartClient {
         return first(UPLOAD, response.body());
     }
 
-    Answer put(String key, String upload, int number, byte[] body) throws IOException {
-        return Answer.of(client.send("PUT", part(key, upload, number), body));
+    Response put(String key, String upload, int number, byte[] body) throws IOException {
+        return Response.of(client.send("PUT", part(key, upload, number), body));
     }
 
     /** Copies a range of another object into a part. */
-    Answer copy(String key, String upload, int number, String source, int from, int length) throws IOException {
+    Response copy(String key, String upload, int number, String source, int from, int length) throws IOException {
         String range = "bytes=" + from + "-" + (from + length - 1);
-        return Answer.of(client.send(
+        return Response.of(client.send(
                 "PUT",
                 part(key, upload, number),
                 NOTHING,
@@ -77,7 +77,7 @@ final class MultipartClient {
                 range));
     }
 
-    Answer complete(String key, String upload, List<Part> parts) throws IOException {
+    Response complete(String key, String upload, List<Part> parts) throws IOException {
         StringBuilder document = new StringBuilder("<CompleteMultipartUpload>");
         for (Part part : parts) {
             document.append("<Part><PartNumber>")
@@ -87,14 +87,14 @@ final class MultipartClient {
                     .append("\"</ETag></Part>");
         }
         document.append("</CompleteMultipartUpload>");
-        return Answer.of(client.send(
+        return Response.of(client.send(
                 "POST",
                 "/object/" + key + "?uploadId=" + upload,
                 document.toString().getBytes(StandardCharsets.UTF_8)));
     }
 
-    Answer abort(String key, String upload) throws IOException {
-        return Answer.of(client.send("DELETE", "/object/" + key + "?uploadId=" + upload, NOTHING));
+    Response abort(String key, String upload) throws IOException {
+        return Response.of(client.send("DELETE", "/object/" + key + "?uploadId=" + upload, NOTHING));
     }
 
     private static String part(String key, String upload, int number) {

@@ -2,8 +2,8 @@ package flare.harness;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import flare.harness.MultipartClient.Answer;
 import flare.harness.MultipartClient.Part;
+import flare.harness.MultipartClient.Response;
 import flare.testing.Results;
 import flare.testing.Seed;
 import java.io.ByteArrayOutputStream;
@@ -142,7 +142,7 @@ class MultipartRaceTest {
                         int from = random.nextInt(source.length - length);
                         bodies[part] = Arrays.copyOfRange(source, from, from + length);
                         // Most parts are copied, because a copied part needs no fsync on a data disk.
-                        Answer made = random.nextInt(10) == 0
+                        Response made = random.nextInt(10) == 0
                                 ? uploads.put("joined", upload, part + 1, bodies[part])
                                 : uploads.copy("joined", upload, part + 1, "source", from, length);
                         assertThat(made.isDone())
@@ -157,9 +157,9 @@ class MultipartRaceTest {
                 one.get();
             }
             long there = System.nanoTime();
-            Callable<Answer> complete = () -> uploads.complete("joined", upload, List.of(parts));
-            List<Future<Answer>> both = List.of(threads.submit(complete), threads.submit(complete));
-            Answer one = both.get(0).get();
+            Callable<Response> complete = () -> uploads.complete("joined", upload, List.of(parts));
+            List<Future<Response>> both = List.of(threads.submit(complete), threads.submit(complete));
+            Response one = both.get(0).get();
             assertThat(one.isDone()).as("%s", one).isTrue();
             assertThat(both.get(1).get()).isEqualTo(one);
             long joined = System.nanoTime();
@@ -253,9 +253,9 @@ class MultipartRaceTest {
         private void otherPart() throws Exception {
             int number = 1 + random.nextInt(PARTS);
             byte[] other = newBody();
-            Future<Answer> putting = soon(() -> put(number, other));
-            Answer completed = soon(() -> complete(parts)).get();
-            Answer put = putting.get();
+            Future<Response> putting = soon(() -> put(number, other));
+            Response completed = soon(() -> complete(parts)).get();
+            Response put = putting.get();
             assertThat(completed.isDone() ^ put.isDone())
                     .as("%s and %s", completed, put)
                     .isTrue();
@@ -270,16 +270,16 @@ class MultipartRaceTest {
 
         private void samePart() throws Exception {
             int number = 1 + random.nextInt(PARTS);
-            Future<Answer> putting = soon(() -> put(number, bodies.get(number - 1)));
+            Future<Response> putting = soon(() -> put(number, bodies.get(number - 1)));
             assertDone(soon(() -> complete(parts)).get());
             putting.get();
             assertObject(Optional.of(bodies));
         }
 
         private void abort() throws Exception {
-            Future<Settled<Answer>> aborting = soon(() -> settled(() -> uploads.abort(key, upload)));
-            Answer completed = soon(() -> complete(parts)).get();
-            Settled<Answer> aborted = aborting.get();
+            Future<Settled<Response>> aborting = soon(() -> settled(() -> uploads.abort(key, upload)));
+            Response completed = soon(() -> complete(parts)).get();
+            Settled<Response> aborted = aborting.get();
             boolean gone = aborted.answer().isDone() || (aborted.again() && !completed.isDone());
             assertThat(completed.isDone() ^ gone)
                     .as("%s and %s", completed, aborted)
@@ -288,8 +288,8 @@ class MultipartRaceTest {
         }
 
         private void sameComplete() throws Exception {
-            Future<Answer> completing = soon(() -> complete(parts));
-            Answer one = soon(() -> complete(parts)).get();
+            Future<Response> completing = soon(() -> complete(parts));
+            Response one = soon(() -> complete(parts)).get();
             assertDone(one);
             assertThat(completing.get()).isEqualTo(one);
             assertObject(Optional.of(bodies));
@@ -297,18 +297,18 @@ class MultipartRaceTest {
 
         private void otherComplete() throws Exception {
             List<Part> fewer = parts.subList(0, PARTS - 1);
-            Future<Answer> completing = soon(() -> complete(fewer));
-            Answer all = soon(() -> complete(parts)).get();
-            Answer some = completing.get();
+            Future<Response> completing = soon(() -> complete(fewer));
+            Response all = soon(() -> complete(parts)).get();
+            Response some = completing.get();
             assertThat(all.isDone() ^ some.isDone()).as("%s and %s", all, some).isTrue();
             assertObject(Optional.of(all.isDone() ? bodies : bodies.subList(0, fewer.size())));
         }
 
-        private Answer put(int number, byte[] body) throws Exception {
+        private Response put(int number, byte[] body) throws Exception {
             return settled(() -> uploads.put(key, upload, number, body)).answer();
         }
 
-        private Answer complete(List<Part> named) throws Exception {
+        private Response complete(List<Part> named) throws Exception {
             return settled(() -> uploads.complete(key, upload, named)).answer();
         }
 
@@ -316,8 +316,8 @@ class MultipartRaceTest {
             return new Body(random.nextLong(), random.nextInt(MIN_PART_BYTES, MAX_PART_BYTES)).bytes();
         }
 
-        private static void assertDone(Answer answer) {
-            assertThat(answer.isDone()).as("%s", answer).isTrue();
+        private static void assertDone(Response response) {
+            assertThat(response.isDone()).as("%s", response).isTrue();
         }
 
         private void assertObject(Optional<List<byte[]>> expected) throws Exception {

@@ -123,15 +123,15 @@ final class NewerBuild {
 
     private static void compile(List<Path> sources, Path classes, String classPath) throws IOException {
         JavaCompiler compiler = ToolProvider.getSystemJavaCompiler();
-        StringWriter told = new StringWriter();
+        StringWriter reported = new StringWriter();
         try (StandardJavaFileManager files = compiler.getStandardFileManager(null, null, null)) {
             List<String> options =
                     List.of("-proc:none", "-nowarn", "-parameters", "-d", classes.toString(), "-cp", classPath);
             boolean compiled = compiler.getTask(
-                            told, files, null, options, null, files.getJavaFileObjectsFromPaths(sources))
+                            reported, files, null, options, null, files.getJavaFileObjectsFromPaths(sources))
                     .call();
             if (!compiled) {
-                throw new AssertionError("the newer build does not compile:\n" + told);
+                throw new AssertionError("the newer build does not compile:\n" + reported);
             }
         }
     }

@@ -94,7 +94,8 @@ class NodesTlsTest {
         assertThat(TlsFiles.answer(TlsFiles.trusting("nodes-ca.crt"), port, "h2", HTTP_2))
                 .isEmpty();
         // Expect either no data or a TLS alert.
-        assertThat(plain(port, HTTP_2)).matches(answer -> answer.isEmpty() || answer.charAt(0) == 0x15, "no data");
+        assertThat(plain(port, HTTP_2))
+                .matches(response -> response.isEmpty() || response.charAt(0) == 0x15, "no data");
     }
 
     private static SSLContext own() throws Exception {

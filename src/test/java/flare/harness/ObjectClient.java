@@ -49,11 +49,11 @@ final class ObjectClient {
 
     /** Returns the object's bytes, or empty for 404. Throws {@link IOException} for any other result. */
     Optional<byte[]> get(String key) throws IOException {
-        HttpResponse<byte[]> answer = send(request(key).GET(), BodyHandlers.ofByteArray());
-        return switch (answer.statusCode()) {
-            case 200 -> Optional.of(answer.body());
+        HttpResponse<byte[]> response = send(request(key).GET(), BodyHandlers.ofByteArray());
+        return switch (response.statusCode()) {
+            case 200 -> Optional.of(response.body());
             case 404 -> Optional.empty();
-            default -> throw new IOException("GET " + key + ": status " + answer.statusCode());
+            default -> throw new IOException("GET " + key + ": status " + response.statusCode());
         };
     }
 
@@ -73,15 +73,15 @@ final class ObjectClient {
         String query = "?list-type=2&prefix=" + prefix.replace("/", "%2F") + "&max-keys=" + page;
         String token = "";
         do {
-            HttpResponse<String> answer = send(at("/object" + query + token).GET(), BodyHandlers.ofString());
-            if (answer.statusCode() != 200) {
-                throw new IOException("list of " + prefix + ": status " + answer.statusCode());
+            HttpResponse<String> response = send(at("/object" + query + token).GET(), BodyHandlers.ofString());
+            if (response.statusCode() != 200) {
+                throw new IOException("list of " + prefix + ": status " + response.statusCode());
             }
-            Matcher key = KEY.matcher(answer.body());
+            Matcher key = KEY.matcher(response.body());
             while (key.find()) {
                 keys.add(key.group(1));
             }
-            Matcher next = TOKEN.matcher(answer.body());
+            Matcher next = TOKEN.matcher(response.body());
             token = next.find()
                     ? "&continuation-token=" + next.group(1).replace("+", "%2B").replace("=", "%3D")
                     : "";

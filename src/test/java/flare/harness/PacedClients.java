@@ -102,7 +102,7 @@ final class PacedClients extends Load {
         long due = System.nanoTime() + periodNanos * number / clients;
         int turn = number;
         while (!isStopped()) {
-            try (KeptConnection connection = new KeptConnection(server)) {
+            try (KeepAliveConnection connection = new KeepAliveConnection(server)) {
                 while (!isStopped()) {
                     long wait = due - System.nanoTime();
                     if (wait > 0) {
@@ -110,8 +110,8 @@ final class PacedClients extends Load {
                     }
                     boolean write = turn++ % REQUESTS_A_WRITE == 0;
                     int status = write
-                            ? connection.ask("PUT", "/object/" + key + "-" + number, written)
-                            : connection.ask("GET", "/object/" + key, new byte[0]);
+                            ? connection.send("PUT", "/object/" + key + "-" + number, written)
+                            : connection.send("GET", "/object/" + key, new byte[0]);
                     (write ? writes : reads).add(status, due);
                     due += periodNanos;
                 }

@@ -36,13 +36,13 @@ class PartitionTest {
 
     @BeforeEach
     void needsRoot() {
-        assumeThat(CutCluster.isAllowed()).isTrue();
+        assumeThat(PartitionedCluster.isAllowed()).isTrue();
     }
 
     /** The isolated leader must respond only with 503, and the other peers must elect a new leader. */
     @Test
     void isolatedLeaderRejectsRequestsAndOthersContinue() throws Exception {
-        try (CutCluster cluster = new CutCluster(directory, 3, 3, 2)) {
+        try (PartitionedCluster cluster = new PartitionedCluster(directory, 3, 3, 2)) {
             RegisterLoad load = new RegisterLoad(cluster.objects(), CLIENTS, SEED);
             long resumed;
             int refused = 0;
@@ -74,10 +74,10 @@ class PartitionTest {
                 writers.stop();
                 done = writers.outcomes().doneAwayFrom(List.of(begin), RESUME_LIMIT);
                 for (String other : others) {
-                    cluster.mend(old, other);
+                    cluster.heal(old, other);
                 }
-                cluster.awaitWhole();
-                assertThat(KillStormTest.judgeAll(ledger, cluster.client(others.get(0))))
+                cluster.awaitHealthy();
+                assertThat(KillStormTest.verifyAll(ledger, cluster.client(others.get(0))))
                         .as("seed %d", SEED)
                         .isEmpty();
             }
@@ -98,7 +98,7 @@ class PartitionTest {
     /** One peer out of three must reject requests without hanging, and recover soon after the others return. */
     @Test
     void rejectsEveryRequestWithoutMajority() throws Exception {
-        try (CutCluster cluster = new CutCluster(directory, 3, 1, 1)) {
+        try (PartitionedCluster cluster = new PartitionedCluster(directory, 3, 1, 1)) {
             String left = cluster.awaitLeader(cluster.apis());
             assertThat(cluster.client(left).put("key", new byte[] {1})).isEqualTo(200);
             List<String> others = cluster.apisBut(left);
@@ -113,7 +113,7 @@ class PartitionTest {
             }
             others.forEach(cluster::start);
             long begin = System.nanoTime();
-            cluster.awaitWhole();
+            cluster.awaitHealthy();
             long recovered = (System.nanoTime() - begin) / 1_000_000;
             Results.of("C3 majority lost")
                     .with("refused within (ms)", worst)
@@ -134,7 +134,7 @@ class PartitionTest {
         List<Long> recovered = new ArrayList<>();
         long elections;
         long seconds;
-        try (CutCluster cluster = new CutCluster(directory, 3, 3, 2)) {
+        try (PartitionedCluster cluster = new PartitionedCluster(directory, 3, 3, 2)) {
             RegisterLoad load = new RegisterLoad(cluster.objects(), CLIENTS, SEED);
             try (load) {
                 String leader = cluster.awaitLeader(cluster.apis());
@@ -174,7 +174,7 @@ class PartitionTest {
     /** Writes must avoid unreachable data nodes, and be rejected without data loss if no data node is reachable. */
     @Test
     void apiNodeCutFromDataNodesWritesElsewhereOrRejects() throws Exception {
-        try (CutCluster cluster = new CutCluster(directory, 1, 4, 2)) {
+        try (PartitionedCluster cluster = new PartitionedCluster(directory, 1, 4, 2)) {
             ObjectClient client = cluster.client("api-1");
             byte[] body = new Body(7, 3_000_000).bytes();
             assertThat(client.put("before", body)).isEqualTo(200);
@@ -192,7 +192,7 @@ class PartitionTest {
             long refused = (System.nanoTime() - begin) / 1_000_000;
             assertThat(answers(cluster, "api-1", "before")).isFalse();
             for (int data = 1; data <= 4; data++) {
-                cluster.mend("api-1", "data-" + data);
+                cluster.heal("api-1", "data-" + data);
             }
             await().atMost(Duration.ofSeconds(30))
                     .ignoreExceptionsInstanceOf(IOException.class)
@@ -210,21 +210,21 @@ class PartitionTest {
     }
 
     /** Applies the partition, removes it, and returns the milliseconds until every node works again. */
-    private static long cutFor(CutCluster cluster, List<String[]> deaf, Random random) throws IOException {
+    private static long cutFor(PartitionedCluster cluster, List<String[]> deaf, Random random) throws IOException {
         List<String[]> order = new ArrayList<>(deaf);
         Collections.shuffle(order, random);
         for (String[] pair : order) {
-            cluster.deafen(pair[0], pair[1]);
+            cluster.block(pair[0], pair[1]);
             Sleep.millis(random.nextInt(1_500));
         }
         Sleep.millis(3_000);
         Collections.shuffle(order, random);
         for (String[] pair : order) {
-            cluster.undeafen(pair[0], pair[1]);
+            cluster.unblock(pair[0], pair[1]);
             Sleep.millis(random.nextInt(1_500));
         }
         long begin = System.nanoTime();
-        cluster.awaitWhole();
+        cluster.awaitHealthy();
         return (System.nanoTime() - begin) / 1_000_000;
     }
 
@@ -240,12 +240,12 @@ class PartitionTest {
         return pairs;
     }
 
-    private static long term(CutCluster cluster, String api) throws IOException {
+    private static long term(PartitionedCluster cluster, String api) throws IOException {
         return cluster.status(api).path("raft").path("term").asLong();
     }
 
     /** Returns true if the node serves the read. A 404 counts as a response, although it would be a wrong one. */
-    private static boolean answers(CutCluster cluster, String api, String key) {
+    private static boolean answers(PartitionedCluster cluster, String api, String key) {
         try {
             var unused = cluster.client(api).get(key);
             return true;
@@ -258,7 +258,7 @@ class PartitionTest {
      * Returns the milliseconds until a new write to one of the nodes succeeds. Sends four requests per second, because
      * a request that was forwarded to the old leader blocks until it times out.
      */
-    private static long awaitWrite(CutCluster cluster, List<String> apis, long begin) {
+    private static long awaitWrite(PartitionedCluster cluster, List<String> apis, long begin) {
         AtomicLong first = new AtomicLong(Long.MAX_VALUE);
         for (int attempt = 0; attempt < 120 && first.get() == Long.MAX_VALUE; attempt++) {
             ObjectClient client = cluster.client(apis.get(attempt % apis.size()));

@@ -127,7 +127,7 @@ class PeerChangeTest {
         ObjectClient client = new ObjectClient(() -> api.object("/"));
         List<String> wrong = new ArrayList<>();
         for (String key : ledger.keys()) {
-            ledger.judge(key, client.get(key)).ifPresent(wrong::add);
+            ledger.verify(key, client.get(key)).ifPresent(wrong::add);
         }
         return wrong;
     }

@@ -82,7 +82,7 @@ class PowerLossTest {
             ObjectClient client = new ObjectClient(() -> server.object("/"));
             for (int cycle = 0; cycle < cycles; cycle++) {
                 server.start().awaitReady();
-                wrong.addAll(KillStormTest.judgeAll(written, client));
+                wrong.addAll(KillStormTest.verifyAll(written, client));
                 try (Writers writers = new Writers(written, Writers.sizesAround(CHUNK_BYTES))) {
                     writers.start(WRITERS, seed + cycle, client);
                     Sleep.millis(WRITING_MILLIS);
@@ -92,7 +92,7 @@ class PowerLossTest {
                 images.forEach(LoopImage::mountAgain);
             }
             server.start().awaitReady();
-            wrong.addAll(KillStormTest.judgeAll(written, client));
+            wrong.addAll(KillStormTest.verifyAll(written, client));
             assertThat(server.stop()).isZero();
         }
         return wrong;
@@ -111,7 +111,7 @@ class PowerLossTest {
             }
             images.get(0).mountAgain();
             server.start().awaitReady();
-            assertThat(KillStormTest.judgeAll(ledger, client)).isEmpty();
+            assertThat(KillStormTest.verifyAll(ledger, client)).isEmpty();
         }
     }
 
@@ -127,7 +127,7 @@ class PowerLossTest {
                 int before = ledger.acknowledged();
                 await().atMost(Duration.ofSeconds(30)).until(() -> ledger.acknowledged() > before + 200);
             }
-            assertThat(KillStormTest.judgeAll(ledger, client)).isEmpty();
+            assertThat(KillStormTest.verifyAll(ledger, client)).isEmpty();
             await().atMost(Duration.ofSeconds(10))
                     .untilAsserted(() -> assertThat(Admin.status(server).path("nodes"))
                             .filteredOn(node -> !node.path("usable").asBoolean())

@@ -52,7 +52,7 @@ final class PoweredDisks implements AutoCloseable {
     }
 
     /** Restores the power and starts the nodes, without waiting for them to become ready. */
-    void giveBack(List<ServerProcess> nodes) {
+    void restorePower(List<ServerProcess> nodes) {
         for (ServerProcess node : nodes) {
             image(node).mountAgain();
             node.start();

@@ -53,7 +53,7 @@ class QuotaTest {
                             .statusCode())
                     .isEqualTo(200);
 
-            assertThat(answerToAHead(objects, 99_000_000)).startsWith("HTTP/1.1 403");
+            assertThat(responseToHeadersOnly(objects, 99_000_000)).startsWith("HTTP/1.1 403");
 
             URI wrong = admin.resolve("/admin/buckets/quota?bucket=object&max-bytes=0");
             assertThat(send("POST", wrong, "").statusCode()).isEqualTo(400);
@@ -63,7 +63,7 @@ class QuotaTest {
     }
 
     /** Sends only the request headers. A client must not have to send gigabytes to learn that they exceed the quota. */
-    private static String answerToAHead(URI objects, long length) throws IOException {
+    private static String responseToHeadersOnly(URI objects, long length) throws IOException {
         try (Socket socket = new Socket(objects.getHost(), objects.getPort())) {
             socket.setSoTimeout(20_000);
             String head = "PUT /object/large HTTP/1.1\r\nHost: localhost\r\nContent-Length: " + length + "\r\n\r\n";

@@ -36,16 +36,16 @@ final class RawPut implements AutoCloseable {
     /** Sends the rest of the body and returns the response status. */
     int finish() throws IOException {
         sendUpTo(body.length);
-        return answer();
+        return readStatus();
     }
 
     /** Reads the response status. */
-    int answer() throws IOException {
-        String answer = new String(socket.getInputStream().readAllBytes(), StandardCharsets.ISO_8859_1);
-        if (!answer.startsWith("HTTP/1.1 ")) {
-            throw new IOException("no answer but '" + answer + "'");
+    int readStatus() throws IOException {
+        String response = new String(socket.getInputStream().readAllBytes(), StandardCharsets.ISO_8859_1);
+        if (!response.startsWith("HTTP/1.1 ")) {
+            throw new IOException("no answer but '" + response + "'");
         }
-        return Integer.parseInt(answer.substring(9, 12));
+        return Integer.parseInt(response.substring(9, 12));
     }
 
     @Override

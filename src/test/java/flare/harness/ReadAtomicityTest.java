@@ -122,14 +122,14 @@ class ReadAtomicityTest {
     }
 
     private void write(URI object, byte[] body) throws IOException, InterruptedException {
-        HttpResponse<Void> answer = http.send(
+        HttpResponse<Void> response = http.send(
                 HttpRequest.newBuilder(object)
                         .timeout(Duration.ofSeconds(30))
                         .PUT(BodyPublishers.ofByteArray(body))
                         .build(),
                 BodyHandlers.discarding());
-        assertThat(answer.statusCode()).isEqualTo(200);
-        bodies.put(etag(answer), body);
+        assertThat(response.statusCode()).isEqualTo(200);
+        bodies.put(etag(response), body);
         changes.incrementAndGet();
     }
 
@@ -137,15 +137,15 @@ class ReadAtomicityTest {
         while (begun.getAndIncrement() < READS) {
             mayRead.acquireUninterruptibly();
             try {
-                HttpResponse<byte[]> answer = http.send(
+                HttpResponse<byte[]> response = http.send(
                         HttpRequest.newBuilder(object)
                                 .timeout(Duration.ofSeconds(30))
                                 .build(),
                         BodyHandlers.ofByteArray());
-                byte[] expected = bodies.get(etag(answer));
-                if (answer.statusCode() != 200 || !Arrays.equals(answer.body(), expected)) {
-                    wrong.add("status " + answer.statusCode() + ", " + answer.body().length + " bytes under ETag "
-                            + etag(answer));
+                byte[] expected = bodies.get(etag(response));
+                if (response.statusCode() != 200 || !Arrays.equals(response.body(), expected)) {
+                    wrong.add("status " + response.statusCode() + ", " + response.body().length + " bytes under ETag "
+                            + etag(response));
                 }
             } catch (IOException | InterruptedException e) {
                 wrong.add(e.toString());
@@ -153,7 +153,7 @@ class ReadAtomicityTest {
         }
     }
 
-    private static String etag(HttpResponse<?> answer) {
-        return answer.headers().firstValue("ETag").orElse("none");
+    private static String etag(HttpResponse<?> response) {
+        return response.headers().firstValue("ETag").orElse("none");
     }
 }

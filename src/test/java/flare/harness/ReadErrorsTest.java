@@ -69,7 +69,7 @@ class ReadErrorsTest {
                                     .path("reason")
                                     .asText()
                                     .contains("disk failed"));
-                    long told = System.nanoTime();
+                    long reported = System.nanoTime();
                     await().atMost(DRAIN_AFTER.plus(TELL_LIMIT))
                             .pollInterval(Duration.ofMillis(50))
                             .until(() -> Admin.nodeOf(api, node)
@@ -86,7 +86,7 @@ class ReadErrorsTest {
                     assertThat(strace.isAttached()).isTrue();
                     Results.of("A7 read errors")
                             .with("seed", seed)
-                            .with("reported as failed after (s)", (told - began) / 1e9)
+                            .with("reported as failed after (s)", (reported - began) / 1e9)
                             .with("drained after (s)", (drained - began) / 1e9)
                             .with("copies", copies)
                             .with("given up by then", copies - left)

@@ -33,11 +33,11 @@ final class RegisterChecker {
         int id = 0;
         for (RegisterOperation operation : history) {
             Event call = new Event(operation, true);
-            Event answer = new Event(operation, false);
+            Event response = new Event(operation, false);
             call.id = id++;
-            call.answer = answer;
+            call.answer = response;
             events.add(call);
-            events.add(answer);
+            events.add(response);
             if (operation.isOutcomeKnown()) {
                 answersLeft++;
             }

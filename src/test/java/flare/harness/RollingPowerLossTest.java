@@ -87,7 +87,7 @@ class RollingPowerLossTest {
                     losePower(topology, disks, several);
                 }
             }
-            List<String> wrong = KillStormTest.judgeAll(ledger, client);
+            List<String> wrong = KillStormTest.verifyAll(ledger, client);
             Results.of("A3 rolling power loss")
                     .with("seed", seed)
                     .with("nodes in turn", turns.size())
@@ -121,7 +121,7 @@ class RollingPowerLossTest {
         int before = ledger.acknowledged();
         disks.cutPower(nodes);
         Sleep.millis(WITHOUT_POWER_MILLIS);
-        disks.giveBack(nodes);
+        disks.restorePower(nodes);
         topology.awaitReady();
         await(topology, status -> areUsable(status.path("nodes")));
         long back = System.nanoTime();

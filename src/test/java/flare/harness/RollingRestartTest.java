@@ -27,7 +27,7 @@ class RollingRestartTest {
         int rounds = Integer.getInteger("storm.rolling", 3);
         long seed = Seed.VALUE;
         try (Topology topology = new Topology(directory, 3, 3, 2);
-                PatientClients clients = new PatientClients(topology)) {
+                RetryingClients clients = new RetryingClients(topology)) {
             topology.start();
             clients.start(CLIENTS, seed);
             // The first requests are slow because of JIT compilation.
@@ -43,7 +43,7 @@ class RollingRestartTest {
             Results.of("E7 rolling restarts")
                     .with("seed", seed)
                     .with("rounds over 6 processes", rounds)
-                    .with("clients", clients.figures())
+                    .with("clients", clients.summary())
                     .with("p99 before (ms)", clients.outcomes().p99Millis(healthy, restarted))
                     .with("p99 meanwhile (ms)", clients.outcomes().p99Millis(restarted, System.nanoTime()))
                     .record();

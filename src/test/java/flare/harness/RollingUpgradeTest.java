@@ -145,7 +145,7 @@ class RollingUpgradeTest {
     private void finish(Topology topology, String older) throws IOException {
         raise(topology, FeatureLevel.SUPPORTED);
         empty(topology, topology.data(4));
-        assertThat(KillStormTest.judgeAll(
+        assertThat(KillStormTest.verifyAll(
                         ledger, new ObjectClient(() -> topology.api(2).object("/"))))
                 .as("finished, seed %d", seed)
                 .isEmpty();
@@ -174,7 +174,7 @@ class RollingUpgradeTest {
         List<ObjectClient> nodes = topology.apis().stream()
                 .map(api -> new ObjectClient(() -> api.object("/")))
                 .toList();
-        try (PatientClients clients = new PatientClients(topology);
+        try (RetryingClients clients = new RetryingClients(topology);
                 Writers writers = new Writers(ledger, Writers.sizesAround(CHUNK_BYTES))) {
             clients.start(CLIENTS, seed);
             writers.start(
@@ -195,13 +195,13 @@ class RollingUpgradeTest {
             clients.stop();
             List<String> wrong = new ArrayList<>();
             for (ObjectClient node : nodes) {
-                wrong.addAll(KillStormTest.judgeAll(ledger, node));
+                wrong.addAll(KillStormTest.verifyAll(ledger, node));
             }
             JsonNode metadata = Admin.post(topology.api(1), "/admin/fsck");
             Results.of("E8 " + what)
                     .with("seed", seed)
                     .with("processes", 7)
-                    .with("clients", clients.figures())
+                    .with("clients", clients.summary())
                     .with("acknowledged", ledger.acknowledged())
                     .with("of unknown outcome", ledger.unknown())
                     .with("lost or torn", wrong.size())

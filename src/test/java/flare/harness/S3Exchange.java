@@ -41,9 +41,9 @@ final class S3Exchange {
         this.base = base;
     }
 
-    record Answer(String request, HttpResponse<byte[]> response) {
+    record Response(String request, HttpResponse<byte[]> response) {
 
-        Answer is(int status) {
+        Response is(int status) {
             assertThat(response.statusCode()).as("%s", this).isEqualTo(status);
             return this;
         }
@@ -128,7 +128,7 @@ final class S3Exchange {
         return URLEncoder.encode(text, StandardCharsets.UTF_8).replace("+", "%20");
     }
 
-    Answer send(String method, String target, byte[] body, String... headers) throws IOException {
+    Response send(String method, String target, byte[] body, String... headers) throws IOException {
         HttpRequest.Builder request = HttpRequest.newBuilder(
                         URI.create(base.get().resolve("/") + target.substring(1)))
                 .method(method, body.length == 0 ? BodyPublishers.noBody() : BodyPublishers.ofByteArray(body))
@@ -138,9 +138,9 @@ final class S3Exchange {
         }
         String line = method + " " + target + " " + List.of(headers) + " with " + body.length + " bytes";
         try {
-            Answer answer = new Answer(line, http.send(request.build(), BodyHandlers.ofByteArray()));
-            told.add(line + " -> " + answer.response.statusCode());
-            return answer;
+            Response response = new Response(line, http.send(request.build(), BodyHandlers.ofByteArray()));
+            told.add(line + " -> " + response.response.statusCode());
+            return response;
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new IOException(e);

@@ -110,7 +110,7 @@ class ScrubTest {
 
         await().atMost(LIMIT)
                 .until(() -> DiskCensus.isCopyOf(flipped, beforeFlip) && DiskCensus.isCopyOf(deleted, beforeDelete));
-        assertThat(DiskCensus.setAside(server.directory())).hasSize(1);
+        assertThat(DiskCensus.quarantined(server.directory())).hasSize(1);
         assertAllRight();
     }
 
@@ -147,7 +147,7 @@ class ScrubTest {
             JsonNode pass = scrub().path("last");
             Map<Path, Duration> madeAnew = new TreeMap<>();
             await().atMost(LIMIT).until(() -> {
-                madeAnew.putAll(flipped.madeAnew(server.directory()));
+                madeAnew.putAll(flipped.repaired(server.directory()));
                 return madeAnew.size() == flipped.size();
             });
             readers.stop();

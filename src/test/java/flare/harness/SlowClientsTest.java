@@ -53,7 +53,7 @@ class SlowClientsTest {
     @Test
     void rejectsHeadersSentByteByByte() throws Exception {
         String head = "GET /object/others HTTP/1.1\r\nHost: localhost\r\nX-Slow: ";
-        Seen seen = attack("heads", Crowd.Manner.slowHead(head, TURN));
+        Observations seen = attack("heads", ConnectionSwarm.Behavior.slowHead(head, TURN));
         assertThat(seen.answers).containsOnlyKeys("HTTP/1.1 400 Bad Request");
         assertThat(seen.answeredMillis).isLessThan(HEAD_MILLIS + SPARE_MILLIS);
         assertThat(seen.failedReads).isEmpty();
@@ -67,7 +67,7 @@ class SlowClientsTest {
     @Test
     void rejectsBodiesBelowMinimumRate() throws Exception {
         String head = "PUT /object/slow HTTP/1.1\r\nHost: localhost\r\nContent-Length: " + MIB + "\r\n\r\n";
-        Seen seen = attack("bodies", Crowd.Manner.slowBody(head, TURN, 512));
+        Observations seen = attack("bodies", ConnectionSwarm.Behavior.slowBody(head, TURN, 512));
         assertThat(seen.answers).containsOnlyKeys("HTTP/1.1 400 Bad Request", "HTTP/1.1 503 Service Unavailable");
         assertThat(seen.answeredMillis).isLessThan(BODY_MILLIS);
         assertThat(seen.failedReads).isEmpty();
@@ -80,7 +80,7 @@ class SlowClientsTest {
     @Test
     void disconnectsReadersBelowMinimumRate() throws Exception {
         String request = "GET /object/large HTTP/1.1\r\nHost: localhost\r\n\r\n";
-        Seen seen = attack("readers", Crowd.Manner.slowRead(request, TURN, 512));
+        Observations seen = attack("readers", ConnectionSwarm.Behavior.slowRead(request, TURN, 512));
         assertThat(seen.answers).containsOnlyKeys("HTTP/1.1 200 OK", "HTTP/1.1 503 Service Unavailable");
         assertThat(seen.answers.getOrDefault("HTTP/1.1 200 OK", 0)).isLessThanOrEqualTo(MOST_READERS);
         assertThat(seen.failedReads).isEmpty();
@@ -94,14 +94,14 @@ class SlowClientsTest {
      * @param answeredMillis the time until the last client got its response and reached the end of the stream
      * @param heldMillis the time until the server released the last connection
      */
-    private record Seen(
+    private record Observations(
             Map<String, Integer> answers,
             long answeredMillis,
             long heldMillis,
             Map<String, Integer> failedReads,
             Map<String, Integer> failedWrites) {}
 
-    private Seen attack(String what, Crowd.Manner manner) throws Exception {
+    private Observations attack(String what, ConnectionSwarm.Behavior behavior) throws Exception {
         try (ServerProcess server = new ServerProcess("slow", directory.resolve("data")).jvm("-Xmx" + HEAP_MIB + "m")) {
             // A higher minimum rate shortens the test. At the default rate, readers that survive
             // the memory pressure would have ten minutes of credit.
@@ -114,10 +114,10 @@ class SlowClientsTest {
             int descriptors = server.descriptors();
             PacedClients during = others(server);
             long arrivedNanos = System.nanoTime() + ARRIVAL_MILLIS * 1_000_000;
-            Seen seen;
-            try (Crowd crowd = new Crowd(server.object("/"), SLOW, manner)) {
+            Observations seen;
+            try (ConnectionSwarm swarm = new ConnectionSwarm(server.object("/"), SLOW, behavior)) {
                 try (during) {
-                    seen = untilAllAreCut(server, crowd, during);
+                    seen = untilAllAreCut(server, swarm, during);
                 }
                 // The clients still hold their ends of the connections open.
                 await().atMost(SETTLE_LIMIT)
@@ -158,11 +158,13 @@ class SlowClientsTest {
         return clients;
     }
 
-    private static Seen untilAllAreCut(ServerProcess server, Crowd crowd, PacedClients others) throws IOException {
-        await().atMost(SETTLE_LIMIT).until(() -> crowd.members().stream().allMatch(member -> member.address() != null));
+    private static Observations untilAllAreCut(ServerProcess server, ConnectionSwarm swarm, PacedClients others)
+            throws IOException {
+        await().atMost(SETTLE_LIMIT)
+                .until(() -> swarm.connections().stream().allMatch(member -> member.address() != null));
         long giveUp = System.nanoTime() + GIVE_UP.toNanos();
         Map<String, Long> open = new TreeMap<>();
-        crowd.members().forEach(member -> open.put(Objects.requireNonNull(member.address()), member.begunNanos()));
+        swarm.connections().forEach(member -> open.put(Objects.requireNonNull(member.address()), member.begunNanos()));
         long heldNanos = 0;
         while (!open.isEmpty()) {
             long now = System.nanoTime();
@@ -178,12 +180,12 @@ class SlowClientsTest {
         }
         Map<String, Integer> answers = new TreeMap<>();
         long answeredNanos = 0;
-        for (Crowd.Member member : crowd.members()) {
+        for (ConnectionSwarm.Connection member : swarm.connections()) {
             answers.merge(member.status(), 1, Integer::sum);
             answeredNanos =
                     Math.max(answeredNanos, member.end() == null ? 0 : member.endedNanos() - member.begunNanos());
         }
-        return new Seen(
+        return new Observations(
                 answers,
                 answeredNanos / 1_000_000,
                 heldNanos / 1_000_000,

@@ -25,16 +25,16 @@ final class SlowGet implements AutoCloseable {
         String head = "GET /object/" + key + " HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n\r\n";
         socket.getOutputStream().write(head.getBytes(StandardCharsets.US_ASCII));
         in = socket.getInputStream();
-        StringBuilder answer = new StringBuilder();
-        while (answer.indexOf("\r\n\r\n") < 0) {
+        StringBuilder response = new StringBuilder();
+        while (response.indexOf("\r\n\r\n") < 0) {
             int next = in.read();
             if (next < 0) {
-                throw new IOException("the answer ended in its head: " + answer);
+                throw new IOException("the answer ended in its head: " + response);
             }
-            answer.append((char) next);
+            response.append((char) next);
         }
-        if (!answer.toString().startsWith("HTTP/1.1 200 ")) {
-            throw new IOException(answer.toString());
+        if (!response.toString().startsWith("HTTP/1.1 200 ")) {
+            throw new IOException(response.toString());
         }
     }
 

@@ -49,11 +49,12 @@ class SmallHeapTest {
             assertThat(client.put("small", new byte[1024])).isEqualTo(200);
             int descriptors = server.descriptors();
 
-            Crowd.Manner slow = Crowd.Manner.slowRead(get("large"), Duration.ofSeconds(1), 512);
-            try (Crowd readers = new Crowd(server.object("/"), readerCount, slow)) {
+            ConnectionSwarm.Behavior slow = ConnectionSwarm.Behavior.slowRead(get("large"), Duration.ofSeconds(1), 512);
+            try (ConnectionSwarm readers = new ConnectionSwarm(server.object("/"), readerCount, slow)) {
                 await().atMost(LIMIT).until(() -> !answers(readers).contains(""));
                 assertThat(answers(readers)).containsOnly(OK, REFUSED);
-                try (Crowd others = new Crowd(server.object("/"), idleCount, Crowd.Manner.idle(get("small")))) {
+                try (ConnectionSwarm others = new ConnectionSwarm(
+                        server.object("/"), idleCount, ConnectionSwarm.Behavior.idle(get("small")))) {
                     await().atMost(LIMIT).until(() -> answers(others).contains(REFUSED) || !server.isAlive());
                     await().during(Duration.ofSeconds(5)).until(server::isAlive);
                     // Besides the rejected connections, more are waiting to be accepted.
@@ -88,8 +89,8 @@ class SmallHeapTest {
                 socket.setSoTimeout((int) LIMIT.toMillis());
                 socket.getOutputStream().write((i == 0 ? put : get("a")).getBytes(StandardCharsets.US_ASCII));
                 socket.getOutputStream().write(object, 0, i == 0 ? object.length : 0);
-                byte[] answer = socket.getInputStream().readNBytes(i == 0 ? OK.length() : object.length);
-                assertThat(answer).startsWith(OK.getBytes(StandardCharsets.US_ASCII));
+                byte[] response = socket.getInputStream().readNBytes(i == 0 ? OK.length() : object.length);
+                assertThat(response).startsWith(OK.getBytes(StandardCharsets.US_ASCII));
             }
         } finally {
             for (Socket socket : idle) {
@@ -102,7 +103,10 @@ class SmallHeapTest {
         return "GET /object/" + key + " HTTP/1.1\r\nHost: localhost\r\n\r\n";
     }
 
-    private static List<String> answers(Crowd crowd) {
-        return crowd.members().stream().map(Crowd.Member::status).distinct().toList();
+    private static List<String> answers(ConnectionSwarm swarm) {
+        return swarm.connections().stream()
+                .map(ConnectionSwarm.Connection::status)
+                .distinct()
+                .toList();
     }
 }

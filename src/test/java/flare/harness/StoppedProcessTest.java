@@ -52,9 +52,10 @@ class StoppedProcessTest {
                 } finally {
                     old.resume();
                 }
-                Optional<Long> answer = read.get(60, TimeUnit.SECONDS);
-                answers.add(answer.map(value -> value == latest ? "new" : "OLD").orElse("none"));
-                stale += answer.filter(value -> value != latest).isPresent() ? 1 : 0;
+                Optional<Long> response = read.get(60, TimeUnit.SECONDS);
+                answers.add(
+                        response.map(value -> value == latest ? "new" : "OLD").orElse("none"));
+                stale += response.filter(value -> value != latest).isPresent() ? 1 : 0;
                 topology.awaitReady();
             }
         }

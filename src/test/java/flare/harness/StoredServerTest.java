@@ -50,9 +50,9 @@ class StoredServerTest {
 
     private static void assertWhole(Flare flare, int writtenAtLevel) throws Exception {
         GoldenServer server = new GoldenServer(flare.objects());
-        server.assertWhole();
+        server.assertIntact();
         if (writtenAtLevel >= 4) {
-            server.assertLevel4Whole();
+            server.assertLevel4Intact();
         }
     }
 

@@ -191,7 +191,7 @@ final class TcpProxy implements AutoCloseable {
     }
 
     private static OutputStream late(OutputStream out, long delayMillis) {
-        return delayMillis == 0 ? out : new LateStream(out, delayMillis);
+        return delayMillis == 0 ? out : new DelayedStream(out, delayMillis);
     }
 
     @Override

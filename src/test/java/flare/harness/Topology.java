@@ -85,7 +85,7 @@ final class Topology implements AutoCloseable {
      * Rejoins a process that lost its metadata under a new id, replacing its old voter, as described in
      * docs/cluster.md.
      */
-    void joinAnew(ServerProcess api, String peer, ServerProcess other) throws IOException {
+    void rejoinAsNewPeer(ServerProcess api, String peer, ServerProcess other) throws IOException {
         api.set("flare.raft.peer", peer)
                 .set("flare.raft.join", true)
                 .unset("flare.raft.peers." + apis.indexOf(api))

@@ -37,7 +37,7 @@ class WarmUpTest {
     private Path scratch;
 
     @BeforeEach
-    void needsRoom() throws IOException {
+    void needsFreeSpace() throws IOException {
         FileStore disk = Files.getFileStore(directory);
         assumeTrue(disk.getUsableSpace() - disk.getTotalSpace() / 20 > 5L << 30, "a warm-up needs 4 GiB of disk");
         scratch = directory.resolve("server/.warm-up-scratch");

@@ -109,7 +109,7 @@ class WrongClocksTest {
                 probe(topology, PHASE_MILLIS);
             }
             topology.awaitReady();
-            List<String> wrong = KillStormTest.judgeAll(
+            List<String> wrong = KillStormTest.verifyAll(
                     ledger, new ObjectClient(() -> topology.api(1).object("/")));
             int open = send(topology.api(1), "GET", "/object/open?uploadId=" + upload)
                     .statusCode();

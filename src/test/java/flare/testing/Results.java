@@ -26,7 +26,7 @@ public final class Results {
 
     private final String test;
     private final String name;
-    private final Map<String, Object> figures = new LinkedHashMap<>();
+    private final Map<String, Object> measurements = new LinkedHashMap<>();
 
     private Results(String test, String name) {
         this.test = test;
@@ -47,15 +47,15 @@ public final class Results {
      *
      * @param what its name, with any unit in parentheses at the end, such as {@code "longest gap (ms)"}
      */
-    public Results with(String what, Object figure) {
-        figures.put(what, figure instanceof Double number ? rounded(number) : wholeOrText(figure));
+    public Results with(String what, Object value) {
+        measurements.put(what, value instanceof Double number ? rounded(number) : wholeOrText(value));
         return this;
     }
 
     public void record() {
         System.out.println(name + ": "
-                + figures.entrySet().stream()
-                        .map(figure -> figure.getKey() + " " + figure.getValue())
+                + measurements.entrySet().stream()
+                        .map(value -> value.getKey() + " " + value.getValue())
                         .collect(Collectors.joining(", ")));
         try {
             Files.createDirectories(FILE.getParent());
@@ -73,7 +73,7 @@ public final class Results {
         line.put("at", Instant.now().truncatedTo(ChronoUnit.SECONDS).toString());
         line.put("jdk", Runtime.version().feature());
         line.put("options", options());
-        line.put("figures", figures);
+        line.put("figures", measurements);
         return new ObjectMapper().writeValueAsString(line);
     }
 
@@ -87,7 +87,7 @@ public final class Results {
         return Math.round(number * 100) / 100.0;
     }
 
-    private static Object wholeOrText(Object figure) {
-        return figure instanceof Integer || figure instanceof Long ? figure : figure.toString();
+    private static Object wholeOrText(Object value) {
+        return value instanceof Integer || value instanceof Long ? value : value.toString();
     }
 }

@@ -11,14 +11,14 @@ import java.nio.charset.StandardCharsets;
 import java.util.Locale;
 
 /** A keep-alive connection for sequential requests. */
-final class KeptConnection implements AutoCloseable {
+final class KeepAliveConnection implements AutoCloseable {
 
     private static final int LIMIT_MILLIS = 30_000;
 
     private final Socket socket;
     private final InputStream in;
 
-    KeptConnection(URI server) throws IOException {
+    KeepAliveConnection(URI server) throws IOException {
         socket = new Socket(InetAddress.getLoopbackAddress(), server.getPort());
         socket.setSoTimeout(LIMIT_MILLIS);
         socket.setTcpNoDelay(true);
@@ -28,7 +28,7 @@ final class KeptConnection implements AutoCloseable {
     /**
      * Returns the status after reading the whole response. Throws {@link IOException} if the response is incomplete.
      */
-    int ask(String method, String path, byte[] body) throws IOException {
+    int send(String method, String path, byte[] body) throws IOException {
         byte[] head = (method + " " + path + " HTTP/1.1\r\nHost: localhost\r\nContent-Length: " + body.length
                         + "\r\n\r\n")
                 .getBytes(StandardCharsets.US_ASCII);

@@ -13,7 +13,7 @@ import java.util.concurrent.atomic.AtomicLong;
  * Clients that retry failed requests on another API process until a generous timeout expires. Each client writes and
  * reads its own key, and must never see a failure or any value other than the last one it wrote.
  */
-final class PatientClients extends Load {
+final class RetryingClients extends Load {
 
     private static final int VALUE_BYTES = 100_000;
     private static final Duration PATIENCE = Duration.ofSeconds(15);
@@ -25,11 +25,11 @@ final class PatientClients extends Load {
     private final Outcomes outcomes = new Outcomes();
     private final AtomicLong longestMillis = new AtomicLong();
 
-    PatientClients(Topology topology) {
+    RetryingClients(Topology topology) {
         this.topology = topology;
     }
 
-    PatientClients start(int count, long seed) {
+    RetryingClients start(int count, long seed) {
         for (int i = 0; i < count; i++) {
             int client = i;
             begin("patient-" + client, () -> run(client, new SplittableRandom(seed + client)));
@@ -100,7 +100,7 @@ final class PatientClients extends Load {
     }
 
     /** Returns a summary of the results so far. */
-    String figures() {
+    String summary() {
         return "%d operations, %d tried again, %d failed, longest %d ms"
                 .formatted(operations.get(), retries.get(), failures.size(), longestMillis.get());
     }

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Checks the exact byte counts of {@code /admin/space} as objects are created, share data and are deleted. */
-class SpaceToldTest {
+class SpaceReportTest {
 
     private static final Duration LIMIT = Duration.ofSeconds(30);
     private static final int BIG = 600_000;
@@ -34,7 +34,7 @@ class SpaceToldTest {
                 flare.session { renew-every = 200ms, expire-after = 5s }
                 """.formatted(directory)))) {
             await().atMost(LIMIT)
-                    .until(() -> told(flare).path("totals").path("counted").asBoolean());
+                    .until(() -> report(flare).path("totals").path("counted").asBoolean());
             ObjectClient client = new ObjectClient(flare::objects);
             assertThat(client.put("big", new Body(1, BIG).bytes())).isEqualTo(200);
             assertThat(client.put("small", new Body(2, 100).bytes())).isEqualTo(200);
@@ -66,7 +66,7 @@ class SpaceToldTest {
                             range)
                     .body()
                     .replaceAll("(?s).*<ETag>(?:\"|&quot;)(.*?)(?:\"|&quot;)</ETag>.*", "$1");
-            JsonNode bucket = told(flare).path("buckets").get(0);
+            JsonNode bucket = report(flare).path("buckets").get(0);
             assertThat(bucket.path("name").asText()).isEqualTo("object");
             assertThat(bucket.path("uploads").asLong()).isEqualTo(1);
             assertThat(bucket.path("uploadBytes").asLong()).isEqualTo(SLICE);
@@ -80,7 +80,7 @@ class SpaceToldTest {
             // The slice retains the entire blob that it refers to.
             assertThat(client.delete("big")).isEqualTo(204);
             assertStored(flare, 100 + SLICE, BIG, BIG - SLICE, 2L * BIG);
-            assertThat(told(flare).path("waiting").toString())
+            assertThat(report(flare).path("waiting").toString())
                     .contains(new ByteSize(BIG - SLICE).format() + " or more belong to no object")
                     .contains("in the trash of node");
             assertThat(client.delete("slice")).isEqualTo(204);
@@ -90,24 +90,24 @@ class SpaceToldTest {
                     .isTrue();
             await().atMost(LIMIT).untilAsserted(() -> {
                 assertThat(raw(flare, "trashBytes")).isZero();
-                assertThat(told(flare).path("waiting")).isEmpty();
+                assertThat(report(flare).path("waiting")).isEmpty();
             });
             assertThat(Admin.post(flare.admin(), "/admin/fsck").path("problems").asLong())
                     .isZero();
         }
     }
 
-    private static JsonNode told(Flare flare) throws IOException {
+    private static JsonNode report(Flare flare) throws IOException {
         return Admin.send(
                 HttpRequest.newBuilder(flare.admin().resolve("/admin/space")).timeout(LIMIT));
     }
 
     private static long raw(Flare flare, String figure) throws IOException {
-        return told(flare).path("totals").path("raw").path(figure).asLong();
+        return report(flare).path("totals").path("raw").path(figure).asLong();
     }
 
     private static void assertStored(Flare flare, long objects, long blobs, long held, long copies) throws IOException {
-        JsonNode space = told(flare);
+        JsonNode space = report(flare);
         JsonNode stored = space.path("totals").path("stored");
         assertThat(stored.path("objectBytes").asLong()).isEqualTo(objects);
         assertThat(space.path("buckets").get(0).path("bytes").asLong()).isEqualTo(objects);
@@ -124,8 +124,8 @@ class SpaceToldTest {
         if (headers.length > 0) {
             request.headers(headers);
         }
-        HttpResponse<String> answer = http.send(request.build(), HttpResponse.BodyHandlers.ofString());
-        assertThat(answer.statusCode()).as(answer.body()).isEqualTo(200);
-        return answer;
+        HttpResponse<String> response = http.send(request.build(), HttpResponse.BodyHandlers.ofString());
+        assertThat(response.statusCode()).as(response.body()).isEqualTo(200);
+        return response;
     }
 }

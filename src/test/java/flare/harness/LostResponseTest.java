@@ -20,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests client retries after the connection closes before the response arrives. */
 @Timeout(120)
-class CutAnswersTest {
+class LostResponseTest {
 
     private final HttpClient http = HttpClient.newBuilder()
             .version(HttpClient.Version.HTTP_1_1)
@@ -36,11 +36,11 @@ class CutAnswersTest {
                 flare.data-dir = "%s", flare.http.port = 0, flare.admin.port = 0, flare.raft.port = 0, flare.data.port = 0
                 """.formatted(directory)))) {
             try (TcpProxy link = new TcpProxy(flare.objects().getPort())) {
-                unanswered(link, "PUT", "/object/key", "once");
+                sendAndDropResponse(link, "PUT", "/object/key", "once");
                 assertThat(send(link, "PUT", "/object/key", "once").statusCode())
                         .isEqualTo(200);
                 assertThat(send(link, "GET", "/object/key", "").body()).isEqualTo("once");
-                unanswered(link, "DELETE", "/object/key", "");
+                sendAndDropResponse(link, "DELETE", "/object/key", "");
                 assertThat(send(link, "DELETE", "/object/key", "").statusCode()).isEqualTo(204);
                 assertThat(send(link, "GET", "/object/key", "").statusCode()).isEqualTo(404);
 
@@ -64,7 +64,7 @@ class CutAnswersTest {
         String document = "<CompleteMultipartUpload><Part><PartNumber>1</PartNumber><ETag>" + part
                 + "</ETag></Part></CompleteMultipartUpload>";
         String target = "/kept/joined?uploadId=" + upload;
-        unanswered(link, "POST", target, document);
+        sendAndDropResponse(link, "POST", target, document);
         HttpResponse<String> second = send(link, "POST", target, document);
         HttpResponse<String> third = send(link, "POST", target, document);
         assertThat(second.statusCode()).isEqualTo(200);
@@ -74,7 +74,7 @@ class CutAnswersTest {
 
     private void deleteVersionTwice(TcpProxy link) throws Exception {
         String version = text(send(link, "GET", "/kept?versions", "").body(), "VersionId");
-        unanswered(link, "DELETE", "/kept/joined?versionId=" + version, "");
+        sendAndDropResponse(link, "DELETE", "/kept/joined?versionId=" + version, "");
         assertThat(send(link, "DELETE", "/kept/joined?versionId=" + version, "").statusCode())
                 .isEqualTo(204);
         assertThat(versions(link)).isZero();
@@ -89,7 +89,7 @@ class CutAnswersTest {
     }
 
     /** Sends a request and drops its response. */
-    private void unanswered(TcpProxy link, String method, String target, String body) {
+    private void sendAndDropResponse(TcpProxy link, String method, String target, String body) {
         link.fromTarget().cutEvery(1);
         assertThatThrownBy(() -> send(link, method, target, body)).isInstanceOf(IOException.class);
         link.fromTarget().sound();

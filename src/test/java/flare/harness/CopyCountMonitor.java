@@ -11,7 +11,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 
 /** Repeatedly scans the disks for long-lived chunks that have too few copies. */
-final class CopyCount extends Load {
+final class CopyCountMonitor extends Load {
 
     private static final int PAUSE_MILLIS = 300;
     private static final Set<String> ON_THEIR_WAY = Set.of("temporary", "trash");
@@ -20,14 +20,14 @@ final class CopyCount extends Load {
     private final int copies;
     private final Set<String> chunks;
     private final Set<String> lacking = new TreeSet<>();
-    private final AtomicInteger looks = new AtomicInteger();
+    private final AtomicInteger scans = new AtomicInteger();
 
     /**
      * Monitors the chunks that exist now. The test must not delete them.
      *
      * @param directory contains the disks of all nodes
      */
-    CopyCount(Path directory, int copies) throws IOException {
+    CopyCountMonitor(Path directory, int copies) throws IOException {
         this.directory = directory;
         this.copies = copies;
         this.chunks = count().entrySet().stream()
@@ -44,7 +44,7 @@ final class CopyCount extends Load {
             // One scan can miss a copy that moves from a disk not yet scanned to a disk already scanned.
             now.stream().filter(before::contains).forEach(lacking::add);
             before = now;
-            looks.incrementAndGet();
+            scans.incrementAndGet();
             Sleep.millis(PAUSE_MILLIS);
         }
     }
@@ -64,8 +64,8 @@ final class CopyCount extends Load {
     private Map<String, Integer> count() throws IOException {
         Map<String, Integer> found = new TreeMap<>();
         DiskCensus.copiesByChunk(directory)
-                .forEach((chunk, files) -> found.put(
-                        chunk, (int) files.stream().filter(CopyCount::isInUse).count()));
+                .forEach((chunk, files) -> found.put(chunk, (int)
+                        files.stream().filter(CopyCountMonitor::isInUse).count()));
         return found;
     }
 
@@ -73,8 +73,8 @@ final class CopyCount extends Load {
         return !ON_THEIR_WAY.contains(String.valueOf(file.getName(file.getNameCount() - 2)));
     }
 
-    int looks() {
-        return looks.get();
+    int scans() {
+        return scans.get();
     }
 
     /** Returns the chunks that lacked a copy in two consecutive scans. */

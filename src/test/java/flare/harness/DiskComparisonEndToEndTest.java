@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Checks that {@code flare fsck --disks} reports missing and surplus chunk files and the affected objects. */
-class DisksComparedTest {
+class DiskComparisonEndToEndTest {
 
     private static final int CHUNK_BYTES = 64 * 1024;
     private static final int CHUNKS = 3;
@@ -65,7 +65,7 @@ class DisksComparedTest {
             JsonNode found = await().atMost(Duration.ofSeconds(10))
                     .until(
                             () -> Admin.compareDisks(flare.admin()),
-                            told -> told.path("inFlight").asInt() == 0);
+                            reported -> reported.path("inFlight").asInt() == 0);
             assertThat(found.path("missing").asInt()).as("%s", found).isEqualTo(3);
             assertThat(found.path("lost").asInt()).isEqualTo(1);
             assertThat(found.path("unlocated").asInt()).isEqualTo(1);
@@ -136,8 +136,8 @@ class DisksComparedTest {
         if (headers.length > 0) {
             request.headers(headers);
         }
-        HttpResponse<String> answer = http.send(request.build(), HttpResponse.BodyHandlers.ofString());
-        assertThat(answer.statusCode()).as(answer.body()).isEqualTo(200);
-        return answer.body();
+        HttpResponse<String> response = http.send(request.build(), HttpResponse.BodyHandlers.ofString());
+        assertThat(response.statusCode()).as(response.body()).isEqualTo(200);
+        return response.body();
     }
 }

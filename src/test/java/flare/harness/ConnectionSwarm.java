@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * local addresses so that there are enough ports. Like a hostile client, the swarm keeps its sockets open until it is
  * closed, whatever the server does.
  */
-final class Crowd implements AutoCloseable {
+final class ConnectionSwarm implements AutoCloseable {
 
     private static final int SOURCES = 8;
     private static final int CONNECTING_AT_ONCE = 256;
@@ -34,10 +34,10 @@ final class Crowd implements AutoCloseable {
     private static final long SELECT_MILLIS = 20;
 
     private final URI server;
-    private final Manner manner;
-    private final List<Member> members = new ArrayList<>();
-    private final Queue<Member> toConnect = new ArrayDeque<>();
-    private final Queue<Member> due = new PriorityQueue<>(Comparator.comparingLong(member -> member.dueNanos));
+    private final Behavior manner;
+    private final List<Connection> connections = new ArrayList<>();
+    private final Queue<Connection> toConnect = new ArrayDeque<>();
+    private final Queue<Connection> due = new PriorityQueue<>(Comparator.comparingLong(member -> member.dueNanos));
     private final ByteBuffer buffer = ByteBuffer.allocateDirect(64 * 1024);
     private final Selector selector;
     private final Thread thread;
@@ -52,28 +52,28 @@ final class Crowd implements AutoCloseable {
      * @param piece the bytes sent in the n-th step
      * @param readBytes the response bytes read per step, or -1 to read everything as it arrives
      */
-    record Manner(String opening, Duration every, IntFunction<byte[]> piece, int readBytes) {
+    record Behavior(String opening, Duration every, IntFunction<byte[]> piece, int readBytes) {
 
         private static final byte[] NOTHING = {};
 
         /** Sends one request, reads the response and stays connected. */
-        static Manner idle(String request) {
-            return new Manner(request, Duration.ofHours(1), turn -> NOTHING, -1);
+        static Behavior idle(String request) {
+            return new Behavior(request, Duration.ofHours(1), turn -> NOTHING, -1);
         }
 
         /** Sends one header byte per step and never completes the headers. */
-        static Manner slowHead(String head, Duration every) {
+        static Behavior slowHead(String head, Duration every) {
             byte[] bytes = head.getBytes(StandardCharsets.US_ASCII);
-            return new Manner("", every, turn -> new byte[] {turn < bytes.length ? bytes[turn] : (byte) 'a'}, -1);
+            return new Behavior("", every, turn -> new byte[] {turn < bytes.length ? bytes[turn] : (byte) 'a'}, -1);
         }
 
-        static Manner slowBody(String head, Duration every, int bytes) {
+        static Behavior slowBody(String head, Duration every, int bytes) {
             byte[] piece = new byte[bytes];
-            return new Manner(head, every, turn -> piece, -1);
+            return new Behavior(head, every, turn -> piece, -1);
         }
 
-        static Manner slowRead(String request, Duration every, int bytes) {
-            return new Manner(request, every, turn -> NOTHING, bytes);
+        static Behavior slowRead(String request, Duration every, int bytes) {
+            return new Behavior(request, every, turn -> NOTHING, bytes);
         }
 
         private boolean takesAll() {
@@ -82,7 +82,7 @@ final class Crowd implements AutoCloseable {
     }
 
     /** One connection. Only the swarm's thread writes the volatile fields. */
-    static final class Member {
+    static final class Connection {
         private final int number;
         private @Nullable SocketChannel channel;
         private long dueNanos;
@@ -93,7 +93,7 @@ final class Crowd implements AutoCloseable {
         private volatile long endedNanos;
         private volatile @Nullable String end;
 
-        private Member(int number) {
+        private Connection(int number) {
             this.number = number;
         }
 
@@ -125,20 +125,20 @@ final class Crowd implements AutoCloseable {
         }
     }
 
-    Crowd(URI server, int count, Manner manner) throws IOException {
+    ConnectionSwarm(URI server, int count, Behavior manner) throws IOException {
         this.server = server;
         this.manner = manner;
         for (int i = 0; i < count; i++) {
-            members.add(new Member(i));
+            connections.add(new Connection(i));
         }
-        toConnect.addAll(members);
+        toConnect.addAll(connections);
         selector = Selector.open();
         thread = new Thread(this::run, "crowd");
         thread.start();
     }
 
-    List<Member> members() {
-        return members;
+    List<Connection> connections() {
+        return connections;
     }
 
     private void run() {
@@ -147,9 +147,9 @@ final class Crowd implements AutoCloseable {
                 connectSome();
                 selector.select(this::ready, SELECT_MILLIS);
                 long now = System.nanoTime();
-                for (Member next = due.peek(); next != null && next.dueNanos - now <= 0; next = due.peek()) {
+                for (Connection next = due.peek(); next != null && next.dueNanos - now <= 0; next = due.peek()) {
                     due.remove();
-                    takeTurn(next, now);
+                    step(next, now);
                 }
             }
         } catch (IOException e) {
@@ -159,7 +159,7 @@ final class Crowd implements AutoCloseable {
 
     private void connectSome() throws IOException {
         while (connecting < CONNECTING_AT_ONCE && !toConnect.isEmpty()) {
-            Member member = toConnect.remove();
+            Connection member = toConnect.remove();
             SocketChannel channel = SocketChannel.open(StandardProtocolFamily.INET);
             member.channel = channel;
             channel.configureBlocking(false);
@@ -175,7 +175,7 @@ final class Crowd implements AutoCloseable {
     }
 
     private void ready(SelectionKey key) {
-        Member member = (Member) key.attachment();
+        Connection member = (Connection) key.attachment();
         try {
             if (key.isConnectable()) {
                 connected(member, key);
@@ -187,7 +187,7 @@ final class Crowd implements AutoCloseable {
         }
     }
 
-    private void connected(Member member, SelectionKey key) throws IOException {
+    private void connected(Connection member, SelectionKey key) throws IOException {
         connecting--;
         SocketChannel channel = (SocketChannel) key.channel();
         channel.finishConnect();
@@ -200,7 +200,7 @@ final class Crowd implements AutoCloseable {
         due.add(member);
     }
 
-    private void takeTurn(Member member, long now) {
+    private void step(Connection member, long now) {
         try {
             SocketChannel channel = member.channel;
             if (channel == null) {
@@ -217,7 +217,7 @@ final class Crowd implements AutoCloseable {
         }
     }
 
-    private void take(Member member, int most) throws IOException {
+    private void take(Connection member, int most) throws IOException {
         SocketChannel channel = member.channel;
         if (channel == null) {
             throw new IllegalStateException("bytes before the connection");
@@ -236,7 +236,7 @@ final class Crowd implements AutoCloseable {
      * Records the end of the stream. The client keeps sending, because EOF only means that the server will send no
      * more.
      */
-    private void ended(Member member, String how) {
+    private void ended(Connection member, String how) {
         if (member.end == null) {
             member.endedNanos = System.nanoTime();
             member.end = how;
@@ -257,7 +257,7 @@ final class Crowd implements AutoCloseable {
         } catch (InterruptedException e) {
             throw new IllegalStateException(e);
         }
-        for (Member member : members) {
+        for (Connection member : connections) {
             if (member.channel != null) {
                 member.channel.close();
             }

@@ -8,7 +8,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 
 /** Delays written bytes by a fixed time, preserving their order and rate. */
-final class LateStream extends OutputStream {
+final class DelayedStream extends OutputStream {
 
     private static final Piece END = new Piece(new byte[0], 0);
 
@@ -19,7 +19,7 @@ final class LateStream extends OutputStream {
 
     private record Piece(byte[] bytes, long dueNanos) {}
 
-    LateStream(OutputStream out, long delayMillis) {
+    DelayedStream(OutputStream out, long delayMillis) {
         this.out = out;
         this.delayNanos = delayMillis * 1_000_000;
         deliverer.setDaemon(true);

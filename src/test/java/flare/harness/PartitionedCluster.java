@@ -27,7 +27,7 @@ import java.util.stream.Stream;
  * A local cluster with one network namespace per node, for testing partitions. Blocked packets are dropped silently at
  * the receiver. Needs root and the {@code ip} program.
  */
-final class CutCluster implements AutoCloseable {
+final class PartitionedCluster implements AutoCloseable {
 
     private static final ObjectMapper JSON = new ObjectMapper();
     /** The bucket behind the /object/KEY routes. */
@@ -41,7 +41,7 @@ final class CutCluster implements AutoCloseable {
     private record Node(String namespace, String host, URI object, URI admin) {}
 
     /** The resources of a process, used to detect leaks. The store's files are excluded because their number varies. */
-    record Held(int threads, int connections) {}
+    record Resources(int threads, int connections) {}
 
     private final Path directory;
     private final Map<String, Node> nodes = new TreeMap<>();
@@ -51,7 +51,7 @@ final class CutCluster implements AutoCloseable {
      *
      * @param settings settings for all nodes, such as {@code flare.chunk-size=64KiB}
      */
-    CutCluster(Path directory, int apis, int datas, int copies, String... settings) throws IOException {
+    PartitionedCluster(Path directory, int apis, int datas, int copies, String... settings) throws IOException {
         this.directory = directory;
         List<String> up = new ArrayList<>(List.of("up", "--netns", "--api", "" + apis, "--data", "" + datas));
         up.addAll(List.of("--copies", "" + copies, "--heap", "192"));
@@ -77,11 +77,11 @@ final class CutCluster implements AutoCloseable {
             run("ip", "-n", namespace, "rule", "add", "pref", "100", "lookup", "local");
             run("ip", "-n", namespace, "rule", "del", "pref", "0");
         }
-        letEverybodyIn();
+        allowAnonymousAccess();
     }
 
     /** Allows anonymous access. The test clients do not sign requests, which is otherwise required beyond loopback. */
-    private void letEverybodyIn() throws IOException {
+    private void allowAnonymousAccess() throws IOException {
         String policy =
                 "{\"Version\":\"2012-10-17\",\"Statement\":[{\"Effect\":\"Allow\",\"Principal\":\"*\",\"Action\":\"s3:*\","
                         + "\"Resource\":[\"arn:aws:s3:::" + BUCKET + "\",\"arn:aws:s3:::" + BUCKET + "/*\"]}]}";
@@ -187,7 +187,7 @@ final class CutCluster implements AutoCloseable {
     }
 
     /** Waits until each API node can read an object that another API node wrote. */
-    void awaitWhole() {
+    void awaitHealthy() {
         for (String api : apis()) {
             await().atMost(LIMIT).ignoreExceptionsInstanceOf(IOException.class).until(() -> {
                 ObjectClient client = client(api);
@@ -198,7 +198,7 @@ final class CutCluster implements AutoCloseable {
     }
 
     /** Drops all packets from {@code from} to {@code to}. */
-    void deafen(String to, String from) throws IOException {
+    void block(String to, String from) throws IOException {
         run(
                 "ip",
                 "-n",
@@ -215,7 +215,7 @@ final class CutCluster implements AutoCloseable {
     }
 
     /** Removes the block, however many times it was added. */
-    void undeafen(String to, String from) throws IOException {
+    void unblock(String to, String from) throws IOException {
         run(
                 "ip",
                 "-n",
@@ -232,26 +232,26 @@ final class CutCluster implements AutoCloseable {
     }
 
     void cut(String one, String other) throws IOException {
-        deafen(one, other);
-        deafen(other, one);
+        block(one, other);
+        block(other, one);
     }
 
-    void mend(String one, String other) throws IOException {
-        undeafen(one, other);
-        undeafen(other, one);
+    void heal(String one, String other) throws IOException {
+        unblock(one, other);
+        unblock(other, one);
     }
 
     /** Disconnects the node, as if its cable were pulled. */
     void unplug(String name) throws IOException {
-        run("ip", "link", "set", cable(name), "down");
+        run("ip", "link", "set", hostInterface(name), "down");
     }
 
     void plug(String name) throws IOException {
-        run("ip", "link", "set", cable(name), "up");
+        run("ip", "link", "set", hostInterface(name), "up");
     }
 
     /** Returns the host-side peer of the node's eth0 interface. */
-    private String cable(String name) throws IOException {
+    private String hostInterface(String name) throws IOException {
         String peer = run("ip", "netns", "exec", node(name).namespace, "cat", "/sys/class/net/eth0/iflink")
                 .strip();
         Path index = Path.of(run("sh", "-c", "grep -lx " + peer + " /sys/class/net/*/ifindex")
@@ -264,7 +264,7 @@ final class CutCluster implements AutoCloseable {
      * {@link #LOST}. The identification increases within each connection. The kernel's netem queue is not used because
      * some hosts lack it.
      */
-    void loseSome(String name) throws IOException {
+    void startPacketLoss(String name) throws IOException {
         tc(name, "qdisc", "add", "dev", "eth0", "root", "handle", "1:", "htb", "default", "10");
         for (String kind : List.of("10", "20")) {
             tc(name, "class", "add", "dev", "eth0", "parent", "1:", "classid", "1:" + kind, "htb", "rate", "10gbit");
@@ -279,7 +279,7 @@ final class CutCluster implements AutoCloseable {
     }
 
     /** Stops dropping packets and returns the number that were dropped. */
-    long loseNone(String name) throws IOException {
+    long stopPacketLoss(String name) throws IOException {
         JsonNode queues = JSON.readTree(tc(name, "-s", "-j", "qdisc", "show", "dev", "eth0"));
         tc(name, "qdisc", "del", "dev", "eth0", "root");
         long lost = 0;
@@ -303,7 +303,7 @@ final class CutCluster implements AutoCloseable {
         return run(command.toArray(String[]::new));
     }
 
-    Held held(String name) throws IOException {
+    Resources held(String name) throws IOException {
         Path process = Path.of("/proc", pid(name));
         int threads;
         try (Stream<Path> tasks = Files.list(process.resolve("task"))) {
@@ -315,7 +315,7 @@ final class CutCluster implements AutoCloseable {
                 connections += isSocket(file) ? 1 : 0;
             }
         }
-        return new Held(threads, connections);
+        return new Resources(threads, connections);
     }
 
     private static boolean isSocket(Path file) throws IOException {
