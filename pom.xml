@@ -30,9 +30,10 @@
     <errorprone.version>2.42.0</errorprone.version>
     <nullaway.version>0.13.7</nullaway.version>
     <test.jvm.newer/>
-    <!-- The long tests (kill storms, memory) run separately: mvn surefire:test -Dtest.groups=long -Dtest.excluded= -->
+    <!-- Tests tagged "slow" (real servers and Raft groups) or "long" (kill storms, memory) run in .ci/run, and those tagged
+         "full" in .ci/full. To include the slow ones here: mvn verify -Dtest.excluded='long | full' -->
     <test.groups/>
-    <test.excluded>long | full</test.excluded>
+    <test.excluded>slow | long | full</test.excluded>
     <!-- The number of test JVMs that run in parallel. Use 1 when recording measurements. -->
     <test.processes>2</test.processes>
     <!-- Test JVM options. The optimizing JIT compiler is off because it used a third of the CPU time and most test code

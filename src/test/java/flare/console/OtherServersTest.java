@@ -8,10 +8,12 @@ import flare.Flare;
 import flare.console.Browser.Page;
 import java.io.IOException;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests several servers that one browser reaches under the same host name. */
+@Tag("slow")
 class OtherServersTest {
 
     @TempDir

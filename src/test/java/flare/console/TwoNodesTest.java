@@ -21,10 +21,12 @@ import java.util.stream.IntStream;
 import java.util.stream.StreamSupport;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests a cluster with two API nodes, where a load balancer may send each request to either node. */
+@Tag("slow")
 class TwoNodesTest {
 
     @TempDir

@@ -17,12 +17,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Checks that the Raft log picks exactly one winner among concurrent conditional writes to one server. */
 @Timeout(120)
+@Tag("slow")
 class ConditionalRaceTest {
 
     private static final int CLIENTS = 16;

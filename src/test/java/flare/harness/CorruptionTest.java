@@ -33,6 +33,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Corrupts chunk files on the disks of a running store that keeps three copies. */
+@Tag("slow")
 class CorruptionTest {
 
     private static final int COPIES = 3;

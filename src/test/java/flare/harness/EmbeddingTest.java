@@ -17,10 +17,12 @@ import java.util.concurrent.TimeUnit;
 import org.apache.pekko.dispatch.DispatcherPrerequisites;
 import org.apache.pekko.dispatch.ExecutorServiceConfigurator;
 import org.apache.pekko.dispatch.ExecutorServiceFactory;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests Flare embedded in an application whose JVM must survive any failure of Flare. */
+@Tag("slow")
 class EmbeddingTest {
 
     private static final String BLOCKING_EXECUTOR = "pekko.actor.default-blocking-io-dispatcher.executor";

@@ -30,6 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests startup and shutdown, including graceful stops, restarts and rejected directories. */
+@Tag("slow")
 class LifecycleTest {
 
     private static final int CHUNK_BYTES = 64 * 1024;

@@ -8,10 +8,12 @@ import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The encryption key file disappears while the server runs, as it does when its disk is unmounted. */
+@Tag("slow")
 class LostKeyFileTest {
 
     private static final byte[] BODY = "encrypted content".getBytes(StandardCharsets.UTF_8);

@@ -17,10 +17,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Exports the metadata with the CLI during writes, and checks that verification detects a damaged backup. */
+@Tag("slow")
 class MetadataExportTest {
 
     private final StringWriter out = new StringWriter();

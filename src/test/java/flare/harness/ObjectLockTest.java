@@ -18,10 +18,12 @@ import java.time.temporal.ChronoUnit;
 import java.util.Base64;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** End-to-end tests of object lock against the real store. The expected responses were recorded from AWS S3. */
+@Tag("slow")
 class ObjectLockTest {
 
     private final String later = in(2);

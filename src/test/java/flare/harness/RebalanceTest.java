@@ -12,12 +12,14 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Checks in a single process that new disks, and a disk that is drained and reactivated, get their share of the copies.
  */
+@Tag("slow")
 class RebalanceTest {
 
     private static final int OBJECTS = 60;

@@ -17,10 +17,12 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Races the most aggressive reclaim settings against slow reads and uploads. */
+@Tag("slow")
 class ReclaimRaceTest {
 
     private static final int CHUNK_BYTES = 256 * 1024;

@@ -12,10 +12,12 @@ import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** End-to-end test of a lifecycle expiration rule, with a day shortened to one second. */
+@Tag("slow")
 class RuleExpiryTest {
 
     private static final Duration LIMIT = Duration.ofMinutes(1);

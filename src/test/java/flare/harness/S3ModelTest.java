@@ -20,6 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
  * conditions, ranges, copies, multipart uploads and listings, interleaved with restarts, reclaim, scrubbing and
  * rebalancing. A failing history is shrunk to the steps that are needed to reproduce the failure.
  */
+@Tag("slow")
 class S3ModelTest {
 
     private static final int STEPS = 100;

@@ -13,6 +13,7 @@ import java.util.Optional;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -20,6 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Corrupts headers and bodies in both directions between the API node and its data nodes. Acknowledged writes must be
  * intact, and reads must either return correct data or fail.
  */
+@Tag("slow")
 class WireCorruptionTest {
 
     private static final int NODES = 3;

@@ -16,12 +16,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLSocket;
 import org.apache.pekko.Done;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checks that TLS connections behave like plain ones, using the JDK's TLS client. */
 @SuppressWarnings("try") // sockets that are only held
+@Tag("slow")
 final class HttpsServerTest extends HttpsFixture {
 
     @ParameterizedTest

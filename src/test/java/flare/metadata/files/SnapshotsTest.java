@@ -23,10 +23,12 @@ import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.util.SizeInBytes;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests startup with damaged snapshots and interrupted installations. */
+@Tag("slow")
 class SnapshotsTest {
 
     private static final String PEER = "a";

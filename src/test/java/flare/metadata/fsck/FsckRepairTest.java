@@ -29,12 +29,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Tests that a repair restores damaged rows to their original values and changes nothing else. */
+@Tag("slow")
 class FsckRepairTest {
 
     private static final int ENTRIES = 60;

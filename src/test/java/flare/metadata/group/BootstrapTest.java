@@ -22,10 +22,12 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests real peers at their first start, and when one restarts with an empty directory. */
+@Tag("slow")
 class BootstrapTest {
 
     private static final Duration LIMIT = Duration.ofSeconds(30);

@@ -22,10 +22,12 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests a group that starts with a single peer, which others join later. */
+@Tag("slow")
 class LonePeerTest {
 
     private static final Duration LIMIT = Duration.ofSeconds(60);

@@ -43,11 +43,13 @@ import java.util.stream.Stream;
 import org.apache.ratis.server.RaftServer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
 
 /** Tests membership changes with several peers in one JVM. */
+@Tag("slow")
 class MembershipTest {
 
     private static final Duration LIMIT = Duration.ofSeconds(60);

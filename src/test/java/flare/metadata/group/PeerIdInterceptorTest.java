@@ -18,10 +18,12 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A peer that lost its disk is back under a new id, at its old address. */
+@Tag("slow")
 class PeerIdInterceptorTest {
 
     private static final Duration LIMIT = Duration.ofSeconds(60);

@@ -38,10 +38,12 @@ import java.util.concurrent.ExecutionException;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the complete metadata stack, as a server starts it. */
+@Tag("slow")
 class RaftOverRocksTest {
 
     private static final BucketName NAME = new BucketName("object");

@@ -45,10 +45,12 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that flipped bytes in RocksDB's table files cause an error and a stop, and never a wrong result. */
+@Tag("slow")
 class DamagedStateTest {
 
     private static final int KEYS = 400;
