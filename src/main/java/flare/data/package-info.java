@@ -1,4 +1,4 @@
-/** The interface through which other packages use data nodes. */
+/** The interface of a data node. The subpackage wire carries it over HTTP, and store implements it on pack and disk. */
 @NullMarked
 package flare.data;
 

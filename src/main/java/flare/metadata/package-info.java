@@ -1,4 +1,8 @@
-/** The metadata API: commands, queries and their results. Only startup code uses the packages below this one. */
+/**
+ * The metadata API: commands, queries and their results. Only startup and offline tools use the subpackages, and each
+ * of those depends only on later ones in this list: peer, raft, group, files, fsck, state, rows, codec. Only peer uses
+ * Pekko, and only raft, group and files use Ratis.
+ */
 @NullMarked
 package flare.metadata;
 
