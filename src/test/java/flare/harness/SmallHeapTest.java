@@ -27,6 +27,7 @@ class SmallHeapTest {
     @TempDir
     Path directory;
 
+    @Tag("long")
     @Test
     void rejectsExcessClientsWithTinyHeap() throws Exception {
         assertRejectsExcessClients(192, 150, 4_000);
