@@ -44,7 +44,8 @@ class QuotaTest {
                     .isEqualTo(200);
             HttpResponse<String> refused = send("PUT", objects.resolve("/object/b"), "x".repeat(60_000));
             assertThat(refused.statusCode()).isEqualTo(403);
-            assertThat(refused.body()).contains("<Code>QuotaExceeded</Code>", "bucket object may hold 100000 bytes");
+            assertThat(refused.body())
+                    .contains("<Code>QuotaExceeded</Code>", "Bucket object would exceed its quota of 100000 bytes");
             assertThat(send("GET", admin.resolve("/admin/space"), "").body())
                     .contains("\"bytes\":60000", "\"maxBytes\":100000");
             assertThat(send("DELETE", objects.resolve("/object/a"), "").statusCode())

@@ -297,7 +297,7 @@ class LifecycleWorkerTest {
         metadata.execute(new Command.ControlWorker("clock", Command.WorkerAction.RESUME));
         worker.step();
         worker.step();
-        assertThatThrownBy(() -> worker.step()).hasMessageContaining("a clock went ahead");
+        assertThatThrownBy(() -> worker.step()).hasMessageContaining("a clock jumped ahead");
         assertThat(versions()).hasSize(1);
         metadata.clockUncertainty = Duration.ZERO;
         pass(0);
@@ -348,7 +348,7 @@ class LifecycleWorkerTest {
             withClockAhead(Duration.ofDays(400), () -> worker.step());
             resetTime();
             UploadId upload = upload("new");
-            assertThatThrownBy(() -> pass(0)).hasMessageContaining("a clock went ahead");
+            assertThatThrownBy(() -> pass(0)).hasMessageContaining("a clock jumped ahead");
             pass(2);
             assertThat(uploads()).containsExactly(upload);
             assertThat(versions()).hasSize(withObject ? 1 : 0);

@@ -125,7 +125,7 @@ final class BucketSpecs {
 
     private static void check(DocumentKind kind, Document document) {
         int length = document.bytes().length;
-        CommandCheck.require(length <= kind.maxBytes(), "bytes of document " + kind, length);
+        CommandCheck.require(length <= kind.maxBytes(), "size of document " + kind, length);
     }
 
     private static void write(Command.SetDocument set, Operation.Builder to) {

@@ -59,7 +59,7 @@ final class ClusterSpecs {
         CommandCheck.require(
                 settings.chunkBytes() >= ObjectSettings.MIN_CHUNK.bytes()
                         && settings.chunkBytes() <= ObjectSettings.MAX_CHUNK.bytes(),
-                "chunk bytes",
+                "chunk size",
                 settings.chunkBytes());
     }
 
@@ -83,6 +83,6 @@ final class ClusterSpecs {
     }
 
     private static void copies(int copies) {
-        CommandCheck.require(copies >= 1 && copies <= CommandCheck.MAX_COPIES, "wanted copies", copies);
+        CommandCheck.require(copies >= 1 && copies <= CommandCheck.MAX_COPIES, "number of copies", copies);
     }
 }

@@ -52,7 +52,7 @@ public final class CommandCheck {
         boolean plain = !name.isEmpty()
                 && name.length() <= MAX_NAME_LENGTH
                 && name.chars().allMatch(c -> c == '-' || (c >= 'a' && c <= 'z'));
-        require(plain, "name of a worker", name);
+        require(plain, "worker name", name);
     }
 
     static void etag(String etag) {
@@ -61,7 +61,7 @@ public final class CommandCheck {
 
     static void attributes(ObjectAttributes attributes) {
         int attributeBytes = bytes(attributes);
-        require(attributeBytes <= MAX_ATTRIBUTE_BYTES, "attribute bytes", attributeBytes);
+        require(attributeBytes <= MAX_ATTRIBUTE_BYTES, "metadata size", attributeBytes);
     }
 
     static void extras(ObjectExtras extras) {
@@ -72,24 +72,24 @@ public final class CommandCheck {
         extras.tags().forEach((name, value) -> {
             int keyLength = name.codePointCount(0, name.length());
             int valueLength = value.codePointCount(0, value.length());
-            tag(keyLength >= 1 && keyLength <= ObjectExtras.MAX_TAG_KEY, "length of a tag's key", keyLength);
-            tag(valueLength <= ObjectExtras.MAX_TAG_VALUE, "length of a tag's value", valueLength);
+            tag(keyLength >= 1 && keyLength <= ObjectExtras.MAX_TAG_KEY, "tag key length", keyLength);
+            tag(valueLength <= ObjectExtras.MAX_TAG_VALUE, "tag value length", valueLength);
         });
         int ownerLength = extras.owner().map(String::length).orElse(0);
         require(ownerLength <= MAX_NAME_LENGTH, "owner length", ownerLength);
         int aclLength = extras.acl().map(String::length).orElse(0);
-        require(aclLength <= MAX_ACL_LENGTH, "length of an ACL", aclLength);
+        require(aclLength <= MAX_ACL_LENGTH, "ACL length", aclLength);
     }
 
     private static void tag(boolean condition, String field, Object value) {
         if (!condition) {
-            throw new FlareException(Fault.INVALID_TAG, field + " is not allowed to be " + value);
+            throw new FlareException(Fault.INVALID_TAG, "Invalid " + field + ": " + value);
         }
     }
 
     static void content(Command.NewContent content, long size) {
         if (content instanceof Command.NewContent.Encrypted encrypted) {
-            require(size > 0, "size of encrypted bytes", size);
+            require(size > 0, "size of encrypted content", size);
             content(encrypted.stored(), CiphertextSize.of(size), CiphertextSize.of(ObjectSettings.MAX_INLINE.bytes()));
         } else {
             content(content, size, ObjectSettings.MAX_INLINE.bytes());
@@ -101,29 +101,29 @@ public final class CommandCheck {
         boolean actual = content instanceof Command.NewContent.Encrypted;
         require(
                 declared == actual || (declared && size == 0),
-                "encryption of bytes that are encrypted: " + actual,
+                "encryption flag for " + (actual ? "encrypted" : "unencrypted") + " content",
                 declared);
     }
 
     private static void content(Command.NewContent content, long size, long maxInline) {
         if (content instanceof Command.NewContent.Inline inline) {
-            require(inline.bytes().length <= maxInline, "inline bytes", inline.bytes().length);
-            require(inline.bytes().length == size, "size of " + inline.bytes().length + " inline bytes", size);
+            require(inline.bytes().length <= maxInline, "inline content size", inline.bytes().length);
+            require(inline.bytes().length == size, "size for " + inline.bytes().length + " inline bytes", size);
         } else if (content instanceof Command.NewContent.Blob blob) {
             long sum = blob(blob);
             require(!blob.chunks().isEmpty(), "number of chunks", 0);
-            require(sum == size, "size of chunks of " + sum + " bytes", size);
+            require(sum == size, "size for chunks that total " + sum + " bytes", size);
             blob.chunks().forEach(CommandCheck::requireCopies);
         }
     }
 
     private static void requireCopies(ChunkRecord chunk) {
-        require(!chunk.nodes().isEmpty(), "copies of chunk " + chunk.id(), 0);
+        require(!chunk.nodes().isEmpty(), "number of copies of chunk " + chunk.id(), 0);
     }
 
     /** Checks a blob and returns the total length of its chunks. */
     private static long blob(Command.NewContent.Blob blob) {
-        require(blob.wantedCopies() >= 1 && blob.wantedCopies() <= MAX_COPIES, "wanted copies", blob.wantedCopies());
+        require(blob.wantedCopies() >= 1 && blob.wantedCopies() <= MAX_COPIES, "number of copies", blob.wantedCopies());
         long sum = 0;
         for (int i = 0; i < blob.chunks().size(); i++) {
             ChunkRecord chunk = blob.chunks().get(i);
@@ -166,7 +166,7 @@ public final class CommandCheck {
 
     static void require(boolean condition, String field, Object value) {
         if (!condition) {
-            throw new FlareException(Fault.INVALID_ARGUMENT, field + " is not allowed to be " + value);
+            throw new FlareException(Fault.INVALID_ARGUMENT, "Invalid " + field + ": " + value);
         }
     }
 }

@@ -34,6 +34,6 @@ final class KeySpecs {
         int keys = set.keys().size();
         CommandCheck.require(keys >= 1 && keys <= MAX_KEYS, "number of master keys", keys);
         long ids = set.keys().stream().map(MasterKey::id).distinct().count();
-        CommandCheck.require(ids == keys, "number of different ids of " + keys + " master keys", ids);
+        CommandCheck.require(ids == keys, "number of distinct ids among " + keys + " master keys", ids);
     }
 }

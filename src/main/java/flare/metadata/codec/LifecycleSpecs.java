@@ -50,7 +50,7 @@ final class LifecycleSpecs {
                             from -> read(from.getExpireVersions()))
                     .checked(expire -> {
                         CommandCheck.rows("versions", expire.expiries().size());
-                        CommandCheck.rows("looks", expire.rechecks().size());
+                        CommandCheck.rows("rechecks", expire.rechecks().size());
                     })
                     .since(4),
             CommandSpec.of(
@@ -90,7 +90,7 @@ final class LifecycleSpecs {
         int count = rules.rules().size();
         CommandCheck.require(count >= 1 && count <= LifecycleRules.MAX_RULES, "number of rules", count);
         int bytes = LifecycleCodec.encode(rules).getSerializedSize();
-        CommandCheck.require(bytes <= MAX_RULES_BYTES, "bytes of rules", bytes);
+        CommandCheck.require(bytes <= MAX_RULES_BYTES, "size of the lifecycle rules", bytes);
     }
 
     private static void write(Command.ExpireVersions expire, Operation.Builder to) {

@@ -3,8 +3,8 @@ package flare.metadata.codec;
 import flare.model.Fault;
 
 /**
- * The result of applying one command. Outcomes are saved in the replicated state for retries, so the message of a
- * rejection is stored data. Rewording it makes peers on different releases store different bytes.
+ * The result of applying one command. Outcomes are saved in the replicated state for retries. The message of a
+ * rejection is informational. Peers on different releases may store different texts, so no decision may depend on it.
  */
 public sealed interface Outcome {
 

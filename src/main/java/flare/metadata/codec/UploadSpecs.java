@@ -195,7 +195,8 @@ final class UploadSpecs {
             number(part.number());
             if (part.number() <= before) {
                 throw new FlareException(
-                        Fault.INVALID_PART_ORDER, "part " + part.number() + " comes behind part " + before);
+                        Fault.INVALID_PART_ORDER,
+                        "Parts must be in ascending order, but part " + part.number() + " follows part " + before);
             }
             before = part.number();
         }

@@ -109,6 +109,6 @@ final class UserSpecs {
 
     private static void check(Command.SetUserPolicy set) {
         int length = set.document().map(document -> document.bytes().length).orElse(0);
-        CommandCheck.require(length <= UserInfo.MAX_POLICY_BYTES, "bytes of policy " + set.name(), length);
+        CommandCheck.require(length <= UserInfo.MAX_POLICY_BYTES, "size of policy " + set.name(), length);
     }
 }

@@ -50,11 +50,11 @@ final class WorkerSpecs {
         WorkerCursor cursor = save.cursor();
         CommandCheck.require(
                 cursor.position().length() <= CommandCheck.MAX_POSITION_LENGTH,
-                "length of a position",
+                "cursor position length",
                 cursor.position().length());
         CommandCheck.require(
                 cursor.numbers().size() <= CommandCheck.MAX_NUMBERS,
-                "number of numbers",
+                "number of cursor values",
                 cursor.numbers().size());
         cursor.numbers().keySet().forEach(CommandCheck::worker);
     }

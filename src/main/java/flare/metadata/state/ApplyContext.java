@@ -63,7 +63,8 @@ public final class ApplyContext {
         require(
                 term == position.term(),
                 Fault.CONFLICT,
-                () -> "a command of term " + term + " came to be applied in term " + position.term());
+                () -> "The leader changed: the command was issued in term " + term + ", but applied in term "
+                        + position.term());
     }
 
     /**

@@ -44,7 +44,7 @@ final class BucketCommands {
             BucketRow.Builder other = get(new BucketId(ByteBuffer.wrap(existing).getLong()));
             throw new FlareException(
                     other.getOwner().equals(create.owner()) ? Fault.BUCKET_ALREADY_OWNED : Fault.BUCKET_ALREADY_EXISTS,
-                    "bucket " + name + " exists already");
+                    "Bucket " + name + " already exists");
         }
         BucketId id = new BucketId(batch.counters().getLastBucket() + 1);
         batch.counters().setLastBucket(id.value());
@@ -72,8 +72,8 @@ final class BucketCommands {
         ApplyContext.require(
                 bucket.getObjects() == 0 && bucket.getVersions() == 0,
                 Fault.BUCKET_NOT_EMPTY,
-                () -> "bucket " + bucket.getName() + " has " + bucket.getObjects() + " objects, " + bucket.getVersions()
-                        + " older versions and delete markers");
+                () -> "Bucket " + bucket.getName() + " is not empty (objects: " + bucket.getObjects()
+                        + ", noncurrent versions and delete markers: " + bucket.getVersions() + ")");
         bucket.getDocumentsList().forEach(kind -> batch.delete(Family.DOCUMENT, Keys.document(delete.bucket(), kind)));
         LifecycleCommands.remove(batch, bucket);
         batch.removeBucket(bucket);
@@ -86,7 +86,7 @@ final class BucketCommands {
         ApplyContext.require(
                 set.enabled() || !bucket.hasLock(),
                 Fault.INVALID_BUCKET_STATE,
-                () -> "bucket " + bucket.getName() + " has object lock: its versioning can't be suspended");
+                () -> "Cannot suspend versioning because bucket " + bucket.getName() + " has Object Lock enabled");
         bucket.setVersioning(versioning.name());
         return new Command.Done();
     }
@@ -113,7 +113,7 @@ final class BucketCommands {
     BucketRow.Builder get(BucketId id) {
         BucketRow.Builder bucket = batch.bucket(id);
         if (bucket == null) {
-            throw new FlareException(Fault.NO_SUCH_BUCKET, "there is no bucket with id " + id.value());
+            throw new FlareException(Fault.NO_SUCH_BUCKET, "The bucket with id " + id.value() + " does not exist");
         }
         return bucket;
     }
@@ -127,15 +127,15 @@ final class BucketCommands {
         ApplyContext.require(
                 encrypted || !encrypts(bucket),
                 Fault.ENCRYPTION_WANTED,
-                () -> "objects of bucket " + bucket.getName()
-                        + " are encrypted since a moment ago, and this one is not yet: send it again");
+                () -> "Default encryption was enabled on bucket " + bucket.getName()
+                        + " while this unencrypted object was being written. Retry the request.");
     }
 
     static void requireLock(BucketRowOrBuilder bucket) {
         ApplyContext.require(
                 bucket.hasLock(),
                 Fault.INVALID_REQUEST,
-                () -> "bucket " + bucket.getName() + " has no object lock: versions in it can't be locked");
+                () -> "Bucket " + bucket.getName() + " does not have Object Lock enabled");
     }
 
     /** Rejects a lock that cannot be set on a new version in this bucket. */
@@ -150,7 +150,7 @@ final class BucketCommands {
         ApplyContext.require(
                 retention.until().isAfter(now),
                 Fault.INVALID_ARGUMENT,
-                () -> "a version is retained until a time to come, not until " + retention.until());
+                () -> "The retain-until date must be in the future, but is " + retention.until());
     }
 
     /** Returns the requested lock, with the bucket's default retention if none was requested. */

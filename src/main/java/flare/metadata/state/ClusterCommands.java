@@ -74,7 +74,7 @@ final class ClusterCommands {
     ClusterState set(Command.SetClusterSettings set) {
         ClusterState cluster = cluster();
         if (cluster == null) {
-            throw new FlareException(Fault.CONFLICT, "there is no cluster yet whose settings could be changed");
+            throw new FlareException(Fault.CONFLICT, "Cannot change the settings before the cluster is initialized");
         }
         ClusterSettings old = cluster.settings();
         ClusterSettings changed = new ClusterSettings(
@@ -86,8 +86,8 @@ final class ClusterCommands {
             ApplyContext.require(
                     changed.wantedCopies() <= active,
                     Fault.CONFLICT,
-                    () -> changed.wantedCopies() + " copies need as many nodes that are active, and there are " + active
-                            + ": add nodes first, or activate those that are drained");
+                    () -> changed.wantedCopies() + " copies require as many active nodes, but the cluster has " + active
+                            + ". Add nodes or activate drained nodes first.");
             workers.copiesChanged();
         }
         if (!changed.placementStrategy().equals(old.placementStrategy())) {
@@ -122,7 +122,8 @@ final class ClusterCommands {
     Command.Done raise(Command.RaiseFeatureLevel raise) {
         ClusterState cluster = cluster();
         if (cluster == null) {
-            throw new FlareException(Fault.CONFLICT, "there is no cluster yet whose feature level could be raised");
+            throw new FlareException(
+                    Fault.CONFLICT, "Cannot raise the feature level before the cluster is initialized");
         }
         if (raise.level() == cluster.featureLevel()) {
             return new Command.Done();
@@ -130,8 +131,8 @@ final class ClusterCommands {
         ApplyContext.require(
                 raise.level() == cluster.featureLevel() + 1,
                 Fault.CONFLICT,
-                () -> "the feature level is " + cluster.featureLevel() + " and rises by one step, not to "
-                        + raise.level());
+                () -> "Cannot change the feature level from " + cluster.featureLevel() + " to " + raise.level()
+                        + "; it can only be raised one level at a time");
         requireSupported(raise.level());
         try {
             // The other peers continue at the new level, so this peer must stop if it does not support it.
@@ -151,11 +152,11 @@ final class ClusterCommands {
             ApplyContext.require(
                     session.getClosed() || session.getFeatureLevel() >= level,
                     Fault.CONFLICT,
-                    () -> "process " + session.getProcess() + " supports feature level " + session.getFeatureLevel()
-                            + ", not " + level);
+                    () -> "Cannot raise the feature level to " + level + " because process " + session.getProcess()
+                            + " supports only level " + session.getFeatureLevel());
         }
         ApplyContext.require(
-                anyLive, Fault.CONFLICT, () -> "no live session tells that level " + level + " is supported");
+                anyLive, Fault.CONFLICT, () -> "No live session reports support for feature level " + level);
     }
 
     NodeId add(Command.AddNode add) {
@@ -165,7 +166,7 @@ final class ClusterCommands {
             ApplyContext.require(
                     !isRemoved(node(id)),
                     Fault.CONFLICT,
-                    () -> "node " + add.uuid() + " was removed as node " + id + " and does not come back");
+                    () -> "Node " + id + " (" + add.uuid() + ") was removed from the cluster and cannot rejoin");
             return id;
         }
         NodeId id = new NodeId(batch.counters().getLastNode() + 1);
@@ -187,17 +188,16 @@ final class ClusterCommands {
     Command.Done update(Command.UpdateNode update) {
         NodeRow node = node(update.node());
         ApplyContext.require(
-                !isRemoved(node), Fault.CONFLICT, () -> "node " + update.node() + " was removed from the cluster");
+                !isRemoved(node), Fault.CONFLICT, () -> "Node " + update.node() + " was removed from the cluster");
         // Several processes report the same start of a node, so an identical report is accepted.
         boolean same = update.incarnation() == node.getIncarnation()
                 && update.url().toString().equals(node.getUrl());
         ApplyContext.require(
                 same || update.incarnation() > node.getIncarnation(),
                 Fault.CONFLICT,
-                () -> "node " + update.node() + " at " + update.url() + " has incarnation " + update.incarnation()
-                        + ", "
-                        + node.getIncarnation() + " is recorded for " + node.getUrl()
-                        + ": a restored disk, or two processes with one identity");
+                () -> "Node " + update.node() + " at " + update.url() + " has incarnation " + update.incarnation()
+                        + ", but " + node.getIncarnation() + " is recorded for " + node.getUrl()
+                        + ". Its disk was restored from an older copy, or two processes share one identity.");
         put(
                 update.node(),
                 node.toBuilder()
@@ -210,7 +210,7 @@ final class ClusterCommands {
     Command.Done place(Command.PlaceNode place) {
         NodeRow node = node(place.node());
         ApplyContext.require(
-                !isRemoved(node), Fault.CONFLICT, () -> "node " + place.node() + " was removed from the cluster");
+                !isRemoved(node), Fault.CONFLICT, () -> "Node " + place.node() + " was removed from the cluster");
         NodeRow.Builder placed = node.toBuilder();
         place.zone().ifPresent(placed::setZone);
         place.weight().ifPresent(placed::setWeight);
@@ -225,10 +225,10 @@ final class ClusterCommands {
             ApplyContext.require(
                     usage.getCopies() == 0 && usage.getFreed() == 0 && usage.getPending() == 0,
                     Fault.CONFLICT,
-                    () -> "node " + set.node() + " still has " + usage.getCopies() + " copies, " + usage.getFreed()
-                            + " to be deleted and " + usage.getPending() + " on their way");
+                    () -> "Node " + set.node() + " still has " + usage.getCopies() + " copies, " + usage.getFreed()
+                            + " pending deletions and " + usage.getPending() + " incoming copies");
         } else {
-            ApplyContext.require(!isRemoved(node), Fault.CONFLICT, () -> "node " + set.node() + " was removed");
+            ApplyContext.require(!isRemoved(node), Fault.CONFLICT, () -> "Node " + set.node() + " was removed");
         }
         put(
                 set.node(),
@@ -242,14 +242,14 @@ final class ClusterCommands {
         ApplyContext.require(
                 is(node, NodeState.ACTIVE),
                 Fault.CONFLICT,
-                () -> "node " + drain.node() + " is " + node.getState() + ", and an operator's to move");
+                () -> "Node " + drain.node() + " is " + node.getState() + ", so only an operator can drain it");
         return setState(new Command.SetNodeState(drain.node(), NodeState.DRAINING));
     }
 
     Command.Done markLost(Command.MarkLost mark) {
         mark.term().ifPresent(entry::requireTerm);
         NodeRow node = node(mark.node());
-        ApplyContext.require(!isRemoved(node), Fault.CONFLICT, () -> "node " + mark.node() + " was removed");
+        ApplyContext.require(!isRemoved(node), Fault.CONFLICT, () -> "Node " + mark.node() + " was removed");
         if (is(node, NodeState.LOST)) {
             if (mark.term().isEmpty()) {
                 put(mark.node(), node.toBuilder().clearLostInTerm().build());
@@ -259,7 +259,7 @@ final class ClusterCommands {
         ApplyContext.require(
                 mark.term().isEmpty() || is(node, NodeState.ACTIVE),
                 Fault.CONFLICT,
-                () -> "node " + mark.node() + " is " + node.getState() + ", and an operator's to mark");
+                () -> "Node " + mark.node() + " is " + node.getState() + ", so only an operator can mark it LOST");
         requireFewLost(mark.node());
         NodeRow.Builder lost = node.toBuilder().setState(NodeState.LOST.name()).clearLostInTerm();
         mark.term().ifPresent(lost::setLostInTerm);
@@ -282,8 +282,8 @@ final class ClusterCommands {
         ApplyContext.require(
                 3 * lost <= members,
                 Fault.CONFLICT,
-                () -> "with node " + next + ", " + allLost + " of " + all
-                        + " nodes would be LOST: more than a third stops repair, and is rather a mistake or the network");
+                () -> "Cannot mark node " + next + " LOST: " + allLost + " of " + all
+                        + " nodes would be LOST, and repair stops at more than a third. Check for a network failure.");
     }
 
     Command.Done returnNode(Command.ReturnNode command) {
@@ -292,17 +292,17 @@ final class ClusterCommands {
         ApplyContext.require(
                 is(node, NodeState.LOST),
                 Fault.CONFLICT,
-                () -> "node " + command.node() + " is " + node.getState() + " and not LOST");
+                () -> "Node " + command.node() + " is " + node.getState() + ", not LOST");
         ApplyContext.require(
                 node.hasLostInTerm(),
                 Fault.CONFLICT,
-                () -> "node " + command.node()
-                        + " answers and stays LOST: an operator marked it, and sets it ACTIVE again");
+                () -> "Node " + command.node()
+                        + " is reachable, but stays LOST until an operator activates it, because an operator marked it");
         ApplyContext.require(
                 command.incarnation() >= node.getIncarnation(),
                 Fault.CONFLICT,
-                () -> "node " + command.node() + " has incarnation " + command.incarnation() + ", "
-                        + node.getIncarnation() + " is recorded: a restored disk");
+                () -> "Node " + command.node() + " has incarnation " + command.incarnation() + ", but "
+                        + node.getIncarnation() + " is recorded. Its disk was restored from an older copy.");
         put(
                 command.node(),
                 node.toBuilder()
@@ -334,7 +334,7 @@ final class ClusterCommands {
     /** Returns the node's row. Fails with NO_SUCH_NODE. */
     NodeRow node(NodeId id) {
         NodeRow node = find(id);
-        ApplyContext.require(node != null, Fault.NO_SUCH_NODE, () -> "there is no node " + id);
+        ApplyContext.require(node != null, Fault.NO_SUCH_NODE, () -> "Node " + id + " does not exist");
         return Objects.requireNonNull(node);
     }
 

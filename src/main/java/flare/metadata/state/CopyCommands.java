@@ -55,7 +55,9 @@ final class CopyCommands {
         byte[] key = Keys.blob(free.blob());
         byte[] row = batch.get(Family.DEAD, key);
         ApplyContext.require(
-                blob == null || blob.getReferences() == 0, Fault.CONFLICT, () -> "blob " + free.blob() + " is in use");
+                blob == null || blob.getReferences() == 0,
+                Fault.CONFLICT,
+                () -> "Blob " + free.blob() + " is still in use");
         if (blob == null || row == null) {
             return false;
         }
@@ -219,12 +221,12 @@ final class CopyCommands {
         ApplyContext.require(
                 state.equals(NodeState.ACTIVE.name()),
                 Fault.CONFLICT,
-                () -> "node " + plan.target() + " is " + state + " and takes no copies");
+                () -> "Node " + plan.target() + " is " + state + " and does not accept new copies");
         CopyStatus status = CopyRecords.recorded(batch, plan.target(), plan.chunk());
         ApplyContext.require(
                 status == null,
                 Fault.CONFLICT,
-                () -> "the copy of chunk " + plan.chunk() + " on node " + plan.target() + " is " + status);
+                () -> "The copy of chunk " + plan.chunk() + " on node " + plan.target() + " is already " + status);
         batch.put(
                 Family.PENDING,
                 Keys.copy(plan.target(), plan.chunk()),
@@ -273,22 +275,22 @@ final class CopyCommands {
         ApplyContext.require(
                 remaining.remove((Integer) node.value()),
                 Fault.CONFLICT,
-                () -> "chunk " + id + " has no copy on node " + node);
+                () -> "Chunk " + id + " has no copy on node " + node);
         ApplyContext.require(
                 !remaining.isEmpty(),
                 Fault.CONFLICT,
-                () -> "the copy of chunk " + id + " on node " + node + " is the last one");
+                () -> "Cannot drop the last copy of chunk " + id + ", which is on node " + node);
         for (NodeId other : others) {
             ApplyContext.require(
                     remaining.contains(other.value()),
                     Fault.CONFLICT,
-                    () -> "the copy of chunk " + id + " on node " + node + " is needed: that on node " + other
-                            + " is gone");
+                    () -> "The copy of chunk " + id + " on node " + node + " is needed because the copy on node "
+                            + other + " no longer exists");
         }
         ApplyContext.require(
                 checkedAt.isEmpty() || chunk.getCopiedAt() <= checkedAt.getAsLong(),
                 Fault.CONFLICT,
-                () -> "chunk " + id + " was given a copy since that on node " + node + " was checked");
+                () -> "Chunk " + id + " received a new copy after the copy on node " + node + " was checked");
         changeUsage(node, -1, -chunk.getLength());
         putFreed(node, id, entry.index(), chunk.getLength());
         requeue(id, chunk.getNodesCount(), remaining.size(), wanted);
@@ -338,7 +340,7 @@ final class CopyCommands {
     private BlobRow liveBlob(ChunkId chunk) {
         BlobRow blob = blob(chunk.blob());
         if (blob == null || blob.getReferences() == 0 || chunk.ordinal() >= blob.getChunks()) {
-            throw new FlareException(Fault.CONFLICT, "chunk " + chunk + " is gone");
+            throw new FlareException(Fault.CONFLICT, "Chunk " + chunk + " no longer exists");
         }
         return blob;
     }
@@ -357,7 +359,7 @@ final class CopyCommands {
         ApplyContext.require(
                 row != null && row.getIndex() == index,
                 Fault.CONFLICT,
-                () -> "no copy of chunk " + chunk + " on node " + node + " is pending with index " + index);
+                () -> "No copy of chunk " + chunk + " on node " + node + " is pending with index " + index);
         return key;
     }
 

@@ -68,7 +68,8 @@ final class Extents {
         ApplyContext.require(
                 keys.size() == row.getKeysCount(),
                 Fault.INVALID_ARGUMENT,
-                () -> "the content has " + row.getKeysCount() + " keys, and " + keys.size() + " were given for them");
+                () -> "The content has " + row.getKeysCount() + " encryption keys, but " + keys.size()
+                        + " replacement keys were given");
         return row.toBuilder()
                 .clearKeys()
                 .addAllKeys(keys.stream().map(KeyCodec::encode).toList())

@@ -40,13 +40,13 @@ final class KeyCommands {
         ApplyContext.require(
                 known.revision() == set.expectedRevision(),
                 Fault.CONFLICT,
-                () -> "the master keys were changed meanwhile: look at them again");
+                () -> "The master keys were changed concurrently. Review them and try again.");
         List<String> ids = set.keys().stream().map(MasterKey::id).toList();
         for (MasterKey old : known.keys()) {
             ApplyContext.require(
                     ids.contains(old.id()),
                     Fault.INVALID_REQUEST,
-                    () -> "master key " + old.id() + " must stay: objects may be encrypted with it");
+                    () -> "Cannot remove master key " + old.id() + " because objects may be encrypted with it");
         }
         batch.put(
                 Family.META,

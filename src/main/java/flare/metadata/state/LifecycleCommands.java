@@ -171,7 +171,7 @@ final class LifecycleCommands {
         ApplyContext.require(
                 bucket.getRules() != 0 && bucket.getRules() == expire.rules(),
                 Fault.CONFLICT,
-                () -> "bucket " + bucket.getName() + " has other lifecycle rules by now");
+                () -> "The lifecycle rules of bucket " + bucket.getName() + " have changed");
         requirePassed(expire.midnight());
         List<Integer> indexes = new ArrayList<>();
         for (int index = 0; index < expire.expiries().size(); index++) {
@@ -202,8 +202,8 @@ final class LifecycleCommands {
         ApplyContext.require(
                 !midnight.isAfter(entry.earliestNow()),
                 Fault.UNAVAILABLE,
-                () -> "nothing expires before " + midnight
-                        + " has come for certain: a clock went ahead. Check the clocks with 'flare doctor'");
+                () -> "Lifecycle expiration is postponed until " + midnight
+                        + " has certainly passed, because a clock jumped ahead. Check the clocks with 'flare doctor'.");
     }
 
     private void markProcessed(BucketId bucket, Instant midnight) {

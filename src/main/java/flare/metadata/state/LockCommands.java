@@ -42,8 +42,7 @@ final class LockCommands {
         ApplyContext.require(
                 BucketCommands.versioning(bucket) == Versioning.ENABLED,
                 Fault.INVALID_BUCKET_STATE,
-                () -> "versions can be locked only where they are kept: enable versioning of bucket " + bucket.getName()
-                        + " first");
+                () -> "Object Lock requires versioning. Enable versioning on bucket " + bucket.getName() + " first.");
         bucket.setLock(LockCodec.encode(set.lock()));
         return new Command.Done();
     }
@@ -54,11 +53,11 @@ final class LockCommands {
             ApplyContext.require(
                     old.allowsRetentionChange(set.retention(), entry.earliestNow(), set.bypass()),
                     Fault.ACCESS_DENIED,
-                    () -> "the retention of " + set.key() + " holds until "
-                            + old.retention().orElseThrow().until() + ": it can't be shortened or removed before"
+                    () -> "The retention period of " + set.key() + " lasts until "
+                            + old.retention().orElseThrow().until() + " and cannot be shortened or removed"
                             + (old.retention().orElseThrow().mode() == VersionLock.Mode.GOVERNANCE
-                                    ? " without the right to bypass it, and the request asking for that"
-                                    : ", by nobody"));
+                                    ? " without the s3:BypassGovernanceRetention permission and the bypass header"
+                                    : " in compliance mode"));
             return old.withRetention(set.retention());
         });
     }

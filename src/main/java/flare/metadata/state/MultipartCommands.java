@@ -69,7 +69,7 @@ final class MultipartCommands {
         ApplyContext.require(
                 bucket.getUploads() < MAX_UPLOADS,
                 Fault.SLOW_DOWN,
-                () -> "bucket " + bucket.getName() + " has " + MAX_UPLOADS + " uploads under way already");
+                () -> "Bucket " + bucket.getName() + " already has " + MAX_UPLOADS + " multipart uploads in progress");
         buckets.requireLockable(bucket, create.extras().lock());
         UploadId id = new UploadId(entry.version());
         UploadRow.Builder row = UploadRow.newBuilder()
@@ -114,7 +114,7 @@ final class MultipartCommands {
         ApplyContext.require(
                 copy.range().end() <= source.getSize(),
                 Fault.RANGE_NOT_SATISFIABLE,
-                () -> copy.range() + " of " + copy.source().key() + ", which has " + source.getSize() + " bytes");
+                () -> "The range ends beyond " + copy.source().key() + ", which has " + source.getSize() + " bytes");
         ExtentsRow all = objects.references().extents(source.getVersion());
         ExtentsRow extents =
                 Extents.cut(copy.keys().isEmpty() ? all : Extents.withKeys(all, copy.keys()), copy.range());
@@ -139,8 +139,10 @@ final class MultipartCommands {
         ApplyContext.require(
                 key.isPresent() ? hasNoPlainByte : !needsKey,
                 Fault.INVALID_REQUEST,
-                () -> "upload " + upload.id() + (key.isPresent() ? " is encrypted, and" : " is not encrypted, but")
-                        + " the part is" + (key.isPresent() ? " not" : ""));
+                () -> "Upload " + upload.id()
+                        + (key.isPresent()
+                                ? " is encrypted, but the part is not"
+                                : " is not encrypted, but the part is"));
     }
 
     private void checkQuota(BucketRow.Builder bucket, UploadRef upload, int number, long bytes) {
@@ -280,8 +282,8 @@ final class MultipartCommands {
         if (used.size() < wanted.size()) {
             throw new FlareException(
                     Fault.INVALID_PART,
-                    "part " + wanted.get(used.size()).number() + " of upload "
-                            + complete.upload().id() + " is another than was judged, or gone");
+                    "Part " + wanted.get(used.size()).number() + " of upload "
+                            + complete.upload().id() + " was replaced or no longer exists");
         }
     }
 
@@ -290,8 +292,8 @@ final class MultipartCommands {
         ApplyContext.require(
                 extents.getSlicesCount() <= MAX_EXTENTS && inlineBytes <= MAX_INLINE_BYTES,
                 Fault.ENTITY_TOO_LARGE,
-                () -> extents.getSlicesCount() + " extents with " + inlineBytes + " bytes in the row: at most "
-                        + MAX_EXTENTS + " with " + MAX_INLINE_BYTES + " are allowed");
+                () -> "The object would have " + extents.getSlicesCount() + " extents and " + inlineBytes
+                        + " inline bytes; the limits are " + MAX_EXTENTS + " and " + MAX_INLINE_BYTES);
     }
 
     /** Deletes the rows of the upload and its parts. */

@@ -137,7 +137,7 @@ final class ObjectCommands {
         ApplyContext.require(
                 copy.keys().flatMap(Command.NewKeys::own).isEmpty() || Extents.isFullyEncrypted(extents),
                 Fault.INVALID_REQUEST,
-                () -> copy.source().key() + " has bytes that are not encrypted, and its copy would say that it is");
+                () -> "Cannot mark the copy as encrypted: " + copy.source().key() + " contains unencrypted data");
         references.share(extents, isCounted());
         ObjectExtras extras = new ObjectExtras(
                 copy.tags().orElse(from.extras().tags()),
@@ -157,8 +157,8 @@ final class ObjectCommands {
         ApplyContext.require(
                 row.getVersion() == source.expectedVersion(),
                 Fault.CONFLICT,
-                () -> "key " + source.key() + " is version " + row.getVersion() + " now, not "
-                        + source.expectedVersion() + " as it was seen");
+                () -> "The source object " + source.key() + " changed from version " + source.expectedVersion() + " to "
+                        + row.getVersion() + " during the request");
         return row;
     }
 
@@ -225,7 +225,7 @@ final class ObjectCommands {
         ApplyContext.require(
                 match && noneMatch,
                 match || current != null ? Fault.PRECONDITION_FAILED : Fault.NO_SUCH_KEY,
-                () -> "the condition does not hold for key " + key
+                () -> "The precondition failed for key " + key
                         + (current == null ? ", which does not exist" : " with ETag " + current.getEtag()));
     }
 
@@ -268,17 +268,17 @@ final class ObjectCommands {
         ApplyContext.require(
                 batch.get(Family.BLOB, Keys.blob(blob.id())) == null,
                 Fault.CONFLICT,
-                () -> "blob " + blob.id() + " exists already");
+                () -> "Blob " + blob.id() + " already exists");
         for (ChunkRecord chunk : blob.chunks()) {
             for (NodeId node : chunk.nodes()) {
                 ApplyContext.require(
                         cluster.isMember(node),
                         Fault.UNAVAILABLE,
-                        () -> "chunk " + chunk.id() + " was written to node " + node + ", which is not in the cluster");
+                        () -> "Chunk " + chunk.id() + " was written to node " + node + ", which is not in the cluster");
                 ApplyContext.require(
                         batch.get(Family.FREED, Keys.copy(node, chunk.id())) == null,
                         Fault.UNAVAILABLE,
-                        () -> "chunk " + chunk.id() + " on node " + node + " is about to be deleted");
+                        () -> "Chunk " + chunk.id() + " on node " + node + " is about to be deleted");
             }
         }
     }

@@ -31,7 +31,7 @@ final class Quotas {
         ApplyContext.require(
                 SpaceTally.isComplete(entry.batch().counters()),
                 Fault.UNAVAILABLE,
-                () -> "what is stored is still being counted, after an update: try again later");
+                () -> "Space usage is still being calculated after an upgrade. Try again later.");
         bucket.setQuota(ValueCodec.encode(set.quota()));
         return new Command.Done();
     }
@@ -61,7 +61,7 @@ final class Quotas {
         ApplyContext.require(
                 added <= 0 || max.isEmpty() || used + added <= max.get(),
                 Fault.QUOTA_EXCEEDED,
-                () -> "bucket " + bucket.getName() + " may hold " + max.orElseThrow() + " " + unit + ", and has " + used
-                        + ": " + added + " more do not fit");
+                () -> "Bucket " + bucket.getName() + " would exceed its quota of " + max.orElseThrow() + " " + unit
+                        + " (used: " + used + ", requested: " + added + ")");
     }
 }

@@ -129,7 +129,7 @@ public final class SessionCommands {
         SessionRow.Builder session = batch.session(id);
         if (session == null) {
             ApplyContext.require(
-                    EndedSessions.contains(batch, id), Fault.CONFLICT, () -> "session " + id + " was never opened");
+                    EndedSessions.contains(batch, id), Fault.CONFLICT, () -> "Session " + id + " was never opened");
         } else if (!session.getClosed()) {
             session.setClosed(true);
             batch.deleteAll(Family.ABANDONED, Keys.blob(new BlobId(id, 0)), Keys.blob(new BlobId(id, Long.MAX_VALUE)));
@@ -143,7 +143,7 @@ public final class SessionCommands {
     }
 
     static FlareException notLive(long id) {
-        return new FlareException(Fault.UNAVAILABLE, "session " + id + " is not live");
+        return new FlareException(Fault.UNAVAILABLE, "Session " + id + " is not live");
     }
 
     /** Rejects a new blob unless its session is live and still has the blob in flight (I7). */
@@ -155,11 +155,11 @@ public final class SessionCommands {
         ApplyContext.require(
                 blob.counter() >= session.getWriteMark(),
                 Fault.UNAVAILABLE,
-                () -> "blob " + blob + " is below its session's write mark " + session.getWriteMark());
+                () -> "Blob " + blob + " is below its session's write mark " + session.getWriteMark());
         ApplyContext.require(
                 batch.get(Family.ABANDONED, Keys.blob(blob)) == null,
                 Fault.UNAVAILABLE,
-                () -> "blob " + blob + " was reported as abandoned");
+                () -> "Blob " + blob + " was reported as abandoned");
     }
 
     /**
@@ -175,8 +175,9 @@ public final class SessionCommands {
         if (envelope.sequence() < session.getLowestUnanswered()) {
             return Optional.of(new Outcome.Rejected(
                     Fault.CONFLICT,
-                    "operation " + envelope.sequence() + " of session " + envelope.session()
-                            + " has been answered: the lowest unanswered is " + session.getLowestUnanswered()));
+                    "Operation " + envelope.sequence() + " of session " + envelope.session()
+                            + " was already acknowledged; the oldest pending operation is "
+                            + session.getLowestUnanswered()));
         }
         session.setLowestUnanswered(Math.max(session.getLowestUnanswered(), envelope.lowestUnanswered()));
         byte[] saved = batch.get(Family.RESULT, Keys.result(envelope.session(), envelope.sequence()));

@@ -121,7 +121,7 @@ final class StateQueries {
     private BucketRow bucket(BucketId id) {
         BucketRow bucket = buckets.row(id);
         if (bucket == null) {
-            throw new FlareException(Fault.NO_SUCH_BUCKET, "there is no bucket with id " + id.value());
+            throw new FlareException(Fault.NO_SUCH_BUCKET, "The bucket with id " + id.value() + " does not exist");
         }
         return bucket;
     }

@@ -83,8 +83,7 @@ final class UploadQueries {
         CopyQueries.checkLimit(list.limit());
         if (rows.get(Family.BUCKET, Keys.bucket(list.bucket())) == null) {
             throw new FlareException(
-                    Fault.NO_SUCH_BUCKET,
-                    "there is no bucket with id " + list.bucket().value());
+                    Fault.NO_SUCH_BUCKET, "The bucket with id " + list.bucket().value() + " does not exist");
         }
         CommonPrefixes groups = new CommonPrefixes(list.prefix(), list.delimiter());
         List<UploadInfo> found = new ArrayList<>();

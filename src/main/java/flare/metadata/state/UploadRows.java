@@ -62,7 +62,7 @@ public final class UploadRows {
 
     static FlareException noSuchUpload(UploadRef upload) {
         return new FlareException(
-                Fault.NO_SUCH_UPLOAD, "there is no upload " + upload.id() + " of key " + upload.key());
+                Fault.NO_SUCH_UPLOAD, "Upload " + upload.id() + " of key " + upload.key() + " does not exist");
     }
 
     /** Returns the object that the upload produced, or empty if the upload is open or its result has expired. */

@@ -48,15 +48,15 @@ final class UserCommands {
         ApplyContext.require(
                 batch.get(Family.USER, Keys.name(id)) == null,
                 Fault.USER_ALREADY_EXISTS,
-                () -> "there is a user with canonical id " + id + " already");
+                () -> "A user with canonical id " + id + " already exists");
         ApplyContext.require(
                 batch.get(Family.USER_NAME, name) == null,
                 Fault.USER_ALREADY_EXISTS,
-                () -> "there is a user " + create.profile().name() + " already");
+                () -> "The user " + create.profile().name() + " already exists");
         ApplyContext.require(
                 batch.counters().getUsers() < MAX_USERS,
                 Fault.LIMIT_EXCEEDED,
-                () -> "there are " + MAX_USERS + " users already: remove one first");
+                () -> "The limit of " + MAX_USERS + " users has been reached. Remove a user first.");
         create.key().ifPresent(this::requireUnused);
         UserRow.Builder user = UserRow.newBuilder()
                 .setProfile(UserCodec.encode(create.profile()))
@@ -88,8 +88,8 @@ final class UserCommands {
         ApplyContext.require(
                 user.getKeysCount() < UserInfo.MAX_KEYS,
                 Fault.LIMIT_EXCEEDED,
-                () -> "user " + user.getProfile().getName() + " has " + UserInfo.MAX_KEYS
-                        + " access keys already: remove one first");
+                () -> "User " + user.getProfile().getName() + " has " + UserInfo.MAX_KEYS
+                        + " access keys, which is the limit. Remove one first.");
         add(user, add.key());
         return save(user);
     }
@@ -114,7 +114,7 @@ final class UserCommands {
         ApplyContext.require(
                 had || set.document().isPresent(),
                 Fault.NO_SUCH_USER_POLICY,
-                () -> "user " + user.getProfile().getName() + " has no policy " + set.name());
+                () -> "User " + user.getProfile().getName() + " has no policy " + set.name());
         set.document()
                 .ifPresent(document -> policies.add(UserPolicyRow.newBuilder()
                         .setName(set.name().value())
@@ -123,16 +123,16 @@ final class UserCommands {
         ApplyContext.require(
                 policies.size() <= UserInfo.MAX_POLICIES,
                 Fault.LIMIT_EXCEEDED,
-                () -> "user " + user.getProfile().getName() + " has " + UserInfo.MAX_POLICIES
-                        + " policies already: remove one first");
+                () -> "User " + user.getProfile().getName() + " has " + UserInfo.MAX_POLICIES
+                        + " policies, which is the limit. Remove one first.");
         int bytes = policies.stream()
                 .mapToInt(policy -> policy.getDocument().size())
                 .sum();
         ApplyContext.require(
                 bytes <= UserInfo.MAX_ALL_POLICY_BYTES,
                 Fault.LIMIT_EXCEEDED,
-                () -> "the policies of user " + user.getProfile().getName() + " would have " + bytes
-                        + " bytes together: " + UserInfo.MAX_ALL_POLICY_BYTES + " are allowed");
+                () -> "The policies of user " + user.getProfile().getName() + " would have " + bytes
+                        + " bytes in total; the limit is " + UserInfo.MAX_ALL_POLICY_BYTES);
         policies.sort(Comparator.comparing(UserPolicyRow::getName));
         return save(user.clearPolicies().addAllPolicies(policies));
     }
@@ -145,7 +145,7 @@ final class UserCommands {
         ApplyContext.require(
                 batch.get(Family.ACCESS_KEY, Keys.name(key.accessKey())) == null,
                 Fault.ACCESS_KEY_ALREADY_EXISTS,
-                () -> "there is an access key " + key.accessKey() + " already");
+                () -> "The access key " + key.accessKey() + " already exists");
     }
 
     private void add(UserRow.Builder user, AccessCredentials key) {
@@ -169,13 +169,13 @@ final class UserCommands {
             }
         }
         throw new FlareException(
-                Fault.NO_SUCH_ACCESS_KEY, "user " + user.getProfile().getName() + " has no access key " + accessKey);
+                Fault.NO_SUCH_ACCESS_KEY, "User " + user.getProfile().getName() + " has no access key " + accessKey);
     }
 
     private UserRow.Builder get(CanonicalId id) {
         byte[] row = batch.get(Family.USER, Keys.name(id.value()));
         if (row == null) {
-            throw new FlareException(Fault.NO_SUCH_USER, "there is no user with canonical id " + id);
+            throw new FlareException(Fault.NO_SUCH_USER, "No user has the canonical id " + id);
         }
         return EntryBatch.parse(Family.USER, row, UserRow.parser()).toBuilder();
     }

@@ -135,12 +135,11 @@ final class VersionCommands {
     }
 
     private static String lockedMessage(ObjectKey key, ObjectRow row, VersionLock lock) {
-        return "version " + ValueCodec.id(row) + " of " + key + " is locked"
+        return "Version " + ValueCodec.id(row) + " of " + key + " is protected by Object Lock"
                 + lock.retention()
                         .map(retention -> " until " + retention.until() + " (" + retention.mode() + ")")
                         .orElse("")
-                + (lock.hasLegalHold() ? ", by a legal hold" : "")
-                + ", and stays";
+                + (lock.hasLegalHold() ? " and has a legal hold" : "");
     }
 
     /**

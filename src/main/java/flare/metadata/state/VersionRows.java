@@ -167,11 +167,11 @@ public final class VersionRows {
             ObjectRow row = find(id, key, version.get());
             if (row == null) {
                 throw new FlareException(
-                        Fault.NO_SUCH_VERSION, "there is no version " + version.get() + " of key " + key);
+                        Fault.NO_SUCH_VERSION, "Version " + version.get() + " of key " + key + " does not exist");
             } else if (row.getDeleteMarker()) {
                 throw FlareException.ofDeleteMarker(
                         Fault.METHOD_NOT_ALLOWED,
-                        "version " + version.get() + " of key " + key + " is a delete marker",
+                        "Version " + version.get() + " of key " + key + " is a delete marker",
                         version.get());
             }
             return row;
@@ -179,7 +179,7 @@ public final class VersionRows {
         ObjectRow row = current(id, key);
         if (row == null) {
             ObjectRow marker = bucket.getVersions() == 0 ? null : newestOlder(id, key);
-            String message = "there is no object with key " + key;
+            String message = "The key " + key + " does not exist";
             throw marker == null
                     ? new FlareException(Fault.NO_SUCH_KEY, message)
                     : FlareException.ofDeleteMarker(Fault.NO_SUCH_KEY, message, ValueCodec.id(marker));

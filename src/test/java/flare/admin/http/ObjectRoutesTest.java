@@ -49,7 +49,7 @@ class ObjectRoutesTest extends AdminPortFixture {
             lastRequest = question;
             if (question.key().text().equals("gone")) {
                 return CompletableFuture.failedStage(
-                        new FlareException(Fault.NO_SUCH_KEY, "there is no object with key gone"));
+                        new FlareException(Fault.NO_SUCH_KEY, "The key gone does not exist"));
             }
             NodeInfo node = new NodeInfo(
                     new NodeId(2),
@@ -122,7 +122,7 @@ class ObjectRoutesTest extends AdminPortFixture {
             delimiter = '|',
             quoteCharacter = '~',
             value = {
-                "bucket=photos&key=gone | 404 | there is no object with key gone",
+                "bucket=photos&key=gone | 404 | The key gone does not exist",
                 "bucket=photos | 400 | Missing parameter 'key'",
                 "key=a | 400 | Missing parameter 'bucket'",
                 "bucket=P&key=a | 400 | Invalid bucket name 'P': use 3 to 63 characters from a-z, 0-9, '.' and '-'",

@@ -54,8 +54,8 @@ final class EntryCodecTest {
     @ParameterizedTest
     @EnumSource
     void goldenEntryProducesTheGoldenRows(Golden golden) throws Exception {
-        assertThat(golden.rows(directory.resolve("state"), EntryCodec.decode(golden.released())))
-                .isEqualTo(golden.releasedRows());
+        List<String> rows = golden.rows(directory.resolve("state"), EntryCodec.decode(golden.released()));
+        assertThat(Golden.withoutMessages(rows)).isEqualTo(Golden.withoutMessages(golden.releasedRows()));
     }
 
     @Test

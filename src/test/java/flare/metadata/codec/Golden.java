@@ -8,6 +8,7 @@ import flare.metadata.rows.Store;
 import flare.metadata.state.ReplicatedState.Position;
 import flare.metadata.state.RocksState;
 import flare.metadata.state.States;
+import flare.metadata.wire.OutcomeValue;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -103,6 +104,28 @@ enum Golden {
             }
         }
         return rows;
+    }
+
+    /** Clears the messages of saved rejections, which are informational and may differ between releases. */
+    static List<String> withoutMessages(List<String> rows) throws IOException {
+        HexFormat hex = HexFormat.of();
+        List<String> cleared = new ArrayList<>(rows);
+        for (int i = 0; i < rows.size(); i++) {
+            String row = rows.get(i);
+            if (row.startsWith(Family.RESULT.id() + " ")) {
+                int valueStart = row.lastIndexOf(' ') + 1;
+                OutcomeValue.Builder outcome =
+                        OutcomeValue.parseFrom(hex.parseHex(row.substring(valueStart))).toBuilder();
+                if (outcome.hasRefused()) {
+                    outcome.getRefusedBuilder().clearMessage();
+                    cleared.set(
+                            i,
+                            row.substring(0, valueStart)
+                                    + hex.formatHex(outcome.build().toByteArray()));
+                }
+            }
+        }
+        return cleared;
     }
 
     private static byte[] resource(String name) {

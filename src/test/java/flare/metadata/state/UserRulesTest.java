@@ -199,7 +199,7 @@ final class UserRulesTest {
         for (int key = 1; key < UserInfo.MAX_KEYS; key++) {
             accept(new Command.AddUserKey(ANNA, pair("K" + key)));
         }
-        reject(Fault.LIMIT_EXCEEDED, "user anna has 16 access keys", new Command.AddUserKey(ANNA, pair("more")));
+        reject(Fault.LIMIT_EXCEEDED, "User anna has 16 access keys", new Command.AddUserKey(ANNA, pair("more")));
         accept(new Command.RemoveUserKey(ANNA, "K3"));
         accept(new Command.AddUserKey(ANNA, pair("more")));
     }
@@ -207,15 +207,15 @@ final class UserRulesTest {
     @Test
     void policiesAreBounded() throws Exception {
         accept(create(ANNA, "anna", "A1"));
-        reject(Fault.INVALID_ARGUMENT, "bytes of policy policy", policy("policy", UserInfo.MAX_POLICY_BYTES + 1));
+        reject(Fault.INVALID_ARGUMENT, "size of policy policy", policy("policy", UserInfo.MAX_POLICY_BYTES + 1));
         for (int one = 0; one < 3; one++) {
             accept(policy("long" + one, UserInfo.MAX_POLICY_BYTES));
         }
-        reject(Fault.LIMIT_EXCEEDED, "bytes together", policy("long3", UserInfo.MAX_POLICY_BYTES));
+        reject(Fault.LIMIT_EXCEEDED, "bytes in total", policy("long3", UserInfo.MAX_POLICY_BYTES));
         for (int one = 3; one < UserInfo.MAX_POLICIES; one++) {
             accept(policy("short" + one, 1));
         }
-        reject(Fault.LIMIT_EXCEEDED, "user anna has 16 policies", policy("more", 1));
+        reject(Fault.LIMIT_EXCEEDED, "User anna has 16 policies", policy("more", 1));
         accept(policy("short5", 2));
     }
 

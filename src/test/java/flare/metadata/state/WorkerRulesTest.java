@@ -109,11 +109,11 @@ final class WorkerRulesTest {
         }
         reject(
                 Fault.INVALID_ARGUMENT,
-                "number of numbers",
+                "number of cursor values",
                 new Command.SaveCursor("scrub", new WorkerCursor("", many), TERM));
         for (String name : List.of("", "Scrub", "a/b", "n".repeat(CommandCheck.MAX_NAME_LENGTH + 1))) {
-            reject(Fault.INVALID_ARGUMENT, "name of a worker", new Command.SaveCursor(name, CURSOR, TERM));
-            reject(Fault.INVALID_ARGUMENT, "name of a worker", new Command.ControlWorker(name, WorkerAction.PAUSE));
+            reject(Fault.INVALID_ARGUMENT, "worker name", new Command.SaveCursor(name, CURSOR, TERM));
+            reject(Fault.INVALID_ARGUMENT, "worker name", new Command.ControlWorker(name, WorkerAction.PAUSE));
             assertThatThrownBy(() -> worker(name)).isInstanceOf(FlareException.class);
         }
     }
