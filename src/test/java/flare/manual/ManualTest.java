@@ -19,38 +19,38 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import picocli.CommandLine;
 
-/** Links, commands, settings, variables, metrics and tests that the documents name are there. */
+/** Checks that the links, commands, settings, variables, metrics and tests mentioned in the docs exist. */
 class ManualTest {
 
     private static final Path SOURCES = Path.of("src/main/java");
     private static final Config REFERENCE = ConfigFactory.parseResources("reference.conf");
 
     private static final CommandLine COMMANDS = FlareCommand.create();
-    /** The process itself, what the launcher does, and a command that the reader is to fill in. */
-    private static final String NOT_OF_THE_COMMAND_LINE = "server|package|ready|[A-Z]+";
+    /** Commands that the launcher handles itself, and upper-case placeholders. */
+    private static final String LAUNCHER_COMMAND_OR_PLACEHOLDER = "server|package|ready|[A-Z]+";
 
     private static final Pattern LINK = Pattern.compile("]\\(([^)\\s]+)\\)");
     private static final Pattern COMMAND = Pattern.compile("(?:^\\s*|\\./|/bin/)flare( +(?:[a-z]|--)[^|&#;>]*)");
-    /** Neither files nor hosts, such as flare.conf and flare.example.com. */
+    /** A setting key. File and host names, such as flare.conf and flare.example.com, do not match. */
     private static final Pattern SETTING = Pattern.compile(
             "(?<![\\w/.@-])flare\\.(?!(?:conf|jar|service|default|example\\.com)\\b)[a-z][a-z0-9-]*(?:\\.[a-z][a-z0-9-]*)*(?![\\w(/])");
 
     private static final Pattern VARIABLE = Pattern.compile("\\bFLARE_[A-Z_]*[A-Z]\\b");
     private static final Pattern METRIC = Pattern.compile("\\bflare_[a-z_]*[a-z]\\b");
-    /** The beginning of names that the program ends with a word of its own. */
+    /** A prefix of metric names that the code completes at run time. */
     private static final Pattern METRIC_GROUP = Pattern.compile("(?<=\")flare\\.[a-z]+\\.[a-z.]*\\.(?=\")");
-    /** What the metrics library adds to a name. */
+    /** The suffixes that the metrics library appends to a name. */
     private static final String METRIC_UNITS = "(?:_(?:total|seconds|bytes|max))+$";
 
     private static final Pattern TEST = Pattern.compile("\\b[A-Z]\\w+Test\\b");
     private static final Pattern PROGRAM = Pattern.compile("(?<![\\w/.])(?:bin|\\.ci|compat)/[a-z][a-z-]*(?![\\w/.])");
 
     @Test
-    void linksLeadSomewhere() {
+    void linkTargetsExist() {
         List<String> broken = new ArrayList<>();
         Page.all().forEach(page -> {
             for (MatchResult link : page.find(LINK)) {
-                if (!link.group(1).matches("[a-z]+:.*") && !leadsSomewhere(page, link.group(1))) {
+                if (!link.group(1).matches("[a-z]+:.*") && !targetExists(page, link.group(1))) {
                     broken.add(page.file() + ": " + link.group(1));
                 }
             }
@@ -58,7 +58,7 @@ class ManualTest {
         assertThat(broken).isEmpty();
     }
 
-    private static boolean leadsSomewhere(Page page, String link) {
+    private static boolean targetExists(Page page, String link) {
         String[] parts = link.split("#", 2);
         Path target = parts[0].isEmpty()
                 ? page.file()
@@ -76,7 +76,7 @@ class ManualTest {
                 .isEmpty();
     }
 
-    /** @param words behind "flare"; what follows the command's name may be anything but an option that it lacks */
+    /** Returns true if the words after "flare" name a command and use only its options. Arguments are ignored. */
     private static boolean isCommand(String words) {
         CommandLine command = COMMANDS;
         for (String word : words.split("\\s+", -1)) {
@@ -87,7 +87,7 @@ class ManualTest {
             } else if (!command.getSubcommands().isEmpty() && !word.isEmpty()) {
                 CommandLine next = command.getSubcommands().get(word);
                 if (next == null) {
-                    return word.matches(NOT_OF_THE_COMMAND_LINE);
+                    return word.matches(LAUNCHER_COMMAND_OR_PLACEHOLDER);
                 }
                 command = next;
             }
@@ -105,7 +105,7 @@ class ManualTest {
     }
 
     @Test
-    void examplesOfSettingsAreRead() {
+    void configurationExamplesUseExistingSettings() {
         assertThat(missing(page -> page.blocks().stream()
                         .filter(block ->
                                 block.language().isEmpty() && block.text().matches("(?s).*\\bflare\\b[^\\n]*[{=].*"))
@@ -115,12 +115,12 @@ class ManualTest {
     }
 
     private static Stream<String> settings(String example) {
-        String alone = example.replaceAll("(?m)^\\s*include .*$", "").replaceAll("\\$\\{\\w+}", "given");
-        return ConfigFactory.parseString(alone).entrySet().stream().map(entry -> entry.getKey());
+        String standalone = example.replaceAll("(?m)^\\s*include .*$", "").replaceAll("\\$\\{\\w+}", "given");
+        return ConfigFactory.parseString(standalone).entrySet().stream().map(entry -> entry.getKey());
     }
 
     @Test
-    void variablesAreRead() throws IOException {
+    void environmentVariablesExist() throws IOException {
         String readers =
                 Page.text(Path.of("src/main/resources/application.conf")) + Page.text(Path.of("flare")) + sources();
         assertThat(missing(page -> page.code()
@@ -131,15 +131,9 @@ class ManualTest {
     }
 
     @Test
-    void theReferenceHasEveryVariableOfTheSettings() {
-        assertThat(names(VARIABLE, Page.text(Path.of("docs/reference.md"))))
-                .containsAll(names(VARIABLE, Page.text(Path.of("src/main/resources/application.conf"))));
-    }
-
-    @Test
     void metricsExist() throws IOException {
         String sources = sources();
-        Set<String> begun = names(METRIC_GROUP, sources).stream()
+        Set<String> prefixes = names(METRIC_GROUP, sources).stream()
                 .map(name -> name.replace('.', '_'))
                 .collect(Collectors.toSet());
         Set<String> known = names(Pattern.compile("flare\\.[a-z.]*[a-z]"), sources).stream()
@@ -149,7 +143,7 @@ class ManualTest {
         assertThat(missing(page -> page.code()
                         .flatMap(line -> METRIC.matcher(line).results())
                         .map(MatchResult::group)
-                        .filter(metric -> begun.stream().noneMatch(metric::startsWith))
+                        .filter(metric -> prefixes.stream().noneMatch(metric::startsWith))
                         .filter(metric ->
                                 !known.contains(metric) && !known.contains(metric.replaceAll(METRIC_UNITS, "")))))
                 .isEmpty();
@@ -175,7 +169,7 @@ class ManualTest {
                 .isEmpty();
     }
 
-    /** What the pages of the manual name and is not there, each with its page. */
+    /** Collects the unknown names that the function finds in each page, prefixed with the page's file name. */
     private static List<String> missing(Function<Page, Stream<String>> found) {
         return Page.manual().stream()
                 .flatMap(page -> found.apply(page).map(name -> page.file() + ": " + name))

@@ -13,7 +13,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * A Markdown file, taken apart.
+ * A parsed Markdown file.
  *
  * @param prose the text without code blocks
  */
@@ -23,7 +23,7 @@ record Page(Path file, String prose, List<Block> blocks) {
     private static final Pattern HEADING = Pattern.compile("(?m)^#+ (.*)$");
     private static final Pattern SPAN = Pattern.compile("`([^`\n]+)`");
 
-    /** @param language as the fence names it, empty if it doesn't */
+    /** A fenced code block. The language is empty if the fence names none. */
     record Block(String language, String text) {}
 
     static Page read(Path file) {
@@ -35,7 +35,10 @@ record Page(Path file, String prose, List<Block> blocks) {
         return new Page(file, BLOCK.matcher(text).replaceAll(""), blocks);
     }
 
-    /** What users read: neither the decisions, which tell of their own time, nor the names of packages. */
+    /**
+     * Returns all pages except the design decisions, which may mention old names, and ARCHITECTURE.md, whose package
+     * names look like settings.
+     */
     static List<Page> manual() {
         return all().filter(page -> !page.file.startsWith("docs/development/decisions"))
                 .filter(page -> !page.file.endsWith("ARCHITECTURE.md"))
@@ -55,19 +58,19 @@ record Page(Path file, String prose, List<Block> blocks) {
         }
     }
 
-    /** What is in `backticks`. */
+    /** Returns the inline code spans. */
     List<String> spans() {
         return SPAN.matcher(prose).results().map(match -> match.group(1)).toList();
     }
 
-    /** What is typed or set: spans, and the lines of blocks but those of Java. */
+    /** Returns the inline code spans and the lines of all code blocks except Java blocks. */
     Stream<String> code() {
         return Stream.concat(
                 spans().stream(),
                 blocks.stream().filter(block -> !block.language.equals("java")).flatMap(block -> block.text.lines()));
     }
 
-    /** What a link may name behind #, as GitHub makes it from headings. */
+    /** Returns the link anchors that GitHub generates from the headings. */
     Set<String> anchors() {
         return HEADING.matcher(prose)
                 .results()

@@ -1,4 +1,4 @@
-/** Holds the documents to the program: what they link to and name must be there. */
+/** Tests that check the documentation against the code. */
 @NullMarked
 package flare.manual;
 

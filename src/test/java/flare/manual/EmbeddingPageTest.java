@@ -1,11 +1,9 @@
-package flare;
+package flare.manual;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.io.IOException;
 import java.io.StringWriter;
 import java.net.URI;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.Pattern;
@@ -17,22 +15,22 @@ import javax.tools.ToolProvider;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Checks that the snippets in the README work as written. */
-class ReadmeTest {
+/** Checks that the snippets in docs/embedding.md work as written. */
+class EmbeddingPageTest {
 
-    private static final String README = read("README.md");
+    private static final String PAGE = Page.text(Path.of("docs/embedding.md"));
 
     @Test
     void embeddingCompilesAsWritten(@TempDir Path classes) {
-        String block = only("(?s)```java\n(.*?)```");
-        String imports = block.lines().filter(ReadmeTest::isImport).collect(Collectors.joining("\n"));
+        String block = onlyMatch("(?s)```java\n(.*?)```");
+        String imports = block.lines().filter(EmbeddingPageTest::isImport).collect(Collectors.joining("\n"));
         String statements = block.lines().filter(line -> !isImport(line)).collect(Collectors.joining("\n"));
         String unit = imports + "\nclass Snippet { void run() throws Exception {\n" + statements + "\n}}";
         JavaCompiler compiler = ToolProvider.getSystemJavaCompiler();
-        StringWriter said = new StringWriter();
+        StringWriter diagnostics = new StringWriter();
 
         boolean compiled = compiler.getTask(
-                        said,
+                        diagnostics,
                         null,
                         null,
                         List.of("-d", classes.toString(), "-proc:none", "-cp", System.getProperty("java.class.path")),
@@ -40,7 +38,7 @@ class ReadmeTest {
                         List.of(new Source(unit)))
                 .call();
 
-        assertThat(compiled).as("%s", said).isTrue();
+        assertThat(compiled).as("%s", diagnostics).isTrue();
     }
 
     @Test
@@ -48,17 +46,17 @@ class ReadmeTest {
         String coordinates =
                 "(?s)<groupId>[^<]*</groupId>\\s*<artifactId>[^<]*</artifactId>\\s*<version>[^<]*</version>";
         String pom = Pattern.compile(coordinates)
-                .matcher(read("pom.xml"))
+                .matcher(Page.text(Path.of("pom.xml")))
                 .results()
                 .findFirst()
                 .orElseThrow()
                 .group();
-        assertThat(only("(" + coordinates + ")").replaceAll("\\s", "")).isEqualTo(pom.replaceAll("\\s", ""));
+        assertThat(onlyMatch("(" + coordinates + ")").replaceAll("\\s", "")).isEqualTo(pom.replaceAll("\\s", ""));
     }
 
-    private static String only(String pattern) {
+    private static String onlyMatch(String pattern) {
         List<String> found = Pattern.compile(pattern)
-                .matcher(README)
+                .matcher(PAGE)
                 .results()
                 .map(match -> match.group(1))
                 .toList();
@@ -68,14 +66,6 @@ class ReadmeTest {
 
     private static boolean isImport(String line) {
         return line.startsWith("import ");
-    }
-
-    private static String read(String file) {
-        try {
-            return Files.readString(Path.of(file));
-        } catch (IOException e) {
-            throw new java.io.UncheckedIOException(e);
-        }
     }
 
     private static final class Source extends SimpleJavaFileObject {
