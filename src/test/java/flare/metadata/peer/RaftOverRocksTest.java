@@ -162,12 +162,12 @@ class RaftOverRocksTest {
             bucket(metadata);
             assertThat(refusal(metadata, drain).fault()).isEqualTo(Fault.NOT_IMPLEMENTED);
             // The older command that replaces it is not fenced by a term.
-            assertThat(refusal(metadata, retire)).hasMessageContaining("is gone");
+            assertThat(refusal(metadata, retire)).hasMessageContaining("no longer exists");
             metadata.submit(new Command.RaiseFeatureLevel(2))
                     .toCompletableFuture()
                     .get(20, SECONDS);
-            assertThat(refusal(metadata, drain)).hasMessageContaining("a command of term 99");
-            assertThat(refusal(metadata, retire)).hasMessageContaining("a command of term 99");
+            assertThat(refusal(metadata, drain)).hasMessageContaining("the command was issued in term 99");
+            assertThat(refusal(metadata, retire)).hasMessageContaining("the command was issued in term 99");
         }
     }
 
