@@ -55,8 +55,10 @@ public final class TransferAdmission {
      */
     public Reservation admitDownload(long length, long extraBytes) {
         long bytes = Math.min(MAX_DOWNLOAD_BYTES, MIN_DOWNLOAD_BYTES + length) + extraBytes;
+        // The smallest allowed budget is below the usual headroom, but must still admit one download.
+        long headroom = Math.min(headroom(bytes), Math.max(0, downloads.limit() - bytes));
         Reservation reservation = downloads
-                .tryReserve(bytes, headroom(bytes))
+                .tryReserve(bytes, headroom)
                 .orElseThrow(() -> exhausted("downloads", downloads, "that download-memory allows"));
         if (heap.available() < heapHeadroom(bytes)) {
             reservation.close();

@@ -3,6 +3,7 @@ package flare.object.common;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import flare.config.ObjectSettings;
 import flare.memory.MemoryBudget;
 import flare.memory.MemoryBudget.Reservation;
 import flare.model.ByteSize;
@@ -32,6 +33,15 @@ class DownloadAdmissionTest {
         assertThat(admission.areDownloadsUnderPressure()).isFalse();
         fill(LARGE);
         assertThat(admission.areDownloadsUnderPressure()).isTrue();
+    }
+
+    @Test
+    void smallestBudgetAdmitsOneLargeDownload() {
+        TransferAdmission smallest =
+                new TransferAdmission(MemoryBudget.unbounded(), ObjectSettings.MIN_DOWNLOAD_MEMORY);
+        smallest.admitDownload(LARGE, 0);
+        assertThat(smallest.downloadBytes()).isPositive();
+        assertThatThrownBy(() -> smallest.admitDownload(LARGE, 0)).isInstanceOf(FlareException.class);
     }
 
     @Test
