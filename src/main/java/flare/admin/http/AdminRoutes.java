@@ -7,6 +7,8 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.pekko.http.javadsl.marshallers.jackson.Jackson;
 import org.apache.pekko.http.javadsl.marshalling.Marshaller;
+import org.apache.pekko.http.javadsl.model.ContentTypes;
+import org.apache.pekko.http.javadsl.model.HttpEntities;
 import org.apache.pekko.http.javadsl.model.HttpMethods;
 import org.apache.pekko.http.javadsl.model.RequestEntity;
 import org.apache.pekko.http.javadsl.model.StatusCode;
@@ -21,9 +23,22 @@ abstract class AdminRoutes extends AllDirectives {
     /** The longest time for which a slow response sends nothing. */
     static final Duration KEEP_ALIVE_INTERVAL = Duration.ofSeconds(30);
 
-    private static final Marshaller<Object, RequestEntity> JSON = Jackson.marshaller(AdminJson.mapper());
+    private static final Marshaller<Object, RequestEntity> JSON = jsonMarshaller();
 
     abstract Route route();
+
+    /**
+     * Pekko's {@link Jackson} class loads {@code application.conf} when it is initialized. That fails if the file belongs
+     * to an embedding application and cannot be resolved on its own. The admin API then marshals without that class.
+     */
+    private static Marshaller<Object, RequestEntity> jsonMarshaller() {
+        try {
+            return Jackson.marshaller(AdminJson.mapper());
+        } catch (ExceptionInInitializerError | NoClassDefFoundError e) {
+            return Marshaller.opaque(
+                    value -> HttpEntities.create(ContentTypes.APPLICATION_JSON, AdminJson.bytes(value)));
+        }
+    }
 
     /** Responds to GET and HEAD on the path with the service's result as JSON. */
     final Route getJson(String path, Supplier<CompletionStage<?>> service) {
