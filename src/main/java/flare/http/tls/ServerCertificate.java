@@ -96,7 +96,7 @@ final class ServerCertificate implements ReloadingCertificate.Loaded {
         } catch (KeyStoreException e) {
             throw new InvalidCertificateException(
                     chainFile,
-                    "invalid certificate chain: the server's certificate must come first, and each certificate must be"
+                    "invalid certificate chain: the leaf certificate must come first, and each certificate must be"
                             + " followed by its issuer",
                     e);
         }

@@ -56,7 +56,7 @@ class ServedCertificateTest {
                 "ec.crt | none.key | none.key: no such file",
                 "make.sh | ec.key | make.sh: no PEM data found (-----BEGIN …-----); convert DER and PKCS#12 files"
                         + " to PEM",
-                "backwards.crt | ec.key | backwards.crt: invalid certificate chain: the server's certificate must come first,"
+                "backwards.crt | ec.key | backwards.crt: invalid certificate chain: the leaf certificate must come first,"
                         + " and each certificate must be followed by its issuer",
             })
     void rejectsInvalidFilesWithAMessageThatNamesTheFile(String chain, String key, String message) {
