@@ -18,7 +18,6 @@ public final class BlockCrcs {
         this.crcs = crcs.clone();
     }
 
-    /** Returns the number of blocks in a chunk of {@code length} bytes. */
     public static int blocks(long length) {
         return Math.toIntExact((length + BLOCK_BYTES - 1) / BLOCK_BYTES);
     }

@@ -12,12 +12,13 @@ import org.apache.pekko.stream.stage.GraphStageLogic;
 import org.apache.pekko.util.ByteString;
 
 /**
- * Emits the requested range of a copy, and emits each byte only after its whole block has matched the block checksums.
- * The checksums themselves are verified against the chunk's record (I9). The input is whole blocks, split into buffers
- * of any size. Fails with {@link CorruptBlockException} if a block is corrupt or the input ends early.
+ * Verifies a copy while it is read, and emits the requested range. No byte is emitted until its whole block has matched
+ * its checksum, and the checksums themselves are verified against the chunk's record (I9). The input is whole blocks,
+ * split into buffers of any size. The stage fails with {@link CorruptBlockException} if a block is corrupt or the input
+ * ends early.
  *
- * <p>This is a custom stage because block and buffer boundaries differ. For each input buffer it emits at most one
- * buffer, with all completed blocks and without copying.
+ * <p>This is a custom stage because block and buffer boundaries differ. For each input buffer, it emits the blocks that
+ * the buffer completes as one element, without copying.
  */
 public final class BlockVerifier extends GraphStage<FlowShape<ByteString, ByteString>> {
 
@@ -63,7 +64,7 @@ public final class BlockVerifier extends GraphStage<FlowShape<ByteString, ByteSt
         return BlockCrcs.blocks(wanted.end()) - firstBlock(wanted);
     }
 
-    /** Verifies blocks that are all in memory and returns the requested range, or throws like the stream. */
+    /** Verifies blocks that are already in memory and returns the requested range. Throws if a block is corrupt. */
     public ByteString verify(ByteString blocks) {
         Blocks state = new Blocks();
         ByteString good = state.next(blocks);
@@ -81,7 +82,6 @@ public final class BlockVerifier extends GraphStage<FlowShape<ByteString, ByteSt
         return new Logic();
     }
 
-    /** The verification state of one read. */
     private final class Blocks {
 
         private final RunningCrc crc = new RunningCrc();
@@ -183,7 +183,8 @@ public final class BlockVerifier extends GraphStage<FlowShape<ByteString, ByteSt
 
             @Override
             public void onUpstreamFinish() {
-                // The stage completes itself after the last requested byte, so the input has ended early.
+                // The stage completes on its own after the last requested byte, so reaching this point means
+                // truncation.
                 blocks.requireComplete();
             }
         }

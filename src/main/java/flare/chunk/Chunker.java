@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Chunker extends GraphStage<FlowShape<ByteString, Chunk>> {
 
-    /** Bytes that are collected before they are pushed into the chunk's stream. */
+    /** The number of bytes that are collected before they are pushed into the chunk's stream. */
     public static final int PIECE_BYTES = 128 * 1024;
 
     private static final Duration FLUSH_EVERY = Duration.ofSeconds(5);

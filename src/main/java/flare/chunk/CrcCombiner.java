@@ -50,7 +50,6 @@ public final class CrcCombiner {
         return shifted ^ crcB;
     }
 
-    /** Combines two CRC32C values that are stored as ints. */
     public static int combineCrc32c(int crcA, int crcB, long lengthB) {
         return (int) CRC32C.combine(Integer.toUnsignedLong(crcA), Integer.toUnsignedLong(crcB), lengthB);
     }

@@ -28,7 +28,6 @@ final class PieceBuffer {
         }
     }
 
-    /** Removes and returns the first {@code count} bytes. */
     ByteString take(int count) {
         chainGathered();
         ByteString taken = chained.take(count);

@@ -18,9 +18,9 @@ import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Probes one data node, one probe at a time, and reports the results to its parent. A configured number of consecutive
- * failures or successes changes the node's health. A wrong identity, an older incarnation or a failed disk makes the
- * node unhealthy immediately, because waiting would only place more copies on it.
+ * Probes one data node periodically and reports the results to the parent actor. The node's health changes after a
+ * configured number of consecutive failures or successes. A wrong identity, an older incarnation or a failed disk makes
+ * the node unhealthy immediately, so that no more copies are placed on it.
  */
 final class HealthActor extends AbstractBehavior<HealthActor.Command> {
 
@@ -41,7 +41,8 @@ final class HealthActor extends AbstractBehavior<HealthActor.Command> {
     /**
      * The result that is sent to the parent after each probe.
      *
-     * @param responding true if the expected node responds, even with an error; changes at the same thresholds as health
+     * @param responding true if the expected node responds, even with an error; false only after repeated failed
+     *     probes, a response from another node, or before the first response
      * @param disk the last reported disk state
      */
     record Finding(Health health, boolean responding, Probe.Disk disk, String reason, DiskSpace space) {
@@ -74,7 +75,7 @@ final class HealthActor extends AbstractBehavior<HealthActor.Command> {
         this.prober = prober;
         this.settings = settings;
         this.parent = parent;
-        // Also runs after a supervisor restart, when the earlier result may be stale.
+        // Reset the parent's result, which may be stale if the supervisor has restarted this actor.
         parent.tell(new NodeMapActor.Found(node.id(), finding));
         timers.startTimerWithFixedDelay(Tick.PROBE, Tick.PROBE, Duration.ZERO, settings.interval());
     }

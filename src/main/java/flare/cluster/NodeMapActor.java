@@ -138,7 +138,7 @@ public final class NodeMapActor extends AbstractBehavior<NodeMapActor.Command> {
     }
 
     private Behavior<Command> probeEnded(ProbeEnded ended) {
-        // A failed health actor is restarted, so only a bug can stop one. The next node list starts a new one.
+        // Health actors restart on failure, so this happens only after a bug. The next NodesListed starts a new one.
         if (probes.remove(ended.node(), ended.probe())) {
             findings.remove(ended.node());
             publish();

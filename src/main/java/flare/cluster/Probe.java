@@ -5,7 +5,6 @@ import java.util.UUID;
 /** The health-related part of a data node's response to a probe. */
 public record Probe(UUID uuid, long incarnation, DiskSpace space, Disk disk) {
 
-    /** The disk state that the node reports. */
     public enum Disk {
         OK,
         /** The node serves existing copies but accepts no new ones. */

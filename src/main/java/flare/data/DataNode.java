@@ -18,7 +18,8 @@ import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 
 /**
- * The operations of one data node, called over HTTP or directly in the same process. Both perform the same checks.
+ * The operations of one data node. A node is called over HTTP, or directly if it runs in the same process, and performs
+ * the same checks in both cases.
  *
  * <p>Operations fail with {@link DataNodeException}, whose kind determines how the caller can react.
  */
@@ -47,8 +48,9 @@ public interface DataNode {
     CompletionStage<CopyReceipt> verify(ChunkId chunk);
 
     /**
-     * Durably deletes the copy if its generation is below {@code freedIndex}. Returns true if no copy remains, even if
-     * there was none, and false if a newer copy was kept. In both cases the caller may then clear the FREED row.
+     * Durably deletes the copy if its generation is below {@code freedIndex}, the log index at which it was freed.
+     * Returns true if the copy was deleted or did not exist, and false if a newer copy was kept. In both cases the
+     * caller may then remove the copy's FREED row from the metadata.
      */
     CompletionStage<Boolean> delete(ChunkId chunk, long freedIndex);
 
@@ -99,7 +101,7 @@ public interface DataNode {
         }
     }
 
-    /** A request to fetch a copy from another node. The generation is the log index of the copy's PENDING row. */
+    /** A request to fetch a copy from another node. The generation is the log index at which the copy was planned. */
     record PullRequest(UUID sourceUuid, URI sourceUrl, long length, int crc32c, long generation) {}
 
     /**
@@ -135,7 +137,7 @@ public interface DataNode {
         OK,
         /** Only reserved space is left. The node rejects new copies but serves all other requests. */
         FULL,
-        /** A write, an fsync or too many reads failed. The node is read-only until an operator acts (I8). */
+        /** The disk had a write error or too many read errors. It is read-only until an operator intervenes (I8). */
         FAILED
     }
 }

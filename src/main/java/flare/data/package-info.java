@@ -1,4 +1,4 @@
-/** The interface of a data node. The subpackage wire carries it over HTTP, and store implements it on pack and disk. */
+/** The interface of a data node. Package {@code store} implements it, and {@code wire} exposes it over HTTP. */
 @NullMarked
 package flare.data;
 

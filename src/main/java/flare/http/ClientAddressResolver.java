@@ -14,11 +14,12 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Determines the client address of a request. Any client can forge headers, so they are accepted only from the trusted
- * proxies in the settings. Each proxy appends the address of its peer, so the list is read from the end, and the first
- * address that is not a trusted proxy is the client. Earlier entries are ignored, as is the header type that the
- * proxies do not write. If a proxy reports no address, the client is unknown. The proxy's own address is not used in
- * that case, because policies may trust it.
+ * Determines the client address of a request. Any client can forge forwarding headers, so they are used only if the
+ * request comes from a trusted proxy, and only the configured header is read.
+ *
+ * <p>Each proxy appends the address of its peer. The list is therefore read from the end, and the first address that is
+ * not a trusted proxy is the client. If a proxy reports no address, the client is unknown. The proxy's own address is
+ * not used as a fallback, because policies may grant access to that address.
  */
 public final class ClientAddressResolver {
 
@@ -71,7 +72,7 @@ public final class ClientAddressResolver {
         return trusted.stream().anyMatch(block -> block.contains(address));
     }
 
-    /** Proxies do not append to X-Forwarded-Proto for each hop, so its last value applies to all hops. */
+    /** Parses X-Forwarded-For. The last X-Forwarded-Proto value applies to all hops, as proxies do not append to it. */
     private static List<Hop> forwardedFor(List<String> addresses, List<String> protos) {
         List<String> words = atCommas(protos);
         String proto =
@@ -109,7 +110,7 @@ public final class ClientAddressResolver {
                 : value;
     }
 
-    /** Splits at every comma and keeps empty elements. Quotes are ignored, or a client could hide the proxy's entry. */
+    /** Splits at every comma, even inside quotes, so that a client cannot hide the proxy's entry with an open quote. */
     private static List<String> atCommas(List<String> lines) {
         return lines.stream().flatMap(line -> Stream.of(line.split(",", -1))).toList();
     }

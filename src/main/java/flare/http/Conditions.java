@@ -40,7 +40,7 @@ public final class Conditions {
         return new Conditions(headers);
     }
 
-    /** Like {@link #of}, but rejects invalid dates, as writes require. The prefix is for header names in errors. */
+    /** Like {@link #of}, but rejects invalid dates. Error messages show the header names with the given prefix. */
     public static Conditions strict(Headers headers, String prefix) {
         for (String name : List.of("if-modified-since", "if-unmodified-since")) {
             Optional<String> date = headers.first(name);
@@ -56,9 +56,9 @@ public final class Conditions {
 
     /**
      * Evaluates the conditions for GET and HEAD, and throws {@link FlareException} with PRECONDITION_FAILED or
-     * NOT_MODIFIED. As in S3, an If-Modified-Since in the future is ignored, because a client whose clock is ahead
-     * would otherwise miss updates. A date equal to the object's own always applies, because another server's clock may
-     * have set it.
+     * NOT_MODIFIED. As in S3, an If-Modified-Since date in the future is ignored, because a client whose clock is ahead
+     * would otherwise miss updates. The exception is a date that equals the object's modification time, which may come
+     * from a server whose clock is ahead.
      */
     public void checkRead(String etag, Instant lastModified, Instant now) {
         Instant modified = lastModified.truncatedTo(ChronoUnit.SECONDS);

@@ -19,7 +19,7 @@ record EntityTags(List<Tag> tags) {
         tags = List.copyOf(tags);
     }
 
-    /** Rejects an invalid value with INVALID_ARGUMENT, because a condition must never be ignored. */
+    /** Parses the header. An invalid value fails with INVALID_ARGUMENT, because a condition must never be ignored. */
     static EntityTags parse(String header) {
         List<Tag> tags = new ArrayList<>();
         int at = 0;
@@ -56,7 +56,7 @@ record EntityTags(List<Tag> tags) {
         return tag.equals(ANY) ? header.substring(start, end + 1) : tag;
     }
 
-    /** Compares strongly, so a weak tag never matches. */
+    /** Returns true if a tag matches by strong comparison, in which a weak tag never matches. */
     boolean matchesStrongly(String etag) {
         return tags.stream()
                 .anyMatch(tag ->

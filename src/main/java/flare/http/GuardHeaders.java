@@ -2,16 +2,16 @@ package flare.http;
 
 import java.util.Set;
 
-/** Internal headers through which the request guard passes handlers the information that Pekko's parser discards. */
+/** Internal headers that the request guard adds, so that handlers get information that Pekko's parser discards. */
 public final class GuardHeaders {
 
     /** Marks a malformed request that must be rejected. The value is the error message. */
     public static final String VIOLATION = "flare-violation";
 
-    /** Accompanies {@link #VIOLATION} if the request is valid but uses an unsupported coding (RFC 9112 section 6.1). */
+    /** Added with {@link #VIOLATION} if the request only uses an unsupported transfer coding (RFC 9112 section 6.1). */
     public static final String UNIMPLEMENTED = "flare-unimplemented";
 
-    /** Marks a request on a connection that exceeds the limit. The value is the error message. */
+    /** Marks a request that must be rejected because the server is overloaded. The value is the error message. */
     public static final String OVERLOAD = "flare-overload";
 
     /** Marks a request with neither Content-Length nor Transfer-Encoding, which Pekko treats as an empty body. */
@@ -26,9 +26,7 @@ public final class GuardHeaders {
     /** The original Content-Encoding, which Pekko would normalize. */
     public static final String CONTENT_ENCODING = "flare-content-encoding";
 
-    /**
-     * The header in which Pekko passes the raw request target. Pekko would not remove a client's header of this name.
-     */
+    /** The header in which Pekko passes the raw request target. Pekko itself does not stop clients from forging it. */
     public static final String RAW_TARGET = "raw-request-uri";
 
     /** The headers that handlers trust. The guard removes them from incoming requests to prevent forgery. */

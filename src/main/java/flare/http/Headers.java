@@ -45,19 +45,16 @@ public final class Headers {
         return all == null ? Optional.empty() : Optional.of(String.join(",", all));
     }
 
-    /** Returns all values of a header in the order received. */
     public List<String> all(String name) {
         return values.getOrDefault(name, List.of());
     }
 
-    /** Returns a copy in which the given header is set. */
     public Headers with(String name, String value) {
         Map<String, List<String>> copy = new LinkedHashMap<>(values);
         copy.put(name, List.of(value));
         return new Headers(copy);
     }
 
-    /** Returns a copy with only the headers whose names match. */
     public Headers only(Predicate<String> names) {
         Map<String, List<String>> copy = new LinkedHashMap<>(values);
         copy.keySet().removeIf(names.negate());

@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A request target exactly as the client sent it. Keys and signatures must use this, because parsed URIs collapse
- * {@code a/../b} and {@code a//b} and do not distinguish {@code %2F} from {@code /}.
+ * A request target exactly as the client sent it. Object keys and signatures must be derived from the raw target,
+ * because parsed URIs collapse {@code a/../b} and {@code a//b} and do not distinguish {@code %2F} from {@code /}.
  *
  * @param rawPath the encoded path, starting with {@code /}
  * @param rawQuery the encoded query without the {@code ?}, or an empty string

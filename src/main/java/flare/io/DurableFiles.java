@@ -28,20 +28,23 @@ public final class DurableFiles {
         replaceTarget(file, content);
     }
 
-    /** Like {@link #replace}, and only the owner can read the new file. */
+    /** Like {@link #replace}, but makes the new file readable only by its owner. */
     public static void replacePrivate(Path file, byte[] content) throws IOException {
         replaceTarget(
                 file, content, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
     }
 
-    /** Throws for a symbolic link without a target: the target's disk may not be mounted, so the file must not be created. */
+    /**
+     * Throws if the file is a symbolic link whose target is missing. The target may be on a disk that is not mounted,
+     * so the caller must not create a new file in its place.
+     */
     public static void rejectDanglingLink(Path file) throws IOException {
         if (Files.isSymbolicLink(file) && Files.notExists(file)) {
             throw new IOException(file + " is a symbolic link to " + linkTarget(file) + ", which does not exist");
         }
     }
 
-    /** Unlike {@link Path#toRealPath}, also works if the target does not exist. */
+    /** Follows symbolic links. Unlike {@link Path#toRealPath}, this also works if the target does not exist. */
     private static Path linkTarget(Path file) throws IOException {
         Path target = file;
         for (int links = 0; Files.isSymbolicLink(target); links++) {

@@ -8,7 +8,7 @@ public final class IoReason {
 
     private IoReason() {}
 
-    /** Includes the exception's class name for file system errors, because their message is often just the path. */
+    /** Returns the error message. Adds the class name to file system errors, whose message is often just a path. */
     public static String of(IOException failure) {
         String message = failure.getMessage();
         String name = failure.getClass().getSimpleName();

@@ -19,7 +19,9 @@ public final class SecretFile {
 
     public static final String BYTE_ORDER_MARK = "\uFEFF";
 
-    /** Larger than any certificate chain. The limit keeps a wrong path from filling the heap. */
+    /**
+     * The maximum file size. It fits any certificate chain, and keeps a wrongly configured file from filling the heap.
+     */
     private static final int MAX_BYTES = 1024 * 1024;
 
     private SecretFile() {}
@@ -39,18 +41,20 @@ public final class SecretFile {
         return decode(bytes(file));
     }
 
-    /** For formats such as PEM, whose content is ASCII and whose comments may be in any encoding. */
+    /** Reads a file and tolerates invalid UTF-8. This suits PEM files, whose comments may be in any encoding. */
     public static String readLeniently(Path file) throws IOException {
         byte[] bytes = bytes(file);
         return clean(new String(bytes, charset(bytes)));
     }
 
-    /** Removes byte order marks and surrounding white space. Concatenated files have marks in the middle. */
+    /**
+     * Removes surrounding white space and all byte order marks, including those in the middle of concatenated files.
+     */
     public static String clean(String text) {
         return text.replace(BYTE_ORDER_MARK, "").strip();
     }
 
-    /** Describes a failure to read the file, with the remedy. */
+    /** Returns a message that says why the file cannot be read and how to fix that. */
     public static String explain(Path file, IOException failure) {
         String start = "Cannot read " + file + ": ";
         if (failure instanceof AccessDeniedException) {
@@ -90,7 +94,7 @@ public final class SecretFile {
         }
     }
 
-    /** The UTF-16 decoder takes the byte order from the mark, and drops the mark. */
+    /** Detects UTF-16 by its byte order mark, which the decoder then consumes. Any other content is read as UTF-8. */
     private static Charset charset(byte[] bytes) {
         int start = bytes.length < 2
                 ? 0

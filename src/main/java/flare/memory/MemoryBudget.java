@@ -6,7 +6,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Counts the heap memory that requests hold against a limit, so that callers can reject or slow down work before the
+ * Tracks the heap memory used by requests against a limit, so that callers can reject or slow down work before the
  * process runs out of memory. The budget allocates nothing: callers reserve an estimate of their use. Thread-safe.
  */
 public final class MemoryBudget {
@@ -28,7 +28,7 @@ public final class MemoryBudget {
         return new MemoryBudget(new ByteSize(Long.MAX_VALUE));
     }
 
-    /** Returns a budget whose reservations also count in this one. The child checks only its own limit. */
+    /** Returns a child budget. Its reservations also count toward this budget, but only its own limit is checked. */
     public MemoryBudget child(ByteSize childLimit) {
         return new MemoryBudget(childLimit, this);
     }

@@ -21,7 +21,7 @@ public final class ActorPlacement implements Placement {
 
     private final ActorRef<PlacementActor.Command> actor;
     private final Scheduler scheduler;
-    /** The actor's dispatcher. By default, each reply would wake a thread of the JVM's common pool. */
+    /** The executor for replies. Without it, each reply would wake a thread of the JVM's common pool. */
     private final Executor dispatcher;
 
     public ActorPlacement(ActorRef<PlacementActor.Command> actor, ActorSystem<?> system) {

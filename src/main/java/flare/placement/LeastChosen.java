@@ -12,9 +12,9 @@ import java.util.stream.Collectors;
 /**
  * Chooses the nodes that have been chosen least often relative to their weights. Ties go to the lower node id.
  *
- * <p>This replaces {@link RoundRobin} where rotation would be uneven. While a lost node's copies are healed, rotation
- * aligns with the excluded nodes and gives one node twice its share. In a zone with several nodes, it mostly picks the
- * first.
+ * <p>This strategy replaces {@link RoundRobin} where rotation would be uneven. For example, when a lost node's copies
+ * are healed, the excluded nodes follow the same pattern as the rotation, so one node would get twice its share.
+ * Rotation would also favor the first node of a zone that has several nodes.
  */
 final class LeastChosen {
 
@@ -27,9 +27,8 @@ final class LeastChosen {
     }
 
     /**
-     * Returns a strategy for a changed map. It keeps the counts, because otherwise the first nodes would get most
-     * copies while other nodes come and go. It resets them if a node's zone or weight changed, because that changes the
-     * shares.
+     * Returns a strategy for a changed map. The counts are kept, because otherwise the lowest node ids would get most
+     * copies whenever nodes often join and leave. The counts are reset only if a node's zone or weight has changed.
      */
     LeastChosen withMap(PlacementMap changed) {
         LeastChosen next = new LeastChosen(changed);
@@ -42,7 +41,7 @@ final class LeastChosen {
         known.forEach(node -> next.chosen.put(node, chosen.getOrDefault(node, 0.0)));
         for (Candidate added : changed.usable()) {
             if (!known.contains(added.node())) {
-                // A new node is chosen next, and then gets the same share as the others.
+                // Start a new node just below the other counts, so that it is chosen next but gets no burst of copies.
                 double least = changed.usable().stream()
                         .filter(other ->
                                 known.contains(other.node()) && other.zone().equals(added.zone()))
@@ -75,9 +74,11 @@ final class LeastChosen {
     }
 
     /**
-     * Raises the count of each slow node to the lowest count in its zone. Otherwise a node that was skipped for a while
-     * would then get all copies of its zone and become slow again. If the zone has no other node, the highest such
-     * count of any zone is used, because nodes in small zones get the most copies.
+     * Raises the count of each slow node to the lowest count of the other nodes in its zone. Otherwise a node that was
+     * skipped for a while would afterwards get all copies of its zone and become slow again.
+     *
+     * <p>If the zone has only slow nodes, the highest of the other zones' minimums is used, because nodes in small
+     * zones get the most copies.
      */
     private void alignSlowNodes(Set<NodeId> slow) {
         Map<Integer, Double> leastOfZone = new HashMap<>();

@@ -35,7 +35,6 @@ public final class PlacementActor extends AbstractBehavior<PlacementActor.Comman
     /** Sets the strategy from the cluster's replicated settings. */
     public record StrategyChanged(Strategy strategy) implements Command {}
 
-    /** The reply to {@link Place}. */
     public record Placed(List<NodeId> nodes) {}
 
     private final SlowNodeTracker slowNodes;
@@ -54,7 +53,8 @@ public final class PlacementActor extends AbstractBehavior<PlacementActor.Comman
      * Creates the actor.
      *
      * @param strategy the strategy to use until the first {@link StrategyChanged}
-     * @param slowNodes tracks slow writes; a lagging node gets a copy only if its zone or the number of copies requires it
+     * @param slowNodes identifies slow nodes, which are chosen only to reach the number of copies or to spread over
+     *     zones
      */
     public static Behavior<Command> create(Strategy strategy, SlowNodeTracker slowNodes) {
         return Behaviors.setup(context -> new PlacementActor(context, strategy, slowNodes));
@@ -82,7 +82,7 @@ public final class PlacementActor extends AbstractBehavior<PlacementActor.Comman
         return this;
     }
 
-    /** Returns false while a node lags, because its successors in the rotation would get its copies too. */
+    /** Returns true if rotation is even. It is not while a node is slow, because the next node would get its copies. */
     private boolean isRotationFair() {
         return map.isRotationFair()
                 && map.usable().stream().map(Candidate::node).noneMatch(slowNodes::lags);

@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * An index of the candidates that is built once and used for many chunks: usable nodes in id order, and zones as
- * integers. It also knows the zones of unusable nodes, because their copies still count for the spread over zones.
+ * The placement candidates, prepared once for many chunks: the usable nodes are sorted by id, and zones are numbered.
+ * The zones of unusable nodes are included, because existing copies on those nodes count when spreading over zones.
  */
 final class PlacementMap {
 
@@ -56,7 +56,6 @@ final class PlacementMap {
         return usableZones[position];
     }
 
-    /** Counts the given nodes per zone. */
     int[] zoneCounts(Iterable<NodeId> nodes) {
         int[] counts = new int[zones];
         for (NodeId node : nodes) {

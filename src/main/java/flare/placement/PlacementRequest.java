@@ -6,7 +6,7 @@ import java.util.function.Predicate;
 /**
  * The input to a placement strategy.
  *
- * @param lastResort tests whether a node may be chosen only if no other node in its zone is available
+ * @param lastResort returns true for nodes that should be chosen only if no other node in their zone is available
  */
 record PlacementRequest(int copies, ExcludedNodes excluded, Predicate<NodeId> lastResort) {
 

@@ -16,17 +16,18 @@ import java.util.function.Predicate;
 /**
  * Decides which copies to move in a rebalance. With {@code consistent-hash}, each chunk belongs on the nodes that the
  * hash selects. With {@code round-robin}, copies move from fuller to emptier nodes, relative to each node's weighted
- * share. Copies that share a zone are also separated if usage stays balanced. The plan proposes at most one move per
- * chunk, and a later pass makes further moves.
+ * share. Two copies of a chunk in the same zone are also moved apart if usage stays balanced. The plan proposes at most
+ * one move per chunk, and a later pass makes further moves.
  *
- * <p>The plan does no I/O. It updates node usage with each move, so each snapshot of the nodes needs a new plan. Passes
- * terminate because every {@code round-robin} move either improves a chunk's spread over zones, or keeps the spread and
- * reduces the difference between two nodes.
+ * <p>The plan does no I/O. It updates node usage with each move, so each snapshot of the nodes needs a new plan. A
+ * rebalance terminates because every {@code round-robin} move either spreads a chunk over more zones, or reduces the
+ * usage difference between two nodes without making the spread worse.
  */
 public final class RebalancePlan {
 
     /**
-     * Allowed usage difference between two nodes, as a fraction of a share. A node may end up twice as far off.
+     * Two nodes count as balanced if their usage differs by at most this fraction of a node's share. A node may still
+     * end up differing from its share by twice this fraction.
      */
     private static final double TOLERANCE = 0.05;
 
@@ -79,9 +80,10 @@ public final class RebalancePlan {
     }
 
     /**
-     * Returns the reason why a pass without moves may not be final, or empty if all nodes accept copies.
+     * Names a node that currently accepts no copies, if there is one. More moves may be needed once that node recovers,
+     * even if this pass found none.
      *
-     * @param awaited tests whether a node's return will trigger another pass anyway
+     * @param awaited returns true for nodes to ignore because their recovery triggers another pass anyway
      */
     public Optional<String> blockedReason(Predicate<NodeId> awaited) {
         return targets.usable().stream()
@@ -91,7 +93,7 @@ public final class RebalancePlan {
                 .map(node -> "node " + node + " is not accepting copies");
     }
 
-    /** Returns the next move for a chunk. Empty if it is well placed, or has a copy on a node outside the plan. */
+    /** Returns the next move for a chunk, or empty if it needs none or has a copy on a node outside the plan. */
     public Optional<Move> move(ChunkRecord chunk) {
         if (!nodes.keySet().containsAll(chunk.nodes())) {
             return Optional.empty();
@@ -144,7 +146,7 @@ public final class RebalancePlan {
                 missing.add(node);
             }
         }
-        // Prefer moves within a zone, so that the spread over zones never gets worse in between.
+        // Prefer moves within a zone, so that the chunk does not temporarily occupy fewer zones.
         return missing.stream()
                 .flatMap(to -> misplaced.stream().map(from -> new Move(chunk, from, to)))
                 .min(Comparator.<Move, Boolean>comparing(move -> !inOneZone(move))
@@ -165,7 +167,7 @@ public final class RebalancePlan {
                         .thenComparing(Move::from, Comparator.reverseOrder()));
     }
 
-    /** Accepts a move that balances usage, or that improves the zone spread without targeting a fuller node. */
+    /** Returns true if the move balances usage, or spreads the chunk over more zones without using a fuller node. */
     private boolean isWorthwhile(Move move, int spreadGain) {
         return spreadGain > 0 ? usageDifference(move) >= -TOLERANCE : spreadGain == 0 && improvesBalance(move);
     }
@@ -178,15 +180,15 @@ public final class RebalancePlan {
     }
 
     /**
-     * Returns true if the source is fuller than the target by more than the tolerance, and is not emptier after the
-     * move. Nodes are compared with each other, because zone constraints may make their shares unreachable.
+     * Returns true if the source is fuller than the target by more than the tolerance, and would still be at least as
+     * full after the move. Nodes are compared with each other and not with their shares, because zone constraints may
+     * prevent a node from reaching its share.
      */
     private boolean improvesBalance(Move move) {
         long length = move.chunk().length();
         return usageDifference(move) > TOLERANCE && fullness(move.from(), -length) >= fullness(move.to(), length);
     }
 
-    /** Returns how much fuller the source is than the target. */
     private double usageDifference(Move move) {
         return fullness(move.from(), 0) - fullness(move.to(), 0);
     }

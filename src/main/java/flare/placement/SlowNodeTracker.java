@@ -9,10 +9,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Detects slow data nodes from this process's own transfers. A node lags if half of its recent transfers were slow. A
- * lagging node is skipped if others can do the work, except for trial transfers with exponential backoff. Thread-safe.
+ * Detects slow data nodes from this process's own transfers. A node lags if at least half of its recent transfers were
+ * slow. A lagging node is skipped if other nodes can do the work, but it gets an occasional trial transfer, with
+ * exponential backoff, to detect its recovery. Thread-safe.
  *
- * <p>Health checks cannot detect this: a node behind a bad link responds to every probe, but delays every client.
+ * <p>Health checks cannot detect slow nodes: a node behind a bad link responds to every probe, but delays every client.
  */
 public final class SlowNodeTracker {
 
@@ -108,13 +109,13 @@ public final class SlowNodeTracker {
         return history != null && history.lags;
     }
 
-    /** Returns true if the node lags and no trial is due. Does not use up the trial, unlike {@link #beginsTrial}. */
+    /** Returns true if the node lags and is not due for a trial transfer. This check does not start a trial. */
     public boolean shouldSkip(NodeId node) {
         History history = histories.get(node);
         return history != null && history.lags && !history.isTrialDue();
     }
 
-    /** Records the start of a transfer. Returns true if it is a lagging node's trial, and schedules the next trial. */
+    /** Returns true if the node lags and this transfer is its trial transfer. If so, also schedules the next trial. */
     public boolean beginsTrial(NodeId node) {
         History history = histories.get(node);
         return history != null && history.lags && history.takeTrial();

@@ -27,7 +27,7 @@ final class DirectIo {
         UNSUPPORTED
     }
 
-    /** Looks up the option by reflection, because it causes a compiler warning and some runtimes lack it. */
+    /** Looks up the O_DIRECT option by reflection, because some runtimes lack it and naming it causes a warning. */
     private static Optional<OpenOption> direct() {
         try {
             return Arrays.stream(Class.forName("com.sun.nio.file.ExtendedOpenOption")
@@ -41,7 +41,7 @@ final class DirectIo {
         }
     }
 
-    /** Returns empty if direct I/O is unavailable. This is not a disk error; the caller uses buffered I/O instead. */
+    /** Opens the file for direct I/O, or returns empty if that is unavailable and the caller must use buffered I/O. */
     Optional<FileChannel> open(Path file) {
         if (DIRECT.isEmpty() || support == Support.UNSUPPORTED) {
             return Optional.empty();

@@ -8,15 +8,15 @@ import java.util.function.LongSupplier;
 
 /**
  * A new file that writes whole blocks with direct I/O and the remainder through the page cache. No block is written
- * both ways, and an fsync covers both.
+ * both ways, and one fsync covers both kinds of write.
  *
- * <p>Each direct write waits for the disk. Remote, busy and rotating disks do better with the page cache, which batches
- * writes, so the rest of the file uses the cache after several slow writes.
+ * <p>Each direct write waits for the disk. Network, busy and rotating disks are faster with the page cache, which
+ * batches writes. After several slow direct writes, the rest of the file is therefore written through the cache.
  */
 final class DirectIoFile implements Disk.DiskFile {
 
     private static final long SLOW_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
-    /** The number of consecutive slow writes that ends direct I/O. A single one may be a scheduling delay. */
+    /** Direct I/O ends after this many consecutive slow writes. One slow write may be just a scheduling delay. */
     private static final int MAX_SLOW_WRITES = 3;
 
     private final Disk.DiskFile buffered;
@@ -56,7 +56,7 @@ final class DirectIoFile implements Disk.DiskFile {
             if (directIo.isSupported()) {
                 throw e;
             }
-            // If the disk itself is failing, this write or the fsync will report it.
+            // Fall back to buffered I/O. If the disk itself is failing, this write or the fsync will fail too.
             buffered.overwrite(bytes, length);
             directIo.markUnsupported(e);
             slowWrites = MAX_SLOW_WRITES;

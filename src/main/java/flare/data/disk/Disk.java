@@ -7,8 +7,10 @@ import java.nio.file.Path;
 import java.util.function.Consumer;
 
 /**
- * All file operations of the chunk store. Tests substitute a fake that drops unsynced data and names in a simulated
- * crash, which reveals any missing fsync (I8). No operation retries, and nothing is durable before it is synced.
+ * The file operations of the chunk store. No operation is retried, and no change is durable until it is synced.
+ *
+ * <p>Tests substitute a fake disk that loses unsynced data and directory entries in a simulated crash, which reveals
+ * any missing fsync (I8).
  */
 public interface Disk {
 
@@ -42,7 +44,6 @@ public interface Disk {
      */
     DiskFile reopen(Path file) throws IOException;
 
-    /** Returns true if the path exists as a file, directory, pipe or link. */
     boolean exists(Path path);
 
     /** Returns the size in bytes, without following links. */
@@ -61,7 +62,6 @@ public interface Disk {
     /** Locks the file exclusively. Throws {@link LockedException} if it is already locked. */
     Closeable lock(Path file) throws IOException;
 
-    /** Capacity of the file system, in bytes. */
     record Space(long total, long usable) {}
 
     /** An open file. One thread at a time may modify it, while any number of threads read it. */
@@ -84,11 +84,9 @@ public interface Disk {
 
         long size() throws IOException;
 
-        /** Makes the file's data and length durable (fsync). */
         void sync() throws IOException;
     }
 
-    /** Thrown if a path is not a regular file. */
     final class IrregularFileException extends IOException {
         IrregularFileException(Path file) {
             super(file + " is not a regular file");

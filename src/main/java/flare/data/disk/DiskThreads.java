@@ -88,14 +88,13 @@ public final class DiskThreads implements Executor, AutoCloseable {
         return call(work, serial);
     }
 
-    /** See {@link SerialExecutor#deferOrRun}. */
     public void deferOrRun(Runnable work) {
         serial.deferOrRun(work);
     }
 
     /**
-     * Runs the work ahead of the queue, so that a busy disk does not look dead. If the disk is hung, the work is queued
-     * normally, so that the node does not look healthy.
+     * Runs the work on a separate thread, so that a health check of a busy disk does not time out. If the disk is hung,
+     * the work joins the normal queue instead, so that the health check does time out.
      */
     public <T> CompletionStage<T> callWithPriority(Supplier<T> work) {
         return call(work, pool.isHung() ? pool : priorityPool);

@@ -17,20 +17,20 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A disk that rejects all modifications after the first one fails (I8). After a failed fsync the kernel may drop the
- * data and report success the next time, so nothing is retried. Reads continue, because they verify checksums. A read
- * error affects only one copy, but too many read errors also fail the disk (see {@link ReadFaults}).
+ * A disk that becomes read-only after the first failed modification (I8). Nothing is retried, because after a failed
+ * fsync the kernel may drop the data and report success the next time. Reads remain allowed, because they verify
+ * checksums. A single read error affects only one copy, but too many mark the disk as failed (see {@link ReadFaults}).
  *
- * <p>Modifications throw {@link DataNodeException}: FULL if there is no space, which does not fail the disk, and
- * REFUSED otherwise.
+ * <p>A failed modification throws {@link DataNodeException}. Its kind is FULL if the disk is out of space, which does
+ * not count as a disk failure, and REFUSED otherwise.
  */
 public final class FailStopDisk implements Disk {
 
     private static final Logger LOG = LoggerFactory.getLogger(FailStopDisk.class);
-    /** With less free space than this, any failed write is treated as a full disk, regardless of its message. */
+    /** If less space than this is free, every write error is treated as "disk full", whatever its message. */
     private static final long NO_SPACE_BYTES = 64 * 1024;
 
-    /** Read errors within one region of this size count as one fault, so a large pack can have several faults. */
+    /** Read errors in a file are counted once per region of this size, so a large pack can count several times. */
     private static final long FAULT_BYTES = 1024 * 1024;
 
     private final Disk disk;
@@ -50,7 +50,6 @@ public final class FailStopDisk implements Disk {
         this.errors = errors;
     }
 
-    /** Returns the reason why the disk has failed, if it has. */
     public Optional<String> failure() {
         return Optional.ofNullable(failure.get());
     }
@@ -62,7 +61,6 @@ public final class FailStopDisk implements Disk {
         }
     }
 
-    /** Marks the disk as failed. */
     public void fail(String cause) {
         if (failure.compareAndSet(null, cause)) {
             LOG.error("The disk of {} has failed and is now read-only: {}", directory, cause);
@@ -98,7 +96,7 @@ public final class FailStopDisk implements Disk {
         return new FailStopFile(reading(file, () -> disk.open(file)), file);
     }
 
-    /** Opens a file that holds many chunks. Unlike {@link #open}, an I/O error here fails the whole disk. */
+    /** Opens a file that holds many chunks. Unlike in {@link #open}, one I/O error marks the disk as failed. */
     public DiskFile openLarge(Path file) throws IOException {
         try {
             return open(file);

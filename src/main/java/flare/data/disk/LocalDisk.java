@@ -17,7 +17,6 @@ import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.util.function.Consumer;
 
-/** A {@link Disk} backed by the local file system. */
 public final class LocalDisk implements Disk {
 
     private final DirectIo directIo = new DirectIo();

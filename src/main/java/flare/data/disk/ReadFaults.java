@@ -18,7 +18,7 @@ public final class ReadFaults {
     private final Map<Path, Long> failedAtNanos = new HashMap<>();
 
     /**
-     * @param limit the number of distinct files with errors within {@code window} that fails the disk
+     * @param limit the disk counts as failed when this many files have read errors within {@code window}
      * @param nanos a monotonic clock, such as {@link System#nanoTime}
      */
     public ReadFaults(int limit, Duration window, LongSupplier nanos) {

@@ -24,7 +24,6 @@ public final class SerialExecutor implements Executor {
         this.threads = threads;
     }
 
-    /** Queues a task. Throws if the underlying executor rejects it. */
     @Override
     public synchronized void execute(Runnable work) {
         if (!running) {
@@ -62,7 +61,7 @@ public final class SerialExecutor implements Executor {
         }
     }
 
-    /** Yields the thread. Returns false if the pool is shutting down, so that this thread must finish the queue. */
+    /** Returns the thread to its pool. Returns false during shutdown, when this thread must run the remaining tasks. */
     private boolean tryYield() {
         borrowed = null;
         try {

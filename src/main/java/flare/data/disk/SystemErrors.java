@@ -64,9 +64,7 @@ public final class SystemErrors {
         return texts;
     }
 
-    /**
-     * Returns the instance for this process. It is created on first use, while file descriptors are still available.
-     */
+    /** Returns the shared instance. The first call reads files, so it must happen before file descriptors run out. */
     public static SystemErrors ofThisProcess() {
         return OfThisProcess.ERRORS;
     }
@@ -75,7 +73,7 @@ public final class SystemErrors {
         static final SystemErrors ERRORS = of(provokeError(), TRANSLATIONS);
     }
 
-    /** Returns the system's error text for opening a directory for writing, or the English text if there is none. */
+    /** Provokes the error "Is a directory" and returns its localized text. Falls back to the English text. */
     private static String provokeError() {
         try {
             Files.newByteChannel(Path.of("/"), StandardOpenOption.WRITE).close();
@@ -154,7 +152,6 @@ public final class SystemErrors {
         return new String(text, StandardCharsets.UTF_8);
     }
 
-    /** Returns true if the process or the system has run out of file descriptors. */
     boolean isOutOfFiles(IOException error) {
         return matches(error, outOfFiles);
     }
@@ -164,7 +161,6 @@ public final class SystemErrors {
         return matches(error, outOfSpace);
     }
 
-    /** Returns true if the file system reports that the file is damaged. */
     public boolean isDamage(FileSystemException error) {
         return damage.contains(String.valueOf(error.getReason()));
     }

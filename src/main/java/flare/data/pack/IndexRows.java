@@ -50,11 +50,10 @@ public interface IndexRows extends AutoCloseable {
     }
 
     interface Visitor {
-        /** Returns false to stop the scan. */
         boolean row(byte[] key, byte[] value);
     }
 
-    /** The location of a data directory's index. */
+    /** Opens or deletes the stored index of a data directory. */
     interface Source {
 
         IndexRows open() throws IOException;

@@ -70,7 +70,7 @@ final class OpenPack {
     }
 
     /**
-     * Appends a group of records with a single fsync. If this fails, none of the records will ever become live.
+     * Appends a group of records with a single fsync. If this fails, the records are rolled back.
      *
      * @param buffer a staging buffer that is larger than a record header
      */
@@ -126,9 +126,9 @@ final class OpenPack {
     }
 
     /**
-     * Erases the records of a group that failed because the disk was full. Otherwise recovery would find them later,
-     * after their chunks may have been rewritten or deleted. This is unnecessary on a failed disk, because it accepts
-     * no further changes before a restart.
+     * Erases the records of a group whose write failed because the disk was full. Otherwise a later recovery would find
+     * the records and could undo newer writes or deletes of their chunks. A failed disk needs no rollback, because it
+     * accepts no such writes or deletes before the next recovery.
      */
     private void rollBack(int from, List<Located> written) {
         if (disk.failure().isPresent()) {
@@ -166,7 +166,7 @@ final class OpenPack {
         }
     }
 
-    /** Appends the table of contents and closes the pack. Returns false on failure, which leaves the pack valid. */
+    /** Appends the table of contents and closes the pack. Returns false if that fails; the pack is still readable. */
     boolean finish() {
         try (file) {
             file.writeFully(format.encodeContents(contents, end));

@@ -47,7 +47,7 @@ final class OpenPacks implements Closeable {
         try {
             return readOnce(pack, reading);
         } catch (ClosedChannelException e) {
-            // Interrupting one reader closes the channel for all readers.
+            // The channel is shared, so an interrupt of another reader may have closed it. Reopen it and retry.
             drop(pack);
             return readOnce(pack, reading);
         }

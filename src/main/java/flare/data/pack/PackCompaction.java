@@ -24,15 +24,15 @@ import java.util.concurrent.Executor;
  * the pack is removed. After a crash at any point, each copy exists in its old or its new location. Compaction runs on
  * one thread, which may block.
  *
- * <p>A copy is dropped only if it has a tombstone or another copy has replaced it. A missing index row is not enough,
- * because an index that has lost rows must not cause the loss of a copy.
+ * <p>A copy is dropped only if it has a tombstone or another copy has replaced it. A copy that is merely missing from
+ * the index is kept, because the index may have lost rows.
  *
- * <p>One instance is one run. A run terminates because it only considers the packs that existed when it began. Later
- * runs leave its output alone, because a pack's tombstones that are still needed count as live data, like its copies.
+ * <p>Each instance performs one run, which terminates because it considers only the packs that existed when it began.
+ * Tombstones that are still needed count as live data, so that later runs do not rewrite the new packs again and again.
  */
 final class PackCompaction {
 
-    /** The number of bytes to move between two checks of whether to continue. */
+    /** Compaction checks whether it should stop each time it has moved this many bytes. */
     private static final long STEP_BYTES = 1024 * 1024;
     /** A pack is compacted when less than this fraction of it is live. */
     private static final double LIVE_FRACTION = 0.5;
@@ -49,7 +49,6 @@ final class PackCompaction {
     private final ChunkLocks locks;
     private final Executor threads;
     private final Packs.Store store;
-    /** The packs that this run may free. */
     private final Set<Long> candidates;
     /** Packs that could not be freed, mostly for lack of space. They are tried again once another pack has been freed. */
     private final Set<Long> deferred = new HashSet<>();
@@ -81,7 +80,7 @@ final class PackCompaction {
                 }
             } finally {
                 if (freed) {
-                    // The tombstones that name the freed packs are no longer needed.
+                    // Tombstones that refer to the freed packs are no longer needed, so the counts are stale.
                     packs.neededTombstones.clear();
                 }
             }
@@ -96,7 +95,7 @@ final class PackCompaction {
             }
             long number = chosen.get();
             if (!packs.neededTombstones.containsKey(number)) {
-                // The index does not count tombstones. Once they are included, the pack may no longer qualify.
+                // The index has no tombstone counts. Count them now and choose again, as the choice may change.
                 packs.neededTombstones.put(number, countNeededTombstones(records(number)));
             } else if (free(number, throttle)) {
                 deferred.clear();
@@ -122,7 +121,7 @@ final class PackCompaction {
         boolean hasSpaceFor(long bytes);
     }
 
-    /** A pack that is no longer written, with the amount that would have to be moved out of it. */
+    /** A pack that is no longer written to, with the live data and tombstones that compaction would have to move. */
     private record Candidate(long number, PackStats stats, long tombstones) {
 
         long neededBytes() {
@@ -213,7 +212,7 @@ final class PackCompaction {
         for (int i = 0; i < locked.size(); i++) {
             finish(locked.get(i), moving.get(i));
         }
-        // This thread holds no locks now, so it can wait for locks without risking a deadlock.
+        // Wait for the contended locks only now. This thread holds no other locks, so it cannot deadlock.
         for (Located record : contended) {
             finish(record, locks.withLock(record.chunk(), threads, () -> move(record)));
             bytes += record.record().bytes();
@@ -248,7 +247,7 @@ final class PackCompaction {
             PackedCopy copy = found.copy();
             if (copy == null) {
                 if (live.isEmpty()) {
-                    // The index does not list this copy, but it may be the chunk's last one, so keep the pack.
+                    // The copy is corrupt and not indexed, but may be the chunk's last copy, so quarantine the pack.
                     packs.index.markDamaged(located.location().pack());
                 }
                 return tombstone.thenApply(done -> live.isEmpty());
@@ -271,8 +270,8 @@ final class PackCompaction {
     }
 
     /**
-     * Returns the location that the record deletes, if that location is in another pack that still exists. Such a
-     * tombstone must be kept for as long as the other pack exists.
+     * Returns the location of the copy that this record deletes, if that copy is in another pack that still exists. In
+     * that case the tombstone must be kept, or recovery would bring the deleted copy back.
      */
     private Optional<PackLocation> tombstoneTarget(Located located) {
         return located.record()
@@ -281,16 +280,14 @@ final class PackCompaction {
                         && packs.index.packs().containsKey(location.pack()));
     }
 
-    /**
-     * Quarantines copies that the index lists but the scan could not find, and returns true if no live copy is left.
-     */
+    /** Quarantines indexed copies that compaction did not find in the pack. Returns true if no live copy is left. */
     private boolean isEmptied(long number) throws IOException {
         if (liveCopies(number) > 0) {
             for (ChunkId chunk : packs.index.chunksIn(number)) {
                 store.quarantine(chunk).toCompletableFuture().join();
             }
         }
-        // The live count may be too high if the index has lost rows.
+        // Also check the rows themselves, because the live count is too high if the index has lost rows.
         return liveCopies(number) == 0 || packs.index.chunksIn(number).isEmpty();
     }
 
@@ -302,7 +299,10 @@ final class PackCompaction {
         return packs.index.packs().getOrDefault(number, PackStats.NEW);
     }
 
-    /** Removes the file durably before its index rows, because its tombstones are needed while the file exists. */
+    /**
+     * Removes the pack file durably, and then its index rows. The rows that mark the pack's copies as dead are needed
+     * for as long as the file exists.
+     */
     private boolean remove(long number) throws IOException {
         packs.index.flush();
         if (stats(number).isDamaged()) {

@@ -12,8 +12,8 @@ import java.util.Optional;
  * The records of a pack, read from its table of contents, or found by a scan if it has no valid table.
  *
  * <p>In a scanned pack, the last group written is the <i>tail</i>, which may never have become durable. A copy in the
- * tail is accepted only if its data is intact, because a torn copy was never acknowledged and must not delete the copy
- * that it was meant to replace.
+ * tail is accepted only if its data is intact. A partly written copy was never acknowledged, so it must not replace an
+ * earlier copy.
  *
  * @param records the valid records, in file order
  * @param end the offset after the last record
@@ -22,7 +22,7 @@ import java.util.Optional;
  */
 record PackContents(List<Located> records, int end, int tail, boolean isClosed, boolean isDamaged) {
 
-    /** The read size when searching a gap for the next record. */
+    /** The read size when searching invalid bytes for the next record. */
     private static final int WINDOW_BYTES = 256 * 1024;
     /** The read size for a single header, and the amount that is skipped after a read error. */
     private static final int SECTOR_BYTES = 4096;
@@ -98,7 +98,7 @@ record PackContents(List<Located> records, int end, int tail, boolean isClosed, 
                         || PackReader.isIntact(format, file, located)) {
                     valid.add(located);
                 } else {
-                    // Probably a torn write. If it is a read error instead, an operator may want to recover the data.
+                    // Usually a torn write. After a read error, mark the pack as damaged so that it is preserved.
                     damaged |= at(located) + located.record().bytes() <= size
                             && read(file, at(located), located.record().bytes()).isEmpty();
                 }
@@ -114,7 +114,9 @@ record PackContents(List<Located> records, int end, int tail, boolean isClosed, 
             return at >= windowAt && at + PackFile.RECORD_HEADER_BYTES <= windowAt + window.limit();
         }
 
-        /** Fills the window from the given offset. After a read error, retries with only one header. */
+        /**
+         * Fills the read buffer from the given offset. After a read error, retries with the size of one record header.
+         */
         private boolean fillWindow(long at, int wanted) throws IOException {
             for (int length : new int[] {wanted, PackFile.RECORD_HEADER_BYTES}) {
                 Optional<ByteBuffer> bytes = read(file, at, (int) Math.min(length, size - at));

@@ -27,14 +27,14 @@ import java.util.zip.CRC32C;
  * trailer   entries:4  zeros:4  contents at:8  crc32c of the contents:4  of the header:4  of the trailer so far:4  "PEND"
  * </pre>
  *
- * <p>The header checksum covers the salt, pack number and offset, so neither user data that looks like a record nor
- * a misdirected write is accepted. Contents and trailer are added on close; a pack is also valid without them.
+ * <p>A record header's checksum also covers the salt, pack number and offset, so that user data or a misdirected write
+ * is never mistaken for a record. The contents and trailer are added on close, but a pack is valid without them.
  *
  * @param salt a random value that is shared by all packs of the data directory
  */
 record PackFile(UUID cluster, UUID salt, long number) {
 
-    /** The maximum length of a packed chunk. For a longer chunk, the overhead of a separate file is small. */
+    /** The maximum length of a packed chunk. Longer chunks get their own file, whose overhead is then negligible. */
     static final int MAX_LENGTH = 256 * 1024;
 
     static final int HEADER_BYTES = 64;
@@ -55,7 +55,6 @@ record PackFile(UUID cluster, UUID salt, long number) {
     /** The part of a record header that the table of contents repeats: from the kind through {@code synced}. */
     private static final int LISTED_BYTES = ENTRY_BYTES - Integer.BYTES;
 
-    /** Returns the size of the record for a copy of the given length. */
     static int copyBytes(int length) {
         int bytes = RECORD_HEADER_BYTES + length + BlockCrcs.blocks(length) * Integer.BYTES;
         return (bytes + ALIGNMENT - 1) / ALIGNMENT * ALIGNMENT;
@@ -116,7 +115,7 @@ record PackFile(UUID cluster, UUID salt, long number) {
                     synced,
                     crc32c));
         } catch (IllegalArgumentException e) {
-            // The checksum is valid, so a newer version wrote this record in a format that this one cannot read.
+            // The checksum is valid, so the record must be in a newer format that this version cannot read.
             return Optional.empty();
         }
     }
@@ -190,7 +189,6 @@ record PackFile(UUID cluster, UUID salt, long number) {
         return (int) crc.getValue();
     }
 
-    /** Returns true if the padding after the block checksums contains only zeros. */
     static boolean isPadding(byte[] record, int from) {
         return Arrays.equals(record, from, record.length, new byte[ALIGNMENT], 0, record.length - from);
     }

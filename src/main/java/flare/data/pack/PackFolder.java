@@ -12,8 +12,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The directory that holds a data node's packs, which are named by number. Numbers are never reused, because a
- * tombstone refers to its location permanently.
+ * The directory that holds a data node's packs, which are named by number. Numbers are never reused, because an old
+ * tombstone could otherwise delete a record in a new pack.
  */
 final class PackFolder {
 

@@ -157,7 +157,6 @@ final class PackIndex implements AutoCloseable {
         return rows.get(key(location)) != null;
     }
 
-    /** Returns the statistics of all packs, by pack number. */
     Map<Long, PackStats> packs() {
         return packs;
     }
@@ -185,7 +184,7 @@ final class PackIndex implements AutoCloseable {
         batch.write();
     }
 
-    /** Applies the copies among the records. This second pass runs after the tombstones of all packs are applied. */
+    /** Indexes the copies in the records. This is the second pass of recovery, after all tombstones are applied. */
     synchronized void applyCopies(Collection<Located> records) throws IOException {
         Batch batch = new Batch();
         for (Located located : records) {
@@ -210,7 +209,7 @@ final class PackIndex implements AutoCloseable {
         rows.flush();
     }
 
-    /** Removes the rows of a deleted pack and of its tombstones. Needs no lock, because nothing refers to the pack. */
+    /** Removes a deleted pack's statistics and dead locations. Needs no lock, because the pack is no longer in use. */
     void removePack(long pack) throws IOException {
         List<byte[]> dead = new ArrayList<>();
         rows.scan(key(new PackLocation(pack, 0)), key(new PackLocation(pack + 1, 0)), (key, value) -> dead.add(key));
@@ -227,7 +226,6 @@ final class PackIndex implements AutoCloseable {
         packs.remove(pack);
     }
 
-    /** Returns up to {@code limit} chunks after {@code after}, in id order. */
     List<ChunkId> page(Optional<ChunkId> after, int limit) throws IOException {
         List<ChunkId> page = new ArrayList<>();
         byte[] from = after.map(PackIndex::key).orElse(new byte[] {COPY});
@@ -294,7 +292,7 @@ final class PackIndex implements AutoCloseable {
         return ByteBuffer.allocate(1 + Long.BYTES).put(PACK).putLong(pack).array();
     }
 
-    /** An atomic batch of changes whose reads see its own earlier writes. */
+    /** A batch of changes that is written atomically. Reads through the batch see its pending changes. */
     private final class Batch {
 
         private final SortedMap<byte[], byte @Nullable []> changes = new TreeMap<>(IndexRows.ORDER);

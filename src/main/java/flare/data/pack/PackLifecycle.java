@@ -28,9 +28,9 @@ final class PackLifecycle {
     private volatile String notReady = "The packs are being loaded";
     private volatile boolean closing;
 
-    /** The set whose index has failed and is still open. Guarded by this object. */
+    /** The pack set whose index has failed but is not closed yet. Guarded by {@code this}. */
     private @Nullable Failure failure;
-    /** True if the index on disk has failed since it was last rebuilt here. Used by the background thread only. */
+    /** True if the index has already failed once and was reopened without a rebuild. Background thread only. */
     private boolean failedBefore;
 
     interface Opener {
@@ -40,7 +40,7 @@ final class PackLifecycle {
 
     private record Failure(PackSet set, boolean isCorrupt) {}
 
-    /** @param background a single thread, which also makes all calls to {@link #start} */
+    /** @param background a single-threaded executor; all calls to {@link #start} must run on it */
     PackLifecycle(FailStopDisk disk, Packs.Config config, Opener opener, Executor background) {
         this.disk = disk;
         this.config = config;
@@ -58,7 +58,7 @@ final class PackLifecycle {
         return new DataNodeException(Kind.BUSY, notReady);
     }
 
-    /** Opens the packs unless they are open. Returns false if that failed; the next call tries again. */
+    /** Opens the packs if they are not open yet. Returns false on failure, in which case the next call tries again. */
     boolean start() {
         if (current != null || closing) {
             return true;
@@ -81,8 +81,9 @@ final class PackLifecycle {
     }
 
     /**
-     * RocksDB reports a bad sector as an I/O error and not as corruption, so a second failure of any kind discards the index too.
-     * A full disk is the exception: it explains the failures, and the rebuilt index might not fit.
+     * Discards the index if it is corrupt or has failed for the second time. Any second failure counts, because RocksDB
+     * reports a bad sector as an I/O error and not as corruption. I/O errors on a full disk do not count, because the
+     * lack of space explains them and a rebuilt index might not fit.
      */
     private void discardIndexIfBad(Failure last) throws IOException {
         boolean discard = last.isCorrupt
@@ -94,7 +95,9 @@ final class PackLifecycle {
         }
     }
 
-    /** Takes the set out of service, and reopens the packs in the background. Ignores a set that is no longer current. */
+    /**
+     * Takes a failed pack set out of service and reopens the packs in the background, unless it was already replaced.
+     */
     void failed(PackSet set, IOException cause) {
         synchronized (this) {
             if (current != set) {
@@ -118,7 +121,6 @@ final class PackLifecycle {
         return last;
     }
 
-    /** Prevents further starts. */
     void beginClosing() {
         notReady = "The store is closing";
         closing = true;

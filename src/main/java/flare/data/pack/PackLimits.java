@@ -13,7 +13,7 @@ public record PackLimits(int bytes, int records, long compactionBytesPerSecond) 
     private static final int MIN_BYTES = 8 * 1024 * 1024;
     private static final int MAX_BYTES = 256 * 1024 * 1024;
     private static final int RECORDS = 65_536;
-    /** The reserve must hold several packs, because compaction has no other space to write to on a full disk. */
+    /** The disk's reserved space must fit several packs, because compaction writes into it when the disk is full. */
     private static final int PACKS_IN_RESERVE = 4;
 
     public PackLimits {
@@ -22,7 +22,6 @@ public record PackLimits(int bytes, int records, long compactionBytesPerSecond) 
         }
     }
 
-    /** Returns the limits for a disk with the given amount of reserved space. */
     public static PackLimits of(long reserveBytes) {
         return new PackLimits(
                 (int) Math.max(MIN_BYTES, Math.min(MAX_BYTES, reserveBytes / PACKS_IN_RESERVE)),

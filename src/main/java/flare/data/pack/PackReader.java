@@ -16,8 +16,8 @@ final class PackReader {
     private PackReader() {}
 
     /**
-     * Fills the buffer from the given position. Returns false at the end of the file or after a read error. A closed
-     * channel is thrown instead, because it does not mean that the data is damaged.
+     * Fills the buffer from the given position. Returns false at the end of the file or after a read error. Throws if
+     * the channel is closed, because that does not mean that the data is damaged.
      */
     static boolean fill(Disk.DiskFile file, long position, ByteBuffer into) throws IOException {
         try {
@@ -34,7 +34,6 @@ final class PackReader {
         }
     }
 
-    /** Reads and verifies the copy at the given location. */
     static ReadResult read(PackFile format, Disk.DiskFile file, PackLocation location, int length) throws IOException {
         ByteBuffer bytes = ByteBuffer.allocate(PackFile.copyBytes(length));
         if (!fill(file, location.offset(), bytes)) {

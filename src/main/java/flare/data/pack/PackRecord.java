@@ -37,12 +37,10 @@ record PackRecord(
         return new PackRecord(chunk, isCopy, length, generation, deletes, nowSynced, crc32c);
     }
 
-    /** Returns the size of the record in the pack. */
     int bytes() {
         return isCopy ? PackFile.copyBytes(length) : PackFile.RECORD_HEADER_BYTES;
     }
 
-    /** A record together with its location. */
     record Located(PackLocation location, PackRecord record) {
 
         ChunkId chunk() {

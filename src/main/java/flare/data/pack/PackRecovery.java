@@ -17,16 +17,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Brings the index up to date with the packs at startup. Existing packs are never appended to again. Records that the
- * index lacks are read from the packs, and data that may exist only in the page cache is rewritten before it is
- * indexed.
+ * Brings the index up to date at startup by reading the missing records from the packs. Data that may exist only in the
+ * page cache is written to disk again before it is indexed. Existing packs are never appended to after a restart.
  */
 final class PackRecovery {
 
     private static final Logger LOG = LoggerFactory.getLogger(PackRecovery.class);
     private static final int PIECE_BYTES = 64 * 1024;
     private static final int SECTOR_BYTES = 4096;
-    /** The number of records cached between the two passes. This covers the packs that a crash leaves open. */
+    /** The maximum number of records cached between the two passes, enough for the packs left open by a crash. */
     private static final int MAX_CACHED_RECORDS = 200_000;
 
     private final FailStopDisk disk;
@@ -118,7 +117,9 @@ final class PackRecovery {
         return index.packs().getOrDefault(number, PackStats.NEW);
     }
 
-    /** Fails if the index lists missing data, for example because the packs were restored from an older backup. */
+    /**
+     * Throws if the index refers to data that the packs lack, for example after the packs were restored from a backup.
+     */
     private void checkPacksMatchIndex(List<Long> numbers, Set<Long> missing) throws IOException {
         for (long number : missing) {
             if (stats(number).liveCopies() > 0) {
@@ -143,8 +144,8 @@ final class PackRecovery {
     }
 
     /**
-     * Rewrites the pack's tail in place. After a failed fsync, data may exist only in the page cache and be marked
-     * clean, so that another fsync alone would not write it. Unreadable sectors are skipped.
+     * Rewrites the last group of records in place, skipping unreadable sectors. After a failed fsync, the kernel may
+     * keep the data only in the page cache but mark it as clean, so another fsync alone would not write it.
      */
     private void rewriteTail(long number, PackContents contents) throws IOException {
         if (contents.isClosed()) {

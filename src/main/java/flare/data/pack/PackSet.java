@@ -10,11 +10,12 @@ final class PackSet {
     final OpenPacks open;
     /** The writer for new records. */
     final PackWriter writer;
-    /** The writer for compaction. It is separate so that old and new data do not mix and uploads do not wait for it. */
+    /** The writer for compaction. It is separate so that uploads never wait for it, and old and new data do not mix. */
     final PackWriter mover;
     /**
-     * For packs that compaction has read: an upper bound of their tombstones that name another existing pack. Kept between runs, so
-     * that an idle node does not read these packs again and again. Used by the compaction thread only.
+     * Maps each pack that compaction has read to an upper bound on its tombstones that are still needed. The counts are
+     * kept between runs, so that an idle node does not read the same packs repeatedly. Used only by the compaction
+     * thread.
      */
     final Map<Long, Long> neededTombstones = new HashMap<>();
 

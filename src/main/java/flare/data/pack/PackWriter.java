@@ -67,7 +67,7 @@ final class PackWriter {
      */
     record Threads(Executor disk, Executor first) {}
 
-    /** @param indexFailed notified if the index cannot be updated, so that it can be recovered from the packs */
+    /** @param indexFailed called if the index cannot be updated, so that the owner can recover it from the packs */
     PackWriter(
             FailStopDisk disk,
             PackFolder folder,

@@ -8,10 +8,11 @@ import java.util.Optional;
 import java.util.zip.CRC32C;
 import org.apache.pekko.util.ByteString;
 
-/** A small chunk that is ready to be appended. Callers checksum it, which keeps that work off the shared writer. */
+/**
+ * A small chunk that is ready to be appended to a pack. It is checksummed in advance to keep the writer thread free.
+ */
 public final class PackedChunk {
 
-    /** The maximum length of a packed chunk. */
     public static final int MAX_LENGTH = PackFile.MAX_LENGTH;
 
     private final ChunkId chunk;

@@ -51,7 +51,6 @@ public final class PackedCopy {
         return location;
     }
 
-    /** Returns the same data as a chunk that can be appended to another pack. */
     PackedChunk toChunk() {
         return new PackedChunk(record.chunk(), record.generation(), record.length(), record.crc32c(), crcs, bytes);
     }

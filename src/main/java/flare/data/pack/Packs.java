@@ -42,7 +42,7 @@ public final class Packs implements AutoCloseable {
     private static final long START_SECONDS = 20;
 
     private static final int RESERVE_DIVISOR = 16;
-    /** Compaction leaves the pack size divided by this value free, so that deletes can still write tombstones. */
+    /** Compaction leaves (pack size / this value) bytes free, so that deletes can still write tombstones. */
     private static final int HEADROOM_DIVISOR = 4;
 
     private final FailStopDisk disk;
@@ -58,10 +58,9 @@ public final class Packs implements AutoCloseable {
 
     private final CountDownLatch closing = new CountDownLatch(1);
     private final ReserveFile reserve;
-    /** The compaction run in progress, if any. */
     private final AtomicReference<@Nullable Run> compaction = new AtomicReference<>();
 
-    /** The bytes deleted since compaction last checked. The rate limit is raised by this amount to keep up. */
+    /** The bytes deleted since the last throttling check. Compaction may move this many extra bytes to keep up. */
     private final AtomicLong recentlyDeletedBytes = new AtomicLong();
 
     private final PackLifecycle lifecycle;
@@ -85,7 +84,7 @@ public final class Packs implements AutoCloseable {
      * The location and settings of the packs.
      *
      * @param directory an existing directory
-     * @param numbersAbove a number greater than that of any pack that this directory has ever held
+     * @param numbersAbove new packs get higher numbers than this; no pack removed from the directory may have had one
      */
     public record Config(
             Path directory, UUID cluster, UUID salt, long numbersAbove, PackLimits limits, IndexRows.Source rows) {}
@@ -135,7 +134,6 @@ public final class Packs implements AutoCloseable {
         return packs;
     }
 
-    /** Parses the pack number from a file name, or returns empty if the file is not a pack. */
     public static Optional<Long> number(String name) {
         return PackFolder.number(name);
     }
@@ -174,7 +172,9 @@ public final class Packs implements AutoCloseable {
         }
     }
 
-    /** Reads a copy. Throws {@link NoSuchFileException} if it has moved, which the chunk's lock prevents. */
+    /**
+     * Reads a copy. Throws {@link NoSuchFileException} if compaction has moved it; hold the chunk's lock to avoid that.
+     */
     public PackedCopy read(LiveRecord live) throws NoSuchFileException, CorruptChunkException {
         PackReader.ReadResult found;
         try {
@@ -199,7 +199,8 @@ public final class Packs implements AutoCloseable {
 
     /**
      * Returns the data and block checksums of a corrupt copy, with zeros in place of unreadable bytes. If any bytes are
-     * unreadable, compaction later quarantines the pack, because the read error may be temporary, such as a bad cable.
+     * unreadable, the pack is marked so that compaction quarantines it instead of deleting it. The read error may be
+     * temporary, for example because of a bad cable.
      */
     public ByteBuffer salvage(LiveRecord live) {
         ByteBuffer record = ByteBuffer.allocate(PackFile.copyBytes(live.length));
@@ -228,7 +229,7 @@ public final class Packs implements AutoCloseable {
         return record.slice(PackFile.RECORD_HEADER_BYTES, record.capacity() - PackFile.RECORD_HEADER_BYTES);
     }
 
-    /** Writes a chunk. Completes once the chunk is durable and the replaced copy is dead. */
+    /** Writes a chunk. Completes once the chunk is durable and has superseded the {@code replaced} copy, if any. */
     public CompletionStage<Void> write(PackedChunk chunk, Optional<LiveRecord> replaced) {
         return append(chunk.record(replaced.map(LiveRecord::location)), chunk.body(), replaced);
     }
@@ -250,7 +251,6 @@ public final class Packs implements AutoCloseable {
                         deleted.ifPresent(gone -> recentlyDeletedBytes.addAndGet(PackFile.copyBytes(gone.length))));
     }
 
-    /** Returns up to {@code limit} chunks after {@code after}, in id order. */
     public List<ChunkId> page(Optional<ChunkId> after, int limit) {
         return queryIndex(index -> index.page(after, limit));
     }
@@ -303,9 +303,9 @@ public final class Packs implements AutoCloseable {
         return lifecycle.busy();
     }
 
-    /** Opens the packs on the background thread. A failure is retried before the next compaction. */
+    /** Opens the packs. Runs on the background thread. If it fails, it is called again before the next compaction. */
     private void start() {
-        // The cause may be a full disk, so release the reserve and retry.
+        // Opening may fail because the disk is full, so delete the reserve file and retry.
         if (!lifecycle.start() && reserve.release()) {
             lifecycle.start();
         }
@@ -328,7 +328,7 @@ public final class Packs implements AutoCloseable {
                         disk, folder, reserve, index, limits, new PackWriter.Threads(threads, threads), indexFailed));
     }
 
-    /** One run of compaction. The unthrottled mode belongs to the run, so it cannot outlast the run. */
+    /** One run of compaction. The {@code unthrottled} flag is stored here so that it ends with the run. */
     private static final class Run {
         final CompletableFuture<Void> done = new CompletableFuture<>();
         volatile boolean unthrottled;
@@ -373,7 +373,7 @@ public final class Packs implements AutoCloseable {
         CompletionStage<Void> closed = set == null || deadBytes() == 0
                 ? CompletableFuture.completedStage(null)
                 : set.writer.closePack().thenCompose(done -> set.mover.closePack());
-        // The first call may join a run that began before the latest packs existed.
+        // Compact twice, because the first call may join a run that does not include the newest packs.
         return closed.thenCompose(done -> compact(true)).thenCompose(done -> compact(true));
     }
 

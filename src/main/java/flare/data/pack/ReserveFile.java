@@ -33,7 +33,6 @@ final class ReserveFile {
         this.bytes = bytes;
     }
 
-    /** Creates the reserve file if it is missing and there is enough free space. */
     synchronized void ensureCreated() {
         if (disk.failure().isPresent() || disk.exists(file) || disk.usableBytes() < (long) bytes * MIN_FREE_FACTOR) {
             return;

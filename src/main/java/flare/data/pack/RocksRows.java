@@ -41,7 +41,7 @@ public final class RocksRows implements IndexRows {
     /** The memtable size. At about 30 bytes per row, it bounds the number of records to recover after a crash. */
     private static final long WRITE_BUFFER_BYTES = 8L * 1024 * 1024;
 
-    /** The memtable's share for a Bloom filter, which helps because each new chunk causes several lookup misses. */
+    /** The fraction of the memtable used for a Bloom filter, which speeds up the lookup misses of each new chunk. */
     private static final double MEMORY_FILTER_SHARE = 0.02;
 
     private static final long CACHE_BYTES = 32L * 1024 * 1024;

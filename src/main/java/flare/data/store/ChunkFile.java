@@ -40,7 +40,6 @@ public final class ChunkFile {
 
     private ChunkFile() {}
 
-    /** Returns the size of the file for a chunk of the given length. */
     static long fileBytes(long length) {
         return HEADER_BYTES + length + tableBytes(length) + FOOTER_BYTES;
     }
@@ -57,7 +56,7 @@ public final class ChunkFile {
         return table.flip();
     }
 
-    /** Decodes the block checksums and verifies them against both the table and data checksums in the footer. */
+    /** Decodes the block checksums and verifies them against the footer's table checksum and data checksum. */
     static BlockCrcs decodeTable(ByteBuffer bytes, Footer footer) throws CorruptChunkException {
         if (crc32c(bytes) != footer.tableCrc) {
             throw new CorruptChunkException("checksum mismatch in the block checksum table");
@@ -85,7 +84,6 @@ public final class ChunkFile {
         }
     }
 
-    /** The file header, which identifies the chunk and the generation of the copy. */
     public record Header(UUID cluster, ChunkId chunk, long generation) {
 
         ByteBuffer encode() {
@@ -129,7 +127,6 @@ public final class ChunkFile {
         }
     }
 
-    /** The file footer, which holds the data length and the checksums. */
     public record Footer(long length, int crc32c, int tableCrc, int headerCrc) {
 
         ByteBuffer encode() {

@@ -47,7 +47,7 @@ final class ChunkFiles {
         return disk.exists(layout.file(chunk));
     }
 
-    /** Verifies the file again first, because it may have been replaced since a reader found it corrupt. */
+    /** Quarantines the file if it is still corrupt. It may have been replaced since a reader found the corruption. */
     void quarantineIfStillCorrupt(ChunkId chunk) {
         try (ChunkReader reader = open(chunk)) {
             reader.verify();
@@ -62,7 +62,6 @@ final class ChunkFiles {
         }
     }
 
-    /** Deletes a temporary file that is not needed. */
     void discard(Path temporary) {
         disk.delete(temporary);
     }
@@ -81,8 +80,9 @@ final class ChunkFiles {
     }
 
     /**
-     * Returns true if the existing file is the same copy, and makes sure that it is durable. Returns false if the file
-     * may be replaced or has been quarantined. Throws CONFLICT if it differs and is not older.
+     * Decides whether to keep the existing file. Returns true, after syncing the file, if it is identical to the
+     * incoming copy and not older. Returns false if the caller should install the incoming copy. Throws CONFLICT if the
+     * existing file has different content and is not older.
      */
     boolean keepExisting(IncomingCopy incoming) {
         ChunkId chunk = incoming.chunk();
@@ -130,7 +130,6 @@ final class ChunkFiles {
         return true;
     }
 
-    /** Moves the chunk's file to the trash. */
     void discard(ChunkId chunk, Trash trash) {
         trash.add(layout.file(chunk));
         disk.syncDirectory(fanOut(chunk));
@@ -144,7 +143,7 @@ final class ChunkFiles {
         disk.syncDirectory(fanOut(chunk));
     }
 
-    /** Saves the remaining data and block checksums of a packed copy as a quarantined chunk file. */
+    /** Saves what could be read of a bad packed copy (data and block checksums) as a quarantined chunk file. */
     void quarantineRemains(ChunkFile.Header header, int length, ByteBuffer content, Exception reason)
             throws IOException {
         ChunkId chunk = header.chunk();

@@ -69,7 +69,6 @@ final class ChunkReader implements Closeable {
         }
     }
 
-    /** Reads and verifies only the header. */
     static Header header(Disk disk, Path path, UUID cluster, ChunkId chunk) throws IOException, CorruptChunkException {
         try (Disk.DiskFile file = openFile(disk, path)) {
             return readHeader(file, cluster, chunk);
@@ -146,7 +145,6 @@ final class ChunkReader implements Closeable {
         return bytes;
     }
 
-    /** Reads and verifies every block. */
     void verify() throws IOException, CorruptChunkException {
         for (int block = 0; block < crcs.size(); block += PIECE_BLOCKS) {
             read(block, PIECE_BLOCKS);

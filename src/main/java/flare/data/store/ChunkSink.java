@@ -31,7 +31,7 @@ import scala.Tuple2;
  *   disk threads:                 └─► copy, checksum, write       └─► write, sync, rename, sync directory ─► receipt
  * </pre>
  *
- * <p>A chunk that ends before the first write fits into a pack, so no file is created for it.
+ * <p>A chunk of up to 256 KiB is buffered completely, so it can go into a pack without a file of its own.
  *
  * <p>At most one batch is being written while the next is buffered, which bounds the memory of a transfer.
  */
@@ -42,7 +42,7 @@ final class ChunkSink extends GraphStageWithMaterializedValue<SinkShape<ByteStri
     private final Supplier<ChunkWriter> begin;
     private final Executor disk;
 
-    /** @param begin admits the write without blocking, or throws; called once per materialization */
+    /** @param begin starts the write without blocking, or throws if it is rejected; called once per materialization */
     ChunkSink(Supplier<ChunkWriter> begin, Executor disk) {
         this.begin = begin;
         this.disk = disk;
@@ -174,7 +174,7 @@ final class ChunkSink extends GraphStageWithMaterializedValue<SinkShape<ByteStri
             abort(new AbruptStageTerminationException(this));
         }
 
-        /** Aborts the write. The result fails only after the temporary file has been deleted. */
+        /** Aborts the write. Deletes the temporary file first, and then completes the result with the failure. */
         private void abort(Throwable cause) {
             if (ended) {
                 return;

@@ -48,7 +48,6 @@ final class ChunkSource extends GraphStage<SourceShape<ByteString>> {
         this.disk = disk;
     }
 
-    /** Opens the copy. Each open copy is used by one thread at a time. */
     interface Opening {
         OpenCopy open();
     }
@@ -148,7 +147,7 @@ final class ChunkSource extends GraphStage<SourceShape<ByteString>> {
         }
     }
 
-    /** Opens the copy lazily. The copy is closed at most once and is never opened after that. */
+    /** A reader that opens the copy on the first read. After {@code close}, it never opens the copy again. */
     private static final class Reader {
 
         private final Opening opening;

@@ -30,8 +30,8 @@ public interface ChunkStore extends AutoCloseable {
     Optional<UUID> cluster();
 
     /**
-     * Durably joins the cluster if the store has none yet. This is cheap if the store already belongs to that cluster,
-     * and fails with REFUSED if it belongs to another.
+     * Durably records that the store belongs to the given cluster. Does nothing if that is already recorded, and fails
+     * with REFUSED if the store belongs to a different cluster.
      */
     void adoptCluster(UUID cluster);
 
@@ -44,7 +44,6 @@ public interface ChunkStore extends AutoCloseable {
     /** Writes one copy. A failed or canceled stream leaves nothing behind. */
     Sink<ByteString, CompletionStage<CopyReceipt>> write(ChunkId chunk, WriteSpec spec);
 
-    /** Writes one copy that is already in memory. */
     CompletionStage<CopyReceipt> write(ChunkId chunk, WriteSpec spec, ByteString whole);
 
     /** See {@link DataNode#get}. */
@@ -73,7 +72,6 @@ public interface ChunkStore extends AutoCloseable {
     /** Returns true while the pack index is being rebuilt or cannot be opened. Returns false if the disk has failed. */
     boolean isWaitingForPacks();
 
-    /** Returns the number and size of the files in the trash. */
     TrashUsage trash();
 
     /** Empties the trash immediately and returns what remains in it. */

@@ -36,15 +36,15 @@ import org.jspecify.annotations.Nullable;
  */
 final class ChunkWriter {
 
-    /** The minimum size of a write system call. The buffer holds this much plus the piece that exceeded it. */
+    /** The minimum size of a write system call. Incoming pieces are buffered until they exceed this size. */
     static final int WRITE_BYTES = 256 * 1024;
 
     /** The buffer size, a multiple of the disk block size as direct I/O requires. */
     private static final int BUFFER_BYTES = 2 * WRITE_BYTES + 64 * 1024;
 
     /**
-     * A LIFO pool with at most one buffer per disk thread. The most recently used buffer is likely to be in the CPU
-     * cache, whereas thread-local buffers would not be, because the threads take turns.
+     * A pool of idle buffers, at most one per disk thread. It is LIFO because the most recently used buffer is likely
+     * to be in the CPU cache. Thread-local buffers would not be, because successive writes run on different threads.
      */
     private static final Deque<ByteBuffer> IDLE_BUFFERS = new ConcurrentLinkedDeque<>();
 
@@ -59,7 +59,7 @@ final class ChunkWriter {
     private int blocks;
     private int bytesInBlock;
     private long length;
-    /** The bytes after the last whole disk block. They are already checksummed and start the next write. */
+    /** The bytes after the last whole disk block. They are already checksummed and are written with the next batch. */
     private byte[] carried = new byte[0];
 
     private Disk.@Nullable DiskFile file;
@@ -86,7 +86,6 @@ final class ChunkWriter {
         /** Returns the destination for small chunks, or empty if packs are unavailable. */
         Optional<PackInstaller> packs();
 
-        /** Returns true if the file should be written with direct I/O. */
         boolean useDirectIo();
 
         /** Durably renames the synced file to its final name, unless the same copy already exists. */
@@ -96,7 +95,6 @@ final class ChunkWriter {
         void ended(long bytesWritten);
     }
 
-    /** The destination for small chunks. */
     interface PackInstaller {
 
         /** Durably appends the chunk to a pack, unless the same copy already exists. */

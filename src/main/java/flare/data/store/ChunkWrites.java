@@ -62,7 +62,6 @@ final class ChunkWrites {
         return Sink.fromGraph(new ChunkSink(() -> begin(chunk, spec), threads));
     }
 
-    /** Writes a copy that is already in memory. */
     CompletionStage<CopyReceipt> write(ChunkId chunk, WriteSpec spec, ByteString whole) {
         if (whole.size() > PackedChunk.MAX_LENGTH || packs().isEmpty()) {
             return threads.call(() -> begin(chunk, spec).commit(List.of(whole))).thenCompose(Function.identity());

@@ -51,7 +51,7 @@ public final class FileChunkStore implements ChunkStore {
     private static final Logger LOG = LoggerFactory.getLogger(FileChunkStore.class);
     private static final int INVENTORY_WINDOW = 64 * 1024;
     private static final long HOUSEKEEPING_MILLIS = 10_000;
-    /** Pack numbers have the incarnation in their high bits, so none is reused even if the newest pack is deleted. */
+    /** The low bits of a pack number are a sequence. The high bits are the incarnation, so no number is ever reused. */
     private static final int PACK_SEQUENCE_BITS = 32;
 
     private final FailStopDisk disk;
@@ -72,7 +72,7 @@ public final class FileChunkStore implements ChunkStore {
     private final DataSettings settings;
     private final AtomicLong names = new AtomicLong();
     private final AtomicBoolean measuring = new AtomicBoolean();
-    /** True while the packs are being opened, and after a failure until the next housekeeping run allows a retry. */
+    /** True while the packs are being opened. After a failure, it stays true until the next housekeeping run. */
     private final AtomicBoolean opening = new AtomicBoolean();
 
     private volatile boolean closed;
@@ -277,7 +277,7 @@ public final class FileChunkStore implements ChunkStore {
     private List<ChunkId> inventoryPage(Optional<ChunkId> after, int limit) {
         try {
             directory.checkExists();
-            // List the files first, so that a file that a packed copy replaces meanwhile is found in the packs.
+            // List files before packs, so that a chunk that moves from a file to a pack meanwhile is not missed.
             List<ChunkId> inFiles = inventory.page(after, limit);
             return copies.packs()
                     .map(packs -> merged(inFiles, packs.page(after, limit), limit))
@@ -336,7 +336,7 @@ public final class FileChunkStore implements ChunkStore {
                 && copies.packs().filter(packs -> !packs.isReady()).isPresent();
     }
 
-    /** Skips measuring the free space of a failed disk, because another error would hide the FAILED state. */
+    /** Returns the disk state. A failed disk is not measured, because an error there would hide the FAILED state. */
     private DiskState diskState() {
         if (disk.failure().isEmpty()) {
             space.measure(threads);
@@ -373,7 +373,7 @@ public final class FileChunkStore implements ChunkStore {
                 .thenCompose(freed -> trash.empty(threads));
     }
 
-    /** Measures in the temporary directory, so that the next start removes any leftover file. */
+    /** Runs the measurement in the temporary directory, which is emptied at startup in case a file is left behind. */
     @Override
     public CompletionStage<SyncTimes> measureSyncs() {
         if (!measuring.compareAndSet(false, true)) {
@@ -438,7 +438,6 @@ public final class FileChunkStore implements ChunkStore {
         space.measure();
     }
 
-    /** A chunk file that is open for a {@link ChunkSource}. */
     private final class OpenFile implements ChunkSource.OpenCopy {
 
         private final ChunkId chunk;

@@ -8,7 +8,7 @@ import flare.data.DataNodeException.Kind;
 import flare.data.store.ChunkFile.Header;
 import flare.model.ChunkId;
 
-/** A copy that is about to be installed, and the rules for an existing copy of the same chunk. */
+/** A copy that is about to be installed. Decides what happens if a copy of the same chunk already exists. */
 record IncomingCopy(Header header, CopyReceipt receipt, BlockCrcs crcs) {
 
     ChunkId chunk() {

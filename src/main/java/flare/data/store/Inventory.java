@@ -24,7 +24,7 @@ import java.util.function.LongConsumer;
  */
 final class Inventory {
 
-    /** The expected number of concurrent listings. Each window takes up to 4 MiB at the store's window size. */
+    /** The expected number of concurrent listings, each of which needs a window of up to 4 MiB. */
     private static final int MAX_WINDOWS = 3;
 
     private final Disk disk;
@@ -57,7 +57,10 @@ final class Inventory {
         onQuarantinedCount.accept(count[0]);
     }
 
-    /** Returns up to {@code limit} ids after {@code after}, fewer only at the end. An empty {@code after} restarts. */
+    /**
+     * Returns up to {@code limit} ids after {@code after}, or from the beginning if {@code after} is empty. Only the
+     * last page is shorter than the limit.
+     */
     synchronized List<ChunkId> page(Optional<ChunkId> after, int limit) throws IOException {
         List<ChunkId> page = new ArrayList<>();
         Optional<ChunkId> last = after;
@@ -76,7 +79,7 @@ final class Inventory {
             }
         }
         if (page.size() < limit) {
-            // Free the memory until the next listing. A concurrent listing has to scan once more.
+            // The listing is complete, so free the windows. Any concurrent listing will have to scan again.
             windows.clear();
         }
         return page;

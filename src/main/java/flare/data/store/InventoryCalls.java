@@ -63,11 +63,11 @@ final class InventoryCalls {
                 .toCompletableFuture();
         last = page;
         results.put(call, new Result(page));
-        // Complete only after the result has been cached or removed, so that the caller's next request is not joined.
+        // Complete only after ended() has run, so that the caller's next request does not join this finished one.
         return page.whenComplete((ids, failure) -> ended(call, failure == null, now));
     }
 
-    /** Caches a slow result for as long as it took to compute, which at most doubles its staleness. */
+    /** Caches a slow result for as long as it took to compute, so that its age at most doubles. Drops other results. */
     private synchronized void ended(Call call, boolean succeeded, long calledNanos) {
         long now = nanoTime.getAsLong();
         Result result = results.get(call);

@@ -28,8 +28,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The live copies in both packs and files. Lookups try the packs first. Every change to a chunk, in either form, holds
- * the chunk's lock. Methods are called on the disk threads.
+ * Reads, installs and deletes copies, whether they are stored in packs or in files. Lookups try the packs first. Every
+ * change to a chunk is made under the chunk's lock. Methods are called on the disk threads.
  */
 final class LiveCopies implements Packs.Store {
 
@@ -52,14 +52,12 @@ final class LiveCopies implements Packs.Store {
         this.threads = threads;
     }
 
-    /** The trash and the free-space tracker. */
     record Space(Trash trash, SpaceGauge gauge) {}
 
     ChunkLocks locks() {
         return locks;
     }
 
-    /** Enables packs for small chunks. */
     void use(Packs opened) {
         packs = opened;
     }
@@ -179,7 +177,7 @@ final class LiveCopies implements Packs.Store {
         return null;
     }
 
-    /** Returns true if the packed copy is the same copy, and false if it may be replaced. May throw CONFLICT. */
+    /** Like {@link ChunkFiles#keepExisting}, but for an existing copy in a pack. */
     private boolean keepExisting(Packs all, LiveRecord existing, IncomingCopy incoming) {
         try {
             PackedCopy copy = all.read(existing);
@@ -230,7 +228,7 @@ final class LiveCopies implements Packs.Store {
     }
 
     /**
-     * Writes a tombstone. If the disk is full, retries after emptying the trash and then after releasing the reserve.
+     * Writes a tombstone. If the disk is full, empties the trash and retries, then frees the reserve file and retries.
      */
     private CompletionStage<Void> writeTombstone(Packs all, LiveRecord existing, long freedIndex) {
         return retryIfFull(
@@ -282,7 +280,7 @@ final class LiveCopies implements Packs.Store {
             }
             try {
                 all.get().read(existing.get());
-                // The reader that found the corruption held no lock, and a good copy has replaced it since.
+                // The copy is intact. A good copy replaced the corrupt one after the reader reported it.
                 return DONE;
             } catch (CorruptChunkException e) {
                 quarantineRemains(all.get(), existing.get(), e);

@@ -83,8 +83,8 @@ public final class LocalDataNode implements DataNode, AutoCloseable {
     }
 
     /**
-     * Drops the cause and keeps the kind and message, as a remote node would. Otherwise the caller would mistake a
-     * timeout of the source node for a timeout of this node.
+     * Removes the cause from the exception, as a call over HTTP would. Otherwise the caller would mistake a timeout of
+     * the pull's source node for a timeout of this node.
      */
     private static Throwable withoutCause(Throwable failure) {
         Throwable bare = FlareException.unwrap(failure);

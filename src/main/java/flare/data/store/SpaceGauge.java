@@ -18,7 +18,7 @@ import java.util.concurrent.atomic.AtomicLong;
 final class SpaceGauge {
 
     private static final long MAX_AGE_NANOS = TimeUnit.SECONDS.toNanos(1);
-    /** Below this fraction of free space, compaction works harder to free space. */
+    /** Below this fraction of free space, compaction also rewrites packs that hold more live data. */
     private static final double LOW_SPACE_FRACTION = 0.2;
 
     private final Disk disk;
@@ -26,9 +26,9 @@ final class SpaceGauge {
     private final double reserve;
     private final Trash trash;
     private final AtomicLong writtenSince = new AtomicLong();
-    /** The total length of the writes in flight. Bytes already on disk may count twice, which is the safe error. */
+    /** The total length of the writes in flight. It includes bytes already on disk, so free space is underestimated. */
     private final AtomicLong inFlightBytes = new AtomicLong();
-    /** The size of the largest rejected write. The disk is reported as full until that size fits. */
+    /** The size of the largest rejected write. The disk is reported as full until a write of that size fits. */
     private final AtomicLong largestRejected = new AtomicLong();
 
     private final AtomicBoolean measuring = new AtomicBoolean();
@@ -54,7 +54,9 @@ final class SpaceGauge {
         return System.nanoTime() - measuredAtNanos > MAX_AGE_NANOS;
     }
 
-    /** Returns true if the writes in flight plus the largest recently rejected write would use the reserve. */
+    /**
+     * Returns true if there is no space outside the reserve for the writes in flight and the largest rejected write.
+     */
     boolean isFull() {
         return isShortOf(largestRejected.get());
     }
@@ -94,9 +96,7 @@ final class SpaceGauge {
         inFlightBytes.addAndGet(-bytes);
     }
 
-    /**
-     * Measures the free space and empties the trash if the disk is full. Blocks, unless another thread is measuring.
-     */
+    /** Measures the free space and empties the trash if the disk is full. Does nothing if a measurement is running. */
     void measure() {
         if (!measuring.compareAndSet(false, true)) {
             return;
@@ -104,7 +104,7 @@ final class SpaceGauge {
         try {
             refresh();
             if (isFull() && trash.usage().files() > 0) {
-                // Emptying can take minutes, so keep measuring to let writes resume early.
+                // Emptying can take minutes. Keep measuring meanwhile, so that writes resume once there is space.
                 trash.empty(this::refreshIfStale);
                 refresh();
             }
@@ -113,7 +113,7 @@ final class SpaceGauge {
         }
     }
 
-    /** Measures the free space, and leaves any emptying of the trash, which can be slow, to the given executor. */
+    /** Like {@link #measure()}, but empties the trash on the given executor, because that can be slow. */
     void measure(Executor emptying) {
         if (measuring.compareAndSet(false, true)) {
             try {

@@ -109,11 +109,15 @@ final class StoreDirectory implements Closeable {
         }
         if (!used.isEmpty()) {
             throw new DataNodeException(
-                    Kind.REFUSED, layout.root() + " has chunks but no identity file, so their owner is unknown");
+                    Kind.REFUSED,
+                    layout.root() + " has chunks but no identity file, so Flare cannot tell which node they belong to");
         }
     }
 
-    /** Empties the trash if necessary, because a node must start on a full disk to serve reads and deletes. */
+    /**
+     * Writes the identity file, emptying the trash if the disk is full. A full node must start to serve reads and
+     * deletes.
+     */
     private static void writeIdentity(StoreIdentity identity, FailStopDisk disk, StoreLayout layout)
             throws IOException {
         try {
@@ -139,7 +143,6 @@ final class StoreDirectory implements Closeable {
         return identity;
     }
 
-    /** Returns the cluster id, or throws if the node has not joined a cluster. */
     UUID cluster() {
         return identity.cluster()
                 .orElseThrow(
@@ -180,7 +183,7 @@ final class StoreDirectory implements Closeable {
         return identity.salt().orElseThrow();
     }
 
-    /** Fails the disk and throws if the whole directory has disappeared. Called when a file is missing. */
+    /** Marks the disk as failed and throws if the data directory has disappeared. Called when a file is missing. */
     void checkExists() {
         if (!disk.exists(layout.identity())) {
             disk.fail("the identity file is missing");

@@ -77,10 +77,10 @@ public record StoreIdentity(UUID node, Optional<UUID> cluster, long incarnation,
         }
         return parse(new String(bytes.array(), 0, bytes.position(), US_ASCII))
                 .orElseThrow(() -> new DataNodeException(
-                        Kind.REFUSED, layout.identity() + " is damaged, so the owner of this data is unknown"));
+                        Kind.REFUSED,
+                        layout.identity() + " is damaged, so Flare cannot tell which node this directory belongs to"));
     }
 
-    /** Returns the identity file of a data directory. */
     public static Path file(Path directory) {
         return new StoreLayout(directory).identity();
     }

@@ -77,7 +77,6 @@ record StoreLayout(Path root) {
         return chunk.blob() + "-" + HEX.toHexDigits(chunk.ordinal());
     }
 
-    /** Returns the path under which a corrupt copy of the chunk is quarantined. */
     Path quarantineFile(ChunkId chunk, String unique) {
         return directory(slot(chunk)).resolve(name(chunk) + "." + unique + QUARANTINE_SUFFIX);
     }

@@ -43,9 +43,9 @@ final class Trash {
     private final AtomicLong files = new AtomicLong();
 
     private final AtomicLong bytes = new AtomicLong();
-    /** True while a thread is removing files. Other threads do not wait, because reads and writes need them. */
+    /** True while a thread is removing files. Other disk threads skip the removal, so that they stay free for I/O. */
     private final AtomicBoolean removing = new AtomicBoolean();
-    /** A pending request to empty the trash. Callers share it until the work starts. */
+    /** The pending request to empty the trash. Later callers share this request until a thread starts to run it. */
     private final AtomicReference<@Nullable CompletableFuture<TrashUsage>> pendingEmpty = new AtomicReference<>();
 
     Trash(FailStopDisk disk, Path directory, Clock clock, Duration ttl, Supplier<String> uniqueNames)
@@ -94,12 +94,12 @@ final class Trash {
         removeUnlessBusy(since -> since <= limit, () -> {});
     }
 
-    /** Removes all files and calls {@code afterEach} after each, unless another thread is already removing files. */
+    /** Removes all files and runs {@code afterEach} after each one. Does nothing if a removal is already running. */
     void empty(Runnable afterEach) {
         removeUnlessBusy(since -> true, afterEach);
     }
 
-    /** Empties the trash on the executor, or on a thread that is already removing files, and returns its usage. */
+    /** Empties the trash asynchronously, after any removal that is already running. Returns the remaining usage. */
     CompletionStage<TrashUsage> empty(Executor thread) {
         CompletableFuture<TrashUsage> request = new CompletableFuture<>();
         CompletableFuture<TrashUsage> pending = pendingEmpty.compareAndExchange(null, request);

@@ -21,7 +21,6 @@ public final class ConnectedDataNodes implements DataNodes {
 
     private record Known(Map<NodeId, DataNode> connected, Map<NodeId, DataNode> lost) {}
 
-    /** @param local the data nodes of this process by UUID */
     public ConnectedDataNodes(Map<UUID, DataNode> local, DataNodeClients clients) {
         this.local = Map.copyOf(local);
         this.clients = clients;

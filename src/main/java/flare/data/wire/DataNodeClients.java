@@ -32,7 +32,7 @@ public final class DataNodeClients implements AutoCloseable {
         this(system, credentials, settings, Optional.empty());
     }
 
-    /** @param tls if present, all calls use TLS; otherwise none do */
+    /** @param tls this node's certificate if calls use TLS, or empty if they use plain HTTP */
     public DataNodeClients(
             ActorSystem<?> system, NodeCredentials credentials, DataSettings settings, Optional<NodeCertificate> tls) {
         this.tls = tls;
@@ -42,14 +42,14 @@ public final class DataNodeClients implements AutoCloseable {
         this.mismatches = new SecretMismatchLog(credentials);
     }
 
-    /** Returns the client for the node at an {@code http} or {@code https} URL. The first call opens a connection. */
+    /** Returns the client for the node at the given URL. The client does not connect until it is first used. */
     public synchronized DataNode at(UUID uuid, URI url) {
         return nodes.computeIfAbsent(new Address(uuid, url), address -> client(uuid, url));
     }
 
     /**
-     * Identifies the node at a URL before it is added to the node map. Fails and logs an error if the node has a
-     * different cluster secret, unless the node belongs to another cluster.
+     * Returns the identity and health of the node at a URL, before the node is added to the node map. If the node has a
+     * different cluster secret, logs an error and fails. The secret is not checked for a node of another cluster.
      */
     public CompletionStage<NodeHealth> identify(URI url) {
         return client(UNKNOWN, url).observedHealth().thenCompose(health -> {
@@ -66,7 +66,7 @@ public final class DataNodeClients implements AutoCloseable {
         });
     }
 
-    /** Returns the URL with the scheme now in use, because TLS may have been switched since the URL was recorded. */
+    /** Returns the URL with the current scheme, because TLS may have been turned on or off since it was recorded. */
     public URI withCurrentScheme(URI url) {
         String address = url.toString();
         return URI.create((tls.isPresent() ? "https" : "http") + address.substring(address.indexOf(':')));

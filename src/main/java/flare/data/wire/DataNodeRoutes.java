@@ -63,18 +63,17 @@ final class DataNodeRoutes extends AllDirectives {
 
     private static final PathMatcher2<String, String> CHUNK =
             segment("chunks").slash(segment(NodeTarget.BLOB)).slash(segment(NodeTarget.ORDINAL));
-    /** The maximum number of chunk ids in one inventory page. */
     private static final int MAX_INVENTORY = 10_000;
 
     /**
-     * The timeout of a PUT body, in stall timeouts. It exceeds the sender's timeout for its own client, so that the
-     * sender times out first and can report the reason.
+     * The timeout of a PUT body, as a multiple of the stall timeout. It is longer than the API node's timeout for the
+     * S3 client, so that the API node times out first and can report the reason to the client.
      */
     private static final int BODY_STALLS = 2;
 
     /**
-     * The time that an error response waits for the rest of the body. An early response closes the connection, and a
-     * sender that is not reading yet could miss it.
+     * The time that an error response waits for the rest of the request body. Responding earlier closes the
+     * connection, and a sender that is still writing could miss the response.
      */
     private static final Duration REJECTED_BODY_WAIT = Duration.ofSeconds(1);
 
@@ -96,7 +95,7 @@ final class DataNodeRoutes extends AllDirectives {
         Route health = serve((request, target) -> node.health().thenApply(this::health));
         Route emptyTrash = serve((request, target) -> node.emptyTrash().thenApply(done -> HttpResponse.create()));
         Route syncs = serve((request, target) -> node.measureSyncs().thenApply(times -> json(NodeWire.syncs(times))));
-        // For a pull, a wrong method takes precedence over an invalid chunk id.
+        // If a pull has both a wrong method and an invalid chunk id, report the wrong method.
         Route invalidChunkId = concat(
                 pathSuffix(segment("pull").slash(), () -> post(this::reject)),
                 reject(Rejections.validationRejection(NodeTarget.INVALID_CHUNK_ID)));
@@ -129,8 +128,8 @@ final class DataNodeRoutes extends AllDirectives {
     }
 
     /**
-     * Completes a request with the handler's response. A handler that throws must not have used the body, because
-     * {@link DataNodeServer} then discards it.
+     * Completes a request with the handler's response. A handler may throw only before it consumes the body, because
+     * {@link DataNodeServer} discards the body after an exception.
      *
      * @param parameters the query parameters that the route allows
      */
@@ -246,7 +245,7 @@ final class DataNodeRoutes extends AllDirectives {
                         ContentTypes.APPLICATION_OCTET_STREAM, to - from, cancelIfUnused(content.bytes()))));
     }
 
-    /** Cancels the source if it is not run in time. The server never runs it if the client has disconnected. */
+    /** Cancels the source unless it is run within the stall timeout. It is never run if the client has disconnected. */
     private Source<ByteString, NotUsed> cancelIfUnused(Source<ByteString, NotUsed> bytes) {
         Cancellable timer = system.classicSystem()
                 .scheduler()

@@ -55,13 +55,13 @@ import scala.concurrent.ExecutionContextExecutor;
 public final class DataNodeServer {
 
     /**
-     * The idle timeout only cleans up after dead peers. It is long because a prefetched chunk waits for its reader;
-     * stalled bodies are ended by {@code flare.data.stall-timeout}.
+     * The idle timeout, which only cleans up after dead peers. It is long because a connection is idle while a
+     * prefetched chunk waits to be read. Stalled transfers are ended by {@code flare.data.stall-timeout} instead.
      */
     private static final Duration IDLE_TIMEOUT = Duration.ofMinutes(10);
     /** The timeout for a connection's first bytes. It is short because nodes connect only to send a request. */
     private static final Duration FIRST_BYTE_TIMEOUT = Duration.ofSeconds(10);
-    /** The limit for discarding a rejected request's body. A longer body closes the connection. */
+    /** At most this many bytes of a rejected request's body are read and discarded. More closes the connection. */
     private static final long DISCARDED_BYTES = 64 * 1024;
 
     /** The longest accepted token lifetime, in multiples of {@code token-ttl}. This allows for clock offset errors. */
@@ -116,7 +116,7 @@ public final class DataNodeServer {
      * Converts the route to a request handler. Unlike {@link Route#handler}, this one does not switch threads: it routes
      * on the connection's thread and responds on the thread that completes the work.
      */
-    @SuppressWarnings("deprecation") // Its replacement does not accept an execution context.
+    @SuppressWarnings("deprecation") // The replacement for asyncHandler does not accept an execution context.
     private Function<HttpRequest, CompletionStage<HttpResponse>> handler() {
         ExecutionContextExecutor sameThread = ExecutionContext.fromExecutor(Runnable::run);
         var classic = system.classicSystem();
@@ -144,12 +144,12 @@ public final class DataNodeServer {
             rejectIfMarked(request, GuardHeaders.VIOLATION, NodeError.MALFORMED);
             rejectIfMarked(request, GuardHeaders.OVERLOAD, NodeError.BUSY);
             String target = NodeWire.header(request, GuardHeaders.RAW_TARGET);
-            // A health check needs no token, but one that is sent is verified so that callers can test their secret.
+            // A health check needs no token. If it has one, verify it, so that callers can test their secret.
             if (!target.equals(NodeCall.HEALTH.target())
                     || request.getHeader(NodeToken.HEADER).isPresent()) {
                 checkToken(request, new NodeToken.Call(request.method().name(), target, node.uuid()));
             }
-            // Route by the path that the token signs, because Pekko's path is decoded and has ".." resolved.
+            // Route by the raw path, which the token signs. Pekko's own path is decoded and has ".." resolved.
             String rawPath = NodeTarget.parse(target).path().replace("%", "%25");
             return mapUnmatchedPath(normalized -> rawPath, () -> routes);
         });

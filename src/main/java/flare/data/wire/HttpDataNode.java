@@ -46,13 +46,13 @@ import org.reactivestreams.Publisher;
 /**
  * The HTTP client for a remote data node. All failures are {@link DataNodeException}s, of kind UNREACHABLE if the
  * outcome is unknown. PUTs and pulls are never retried. Other calls are retried once if the connection was stale or the
- * token was rejected, which happens when the node has restarted with a different clock.
+ * token was rejected, because both happen after the node restarts.
  */
 final class HttpDataNode implements DataNode {
 
     /** The size limit for JSON responses, well above the size of an inventory page. */
     private static final long MAX_JSON_BYTES = 1 << 20;
-    /** The timeout of a pull, in stall timeouts. A pull includes two transfers and an fsync, and each may stall. */
+    /** The timeout of a pull, as a multiple of the stall timeout. A pull includes two transfers and an fsync. */
     private static final int PULL_STALLS = 4;
     /** The maximum size of an HTTP chunk. Nodes of version 0.1 buffer each one and reject those above 1 MiB. */
     private static final int MAX_PIECE_BYTES = 512 * 1024;
@@ -117,7 +117,7 @@ final class HttpDataNode implements DataNode {
     /** Sends a PUT. An error response stops the upload immediately and cancels the sink's upstream. */
     private CompletionStage<CopyReceipt> send(
             NodeCall call, long length, Publisher<ByteString> bytes, UniqueKillSwitch stop) {
-        // The timeout before the publisher cannot see a stall once the last pieces are buffered, so add one here.
+        // The timeout in put() misses a stall after the last pieces are buffered, so apply a second one here.
         Source<ByteString, NotUsed> source =
                 Source.fromPublisher(bytes).backpressureTimeout(stallTimeout).withAttributes(PIECES_AHEAD);
         RequestEntity entity = length >= 0
@@ -257,7 +257,7 @@ final class HttpDataNode implements DataNode {
                         .thenApply(response -> checkIdentity(response).health));
     }
 
-    /** Requests the health without a token, because issuing a token requires the node's clock. */
+    /** Requests the node's health without a token. The response supplies the clock offset needed to issue tokens. */
     private CompletionStage<HealthResponse> identifiedHealth() {
         return translateErrors(NodeCall.HEALTH, unsignedHealth().thenApply(this::checkIdentity));
     }
@@ -299,7 +299,7 @@ final class HttpDataNode implements DataNode {
                 .withMethod(HttpMethods.lookup(call.method()).orElseThrow());
     }
 
-    /** Sends a request that is safe to retry. */
+    /** Sends an idempotent request, and retries it once after a stale connection or a rejected token. */
     private CompletionStage<HttpResponse> sendWithRetry(NodeCall call, HttpRequest request, Duration timeout) {
         return retryOnce(() -> sendOnce(call, request, timeout));
     }

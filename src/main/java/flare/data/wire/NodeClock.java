@@ -10,8 +10,8 @@ import org.jspecify.annotations.Nullable;
  * The offset between a remote node's monotonic clock and the local one, measured with each {@code /health} response.
  * Changes to wall clocks do not affect the offset, so it stays valid until the node restarts.
  *
- * <p>Wall clocks are used only for old nodes that report no monotonic clock, because a clock that is a day ahead would
- * make a captured token valid for a day.
+ * <p>Tokens avoid wall clocks, because a token issued while a clock is a day ahead could be replayed for a day. The
+ * wall clock is used only for old nodes that report no monotonic clock.
  */
 final class NodeClock {
 
@@ -39,7 +39,7 @@ final class NodeClock {
         return new Reading();
     }
 
-    /** Returns the known offset, or the result of {@code measure} even if another call invalidates it meanwhile. */
+    /** Returns the cached offset, or calls {@code measure} and returns its result if no offset is cached. */
     CompletionStage<Long> offsetMillis(Supplier<CompletionStage<Long>> measure) {
         Long known = offsetMillis;
         return known == null ? measure.get() : CompletableFuture.completedFuture(known);

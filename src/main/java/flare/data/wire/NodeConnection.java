@@ -28,8 +28,9 @@ import org.apache.pekko.util.ByteString;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A connection to a data node that carries one exchange at a time. It becomes idle only after the request is fully sent
- * and the response fully read. In all other cases it is aborted, so that exchanges can never be mixed up.
+ * A connection to a data node that carries one request and response (an exchange) at a time. It is reused only after
+ * the request is fully sent and the response fully read. Otherwise it is aborted, so that a response can never be
+ * matched to the wrong request.
  */
 final class NodeConnection {
 
@@ -111,7 +112,6 @@ final class NodeConnection {
         running.second().whenComplete((done, failure) -> ended(failure));
     }
 
-    /** A TCP transport that can be aborted at any time. */
     private final class AbortableTransport extends ClientTransport {
 
         @Override
@@ -124,7 +124,7 @@ final class NodeConnection {
         }
     }
 
-    /** @param responseTimeout the response timeout, counted from when the request is fully sent */
+    /** Sends a request. The response timeout starts when the request has been fully sent. */
     CompletionStage<HttpResponse> send(HttpRequest request, Duration responseTimeout) {
         Exchange started = new Exchange(request, responseTimeout);
         synchronized (this) {
@@ -223,7 +223,7 @@ final class NodeConnection {
 
     private void onResponseAbandoned(boolean readerLeft) {
         synchronized (this) {
-            // A reader that cancels is not the node's fault, so the pool keeps its idle connections.
+            // If the reader canceled, the node is not at fault, so the pool must keep its other connections.
             closing |= readerLeft;
         }
         abort(new IllegalStateException("The response was not read completely"));
@@ -247,7 +247,6 @@ final class NodeConnection {
         owner.idle(this);
     }
 
-    /** Aborts the connection and fails the current exchange. */
     void abort(Throwable reason) {
         Exchange current;
         synchronized (this) {
@@ -259,7 +258,6 @@ final class NodeConnection {
         transport.abort(reason);
     }
 
-    /** Closes an idle connection. */
     void close() {
         synchronized (this) {
             closing = true;

@@ -29,7 +29,7 @@ import org.apache.pekko.http.javadsl.settings.ClientConnectionSettings;
  */
 final class NodeConnections implements NodeConnection.Owner {
 
-    /** The idle timeout. It is far below the server's, so that the client is the side that closes. */
+    /** The idle timeout. It is much shorter than the server's, so that the client closes idle connections first. */
     private static final Duration IDLE_TIMEOUT = Duration.ofSeconds(30);
 
     private final ActorSystem system;
@@ -67,12 +67,15 @@ final class NodeConnections implements NodeConnection.Owner {
         return call(request, responseTimeout, max);
     }
 
-    /** Sends a read. Reads may use only three quarters of the limit, because slow clients can hold them for hours. */
+    /**
+     * Sends a chunk read. Reads may use only three quarters of the connection limit, because slow S3 clients can keep
+     * them open for hours.
+     */
     CompletionStage<HttpResponse> read(HttpRequest request, Duration responseTimeout) {
         return call(request, responseTimeout, max - max / 4);
     }
 
-    /** Sends a health check. It bypasses the limit, so that a busy node is not mistaken for a dead one. */
+    /** Sends a health check. It ignores the connection limit, so that a busy node is not mistaken for a dead one. */
     CompletionStage<HttpResponse> probe(HttpRequest request, Duration responseTimeout) {
         return call(request, responseTimeout, Integer.MAX_VALUE);
     }
@@ -97,7 +100,7 @@ final class NodeConnections implements NodeConnection.Owner {
             if (last != null) {
                 connection = last.connection;
             } else {
-                // Count the connection afterwards, because the constructor throws for an invalid URL.
+                // Increment the count only after the constructor, which throws for an invalid URL.
                 connection = new NodeConnection(system, flow(), stallTimeout, this);
                 open++;
             }

@@ -28,7 +28,7 @@ enum NodeError {
     METHOD_NOT_ALLOWED(405, Kind.REFUSED),
     RANGE_NOT_SATISFIABLE(416, Kind.REFUSED),
     TOO_LARGE(413, Kind.REFUSED),
-    /** The copy has a later generation than the one to be deleted (I12). */
+    /** The copy was not deleted, because it is newer than the copy that the request refers to (I12). */
     STALE_GENERATION(409, Kind.CONFLICT),
     /** An unexpected error on the node. The outcome of the request is unknown. */
     INTERNAL(500, Kind.UNREACHABLE);

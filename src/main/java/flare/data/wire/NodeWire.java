@@ -29,7 +29,7 @@ final class NodeWire {
 
     /** The {@link NodeError} of an error response. It is a header because responses to HEAD have no body. */
     static final String ERROR = "Flare-Error";
-    /** The length of the whole chunk in bytes. */
+
     static final String CHUNK_LENGTH = "Flare-Chunk-Length";
     /** The whole chunk's checksum as 8 hex digits: declared in a PUT request, computed in a response. */
     static final String CRC32C = "Flare-Crc32c";
@@ -39,7 +39,7 @@ final class NodeWire {
     /** The node's monotonic clock for token expiry, in milliseconds. Sent with each {@code /health} response. */
     static final String TOKEN_CLOCK = "Flare-Token-Clock";
 
-    /** The cluster's feature level, sent with each request. It enables on-disk formats on the node. */
+    /** The cluster's feature level, sent with each request. It tells the node which on-disk formats it may use. */
     static final String FEATURE_LEVEL = "Flare-Feature-Level";
 
     private static final JsonMapper JSON = JsonMapper.builder()
@@ -78,7 +78,6 @@ final class NodeWire {
                 .toString();
     }
 
-    /** Returns the message from an error body, or a placeholder if there is none. */
     static String errorMessage(String body) {
         try {
             return JSON.readTree(body).path("message").asText("no message");
@@ -160,7 +159,7 @@ final class NodeWire {
     static List<ChunkId> inventory(String body) {
         JsonNode ids = read(body).path("chunks");
         if (!ids.isArray()) {
-            // Do not treat this as an empty page, or a sweep would wrongly consider the node fully checked.
+            // Fail instead of returning an empty page, which the orphan sweep would take for the end of the list.
             throw new IllegalArgumentException("The response has no array 'chunks'");
         }
         List<ChunkId> chunks = new ArrayList<>();

@@ -21,13 +21,14 @@ final class SecretMismatchLog {
         this.credentials = credentials;
     }
 
-    /** Logs the failure of a signed call to an identified node, if the cause is an invalid signature. */
+    /** Logs an error if a call to the node failed because the node rejected the token's signature. */
     void failed(URI node, Throwable failure) {
         if (String.valueOf(FlareException.unwrap(failure).getMessage()).contains(NodeToken.BAD_SIGNATURE) && isDue()) {
             LOG.error(
-                    "The data node at {} has a different cluster secret than this process, which cannot read or write there."
-                            + " Give all machines the same flare.cluster-secret or flare.cluster-secret-file. This process's"
-                            + " secret has the fingerprint {}; run 'flare doctor' on each machine to compare.",
+                    "The data node at {} has a different cluster secret, so this process cannot read from "
+                            + "or write to it. Give all machines the same flare.cluster-secret or "
+                            + "flare.cluster-secret-file. This process's secret has the fingerprint {}; run 'flare "
+                            + "doctor' on each machine to compare.",
                     node,
                     credentials.secret().fingerprints().get(0));
         }

@@ -42,7 +42,7 @@ final class WatchedBody extends GraphStage<FlowShape<ByteString, ByteString>> {
     private final boolean drainOnCancel;
     private final End end;
 
-    /** Notified exactly once when a materialized transfer ends. */
+    /** A callback that is called exactly once when the transfer ends. */
     @FunctionalInterface
     interface End {
         void ended(Ending ending);
@@ -58,7 +58,7 @@ final class WatchedBody extends GraphStage<FlowShape<ByteString, ByteString>> {
 
     /**
      * @param length the declared length, or -1 if it is unknown
-     * @param stallTimeout the longest time that the sender may leave demand unanswered
+     * @param stallTimeout the longest time to wait for the sender while the reader is ready for more data
      */
     WatchedBody(long length, Duration stallTimeout, End end) {
         this(length, stallTimeout, false, end);

@@ -13,13 +13,13 @@ final class Admission {
     /** The additional memory during a request, not counting what an upload or download reserves itself. */
     static final long BUSY_BYTES = 24 * 1024;
 
-    /** The additional memory for the TLS engine, and again for record buffers during a request. */
+    /** The additional memory of a TLS connection. It counts twice during a request, because of the record buffers. */
     static final long TLS_BYTES = 16 * 1024;
 
     /** The memory that new connections must leave free for requests on existing connections. */
     static final long LEFT_FOR_REQUESTS = 16 * 1024 * 1024;
 
-    /** The number of connections over the limit that are accepted only to get an error. Others wait in the backlog. */
+    /** This many connections over the limit are accepted and sent an error. Further ones wait in the TCP backlog. */
     static final int MAX_REJECTING = 64;
 
     private final int maxConnections;
@@ -40,7 +40,7 @@ final class Admission {
                 && heap.available() > LEFT_FOR_REQUESTS - MAX_REJECTING * busyBytes;
     }
 
-    /** Returns the reason to reject a new connection's request, if any. The count includes the new connection. */
+    /** Returns the reason to reject a new connection's request, if any. {@code open} includes the new connection. */
     Optional<String> rejectionReason(int open) {
         if (open > maxConnections) {
             return Optional.of("The server has too many open connections. Please try again.");
@@ -50,7 +50,6 @@ final class Admission {
                 : Optional.empty();
     }
 
-    /** Reserves the memory for an accepted connection. */
     Share reserve() {
         return new Share();
     }
@@ -60,7 +59,9 @@ final class Admission {
 
         private final Reservation memory = heap.reserve(idleBytes);
 
-        /** Resizes the reservation. Does nothing after release, because a response may follow a disconnect. */
+        /**
+         * Resizes the reservation. Does nothing after {@link #end}, because a response may arrive after a disconnect.
+         */
         void busy(boolean busy) {
             memory.resize(busy ? busyBytes : idleBytes);
         }

@@ -11,7 +11,7 @@ final class Drain {
 
     interface Listener {
 
-        /** Called once or twice, on any thread. */
+        /** Called on any thread when the shutdown begins. It may be called twice. */
         void drainBegan();
     }
 

@@ -70,8 +70,8 @@ public final class HttpServer {
     private static final int MAX_TARGET_LENGTH = 8 * 1024;
 
     /**
-     * The write timeout as a multiple of the idle timeout. A slow client's progress shows only in bursts, because it empties its
-     * own buffers before it accepts more.
+     * The write timeout as a multiple of the idle timeout. It is longer because a slow client accepts data in bursts,
+     * with long pauses while it empties its own buffers.
      */
     private static final int IDLE_TIMEOUTS_PER_WRITE_TIMEOUT = 4;
 
@@ -91,8 +91,8 @@ public final class HttpServer {
      * The limits of one port.
      *
      * @param maxConnections beyond this number, a new connection's first request is rejected
-     * @param idleTimeout a connection that moves no byte in either direction for this long is closed, even during a
-     *     request; a client that has response bytes to read gets several times as long
+     * @param idleTimeout a connection is closed after this long without traffic, even during a request; the timeout is
+     *     several times longer while the server waits for the client to read a response
      * @param firstByteTimeout the timeout for a connection's first byte
      * @param heap the memory budget for connections; if it is low, a new connection's first request is rejected
      */
@@ -123,7 +123,7 @@ public final class HttpServer {
 
     /**
      * @param head the time allowed for a request head or a TLS handshake, counted from its first byte
-     * @param linger the time that a shutdown waits for a client that stays connected to read a short response
+     * @param linger how long a shutdown waits for a connected client to read a short response
      */
     record PortTimeouts(Duration head, Duration linger) {
         static final PortTimeouts DEFAULT = new PortTimeouts(Duration.ofSeconds(10), Duration.ofSeconds(10));
@@ -133,7 +133,7 @@ public final class HttpServer {
      * The configuration of a port.
      *
      * @param settings the caller's settings for Pekko's parser and renderer
-     * @param tls if present, the port accepts TLS, and only TLS unless it is optional
+     * @param tls if present, the port requires TLS, or also allows plain HTTP if {@link PortTls#isOptional} is true
      */
     public record Listening(
             InetSocketAddress address, Limits limits, ServerSettings settings, Optional<? extends PortTls> tls) {}
@@ -170,7 +170,6 @@ public final class HttpServer {
         return bind(system, new Listening(address, limits, configured(system), Optional.empty()), handler);
     }
 
-    /** Starts listening with a full configuration. */
     public static CompletionStage<HttpServer> bind(
             ActorSystem<?> system, Listening listening, Function<HttpRequest, CompletionStage<HttpResponse>> handler) {
         return bind(system, listening, PortTimeouts.DEFAULT, handler);
@@ -232,7 +231,9 @@ public final class HttpServer {
                         .withMaxUriLength(MAX_TARGET_LENGTH));
     }
 
-    /** Admits connections in arrival order, but materializes their streams off the selector thread to keep it free. */
+    /**
+     * Admits a connection on the selector thread, to keep the arrival order, and starts its stream on another thread.
+     */
     private static void accept(
             ActorSystem<?> system,
             Materializer materializer,
@@ -299,7 +300,7 @@ public final class HttpServer {
         Flow<ByteString, ByteString, NotUsed> inbound = Flow.of(ByteString.class)
                 .via(port.killSwitch().flow())
                 .initialTimeout(port.limits().firstByteTimeout());
-        // The kill switch is in both directions, because either direction may already have completed.
+        // Both directions need the kill switch, because either one may already have completed.
         Flow<ByteString, ByteString, NotUsed> outbound =
                 opened.outbound().via(port.killSwitch().flow());
         return port.tls().isPresent()
@@ -330,16 +331,13 @@ public final class HttpServer {
                 Flow.of(ByteString.class), Flow.of(ByteString.class).via(guard));
     }
 
-    /**
-     * The cast is needed because the types of two Pekko layers differ by a subtype, and Java generics are invariant.
-     */
+    /** Returns a layer that passes bytes unchanged. It needs a cast because Pekko's layer types differ by a subtype. */
     @SuppressWarnings("unchecked")
     private static BidiFlow<SslTlsOutbound, ByteString, ByteString, SslTlsInbound, NotUsed> withoutTls() {
         BidiFlow<?, ?, ?, ?, ?> placebo = TLSPlacebo.getInstance();
         return (BidiFlow<SslTlsOutbound, ByteString, ByteString, SslTlsInbound, NotUsed>) placebo;
     }
 
-    /** Returns the bound port, which is useful if port 0 was requested. */
     public int port() {
         return listener.port();
     }

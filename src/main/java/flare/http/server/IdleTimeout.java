@@ -22,9 +22,10 @@ import org.apache.pekko.util.ByteString;
  *        ◄──requests───             ◄──
  * </pre>
  *
- * Pekko's {@code bidirectionalIdleTimeout} would cut slow downloads in two ways. It treats a connection as idle while the socket is
- * still writing one large element; here the socket's write timeout applies instead. And its failure resets the connection, which
- * discards the end of a response that is still in the kernel's send buffer; here the socket is closed normally.
+ * Pekko's {@code bidirectionalIdleTimeout} would truncate slow downloads in two ways. First, it treats a connection
+ * as idle while the socket is still writing one large element. This stage leaves that case to the socket's write
+ * timeout. Second, it resets the connection, which discards any response bytes in the kernel's send buffer. This stage
+ * closes the socket normally.
  */
 final class IdleTimeout extends GraphStage<BidiShape<ByteString, ByteString, ByteString, ByteString>> {
 
@@ -103,7 +104,7 @@ final class IdleTimeout extends GraphStage<BidiShape<ByteString, ByteString, Byt
 
             @Override
             public void onPull() {
-                // Demand means that an earlier element was consumed, however long that took.
+                // Demand counts as activity, because it means that the previous element has been consumed.
                 lastActiveNanos = System.nanoTime();
                 pull(in);
             }

@@ -10,8 +10,8 @@ import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 
 /**
- * Fails a chunked request body that lacks its final chunk (RFC 9112 section 8). If the connection breaks while there is
- * no demand, Pekko completes the body normally, and the partial upload would be stored as an object.
+ * Fails a chunked request body that lacks its final chunk (RFC 9112 section 8). Pekko completes the body normally if
+ * the connection breaks while the handler is not reading, so without this check a partial upload would be stored.
  */
 final class LastChunk {
 
@@ -33,7 +33,7 @@ final class LastChunk {
         return request.withEntity(HttpEntities.createChunked(entity.getContentType(), bytes));
     }
 
-    /** Returns the same exception that Pekko raises if the connection breaks while there is demand. */
+    /** Returns the exception that Pekko itself raises if the connection breaks while the handler is reading. */
     private static EntityStreamException truncated() {
         return new EntityStreamException(new ErrorInfo("Entity stream truncation", "the final chunk was not received"));
     }

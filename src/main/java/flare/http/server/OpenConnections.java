@@ -15,22 +15,22 @@ import org.apache.pekko.util.ByteString;
  * Tracks a port's connections so that a graceful shutdown does not truncate responses. Megabytes of a written response
  * may still be in kernel buffers, and are lost if the connection is reset.
  *
- * <p>If the operating system reports unacknowledged bytes, the shutdown waits for those. Otherwise a response is
- * considered delivered when the client closes the connection, unless it closed its side before the response was
- * complete. Failing that, the shutdown waits after the last byte: for the linger time if the response fits into any
- * receive window, or else for the whole shutdown timeout.
+ * <p>If the operating system can report unacknowledged bytes, the shutdown waits until there are none. Otherwise a
+ * response counts as delivered when the client closes the connection after the response is complete. In all other
+ * cases, the shutdown waits for a fixed time after the last byte: the linger time for a response that fits into a TCP
+ * receive window, and the whole shutdown timeout for a longer one.
  */
 final class OpenConnections {
 
     /** The amount that a client's kernel accepts even if the application is not reading. */
     private static final long WINDOW_BYTES = 64 * 1024;
 
-    /** The time after which bytes passed to the socket stream have reached the kernel, unless its buffer is full. */
+    /** The time allowed for bytes to pass from the stream to the kernel's send buffer. */
     private static final Duration HAND_OVER = Duration.ofMillis(200);
 
     private final Duration linger;
     private final Set<Connection> connections = ConcurrentHashMap.newKeySet();
-    /** The last send time of a long response to a half-closed client, whose delivery cannot be confirmed. */
+    /** When a long response was last sent to a client that had closed its side early and so cannot confirm delivery. */
     private final AtomicLong unconfirmedNanos;
 
     OpenConnections(Duration linger) {
@@ -91,16 +91,14 @@ final class OpenConnections {
             this.share = share;
         }
 
-        /** Records that a request has arrived. */
         void onRequest() {
             share.busy(true);
             sentBytes = 0;
             responseBytes = Long.MAX_VALUE;
         }
 
-        /** Records that a response is about to be sent. */
         void onResponse(HttpRequest request, HttpResponse response) {
-            // A connection that closes after this response may still be buffering a rejected request body.
+            // Keep the memory reserved if the connection will close, as it may still buffer a rejected body.
             share.busy(response.getHeader("connection").isPresent());
             boolean bodiless = request.method().equals(HttpMethods.HEAD);
             responseBytes =
@@ -122,7 +120,6 @@ final class OpenConnections {
                     });
         }
 
-        /** Returns true if the output has ended, so that nothing more can be sent. */
         boolean isOutputEnded() {
             return outputEnded;
         }
@@ -140,7 +137,6 @@ final class OpenConnections {
             removeIfClosed();
         }
 
-        /** Removes a connection whose stream could not be started. */
         void onStartFailed() {
             remove();
         }

@@ -32,7 +32,7 @@ import org.apache.pekko.util.ByteString;
  *
  * <p>To prevent request smuggling, nothing is passed on after an invalid head, invalid chunk framing, or a PUT or
  * POST without a length. During shutdown the input ends after the current request, but the socket is still read,
- * because its closing confirms that the client has received the response.
+ * because a client that closes the connection thereby confirms that it has received the response.
  */
 public final class RequestGuard extends GraphStage<FlowShape<ByteString, ByteString>> {
 
@@ -48,7 +48,7 @@ public final class RequestGuard extends GraphStage<FlowShape<ByteString, ByteStr
     private final Optional<String> overload;
 
     /**
-     * @param drain once it begins, the input ends after the current request
+     * @param drain signals a graceful shutdown, after which no further request is passed on
      * @param headTimeout the time allowed from the first to the last byte of a request head
      * @param overload if present, the reason for rejecting the first request
      */
@@ -260,7 +260,7 @@ public final class RequestGuard extends GraphStage<FlowShape<ByteString, ByteStr
         private final class FromSocket extends AbstractInHandler {
             @Override
             public void onPush() {
-                // Only a partial head can be left over. Compact it, because heads are scanned byte by byte.
+                // Leftover bytes are an incomplete request head. Compact them, because heads are scanned byte by byte.
                 unread = unread.isEmpty() ? grab(in) : unread.concat(grab(in)).compact();
                 read();
                 pushOrPull();

@@ -17,7 +17,7 @@ import org.apache.pekko.util.ByteString;
  *
  * @param unimplemented true if the request is valid HTTP but uses an unsupported transfer coding
  * @param length the Content-Length, or 0 if there is none
- * @param last true if the body has no declared length, so that later bytes must not be parsed as a request
+ * @param last true for a PUT or POST without a declared length, after which no further request may be parsed
  * @param annotated the head to pass on, with the guard headers added and forged ones removed
  */
 record RequestHead(
@@ -69,7 +69,7 @@ record RequestHead(
         Fields fields = new Fields();
         StringBuilder others = new StringBuilder(head.length());
         int start = firstLineEnd + 2;
-        // This runs for every request, so it avoids regular expressions.
+        // Avoid regular expressions here, because this code runs for every request.
         for (int end = head.indexOf("\r\n", start); end > start; end = head.indexOf("\r\n", start)) {
             String line = inUtf8(head.substring(start, end));
             Optional<String> violation = fields.read(line);
@@ -99,9 +99,9 @@ record RequestHead(
     }
 
     /**
-     * Converts a header line from Latin-1, which Python's http.client sends, unless it is valid UTF-8. Pekko's parser
-     * would read a Latin-1 byte as the start of a multibyte sequence and could skip the line ending, losing the next
-     * header.
+     * Converts a header line from Latin-1 to UTF-8, unless it is already valid UTF-8. Python's http.client sends
+     * Latin-1. Pekko's parser would read such a byte as the start of a multibyte sequence, and could skip the line
+     * ending and lose the next header.
      *
      * @param line the line, with one character per byte
      */

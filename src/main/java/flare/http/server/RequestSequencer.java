@@ -16,17 +16,15 @@ import org.apache.pekko.stream.javadsl.Flow;
 import org.apache.pekko.util.ByteString;
 
 /**
- * Handles a connection's requests strictly one at a time, and none after its final response (RFC 9112 section 9.6).
- * Pekko delivers a pipelined request as soon as it has the head of the previous response, so resources opened for that
- * request would be held until the client has read the previous body.
+ * Handles a connection's requests strictly one at a time, and ignores requests after a response that closes the
+ * connection (RFC 9112 section 9.6). Pekko alone would start a pipelined request while the previous response body is
+ * still being sent. That request would then hold its resources until the client has read the previous body.
  */
 final class RequestSequencer {
 
     private volatile CompletionStage<Done> previousSent = CompletableFuture.completedStage(Done.getInstance());
 
-    /**
-     * Calls the handler once the previous response has been sent or aborted, unless that response was the final one.
-     */
+    /** Calls the handler after the previous response has ended, unless that response closes the connection. */
     CompletionStage<HttpResponse> next(HttpRequest request, Supplier<CompletionStage<HttpResponse>> handler) {
         return previousSent.thenCompose(done -> handler.get()).thenApply(response -> {
             CompletableFuture<Done> sent = new CompletableFuture<>();
@@ -42,7 +40,7 @@ final class RequestSequencer {
         });
     }
 
-    /** Returns true while a streamed response is being sent, and after the final response. */
+    /** Returns true while a streamed response is being sent, and after a response that closes the connection. */
     boolean isSending() {
         return !previousSent.toCompletableFuture().isDone();
     }

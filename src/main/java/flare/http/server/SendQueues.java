@@ -15,7 +15,7 @@ final class SendQueues {
 
     private SendQueues() {}
 
-    /** Returns true if a client of this port has unacknowledged bytes, or empty if that cannot be determined. */
+    /** Returns true if a client has not acknowledged all bytes sent from this port, or empty if that is unknown. */
     static Optional<Boolean> hasUnacknowledgedBytes(int localPort) {
         String port = String.format(":%04X", localPort);
         boolean known = false;

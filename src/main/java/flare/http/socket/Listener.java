@@ -29,7 +29,7 @@ public final class Listener {
 
     private static final Logger LOG = LoggerFactory.getLogger(Listener.class);
 
-    /** The pause in accepting after a failure or at the connection limit, which prevents a busy loop. */
+    /** The time for which no connections are accepted after a failure or at the limit, to avoid a busy loop. */
     private static final Duration ACCEPT_PAUSE = Duration.ofMillis(100);
 
     /** The number of connections to accept before serving the open ones again. */
@@ -98,7 +98,6 @@ public final class Listener {
         }
     }
 
-    /** Returns the bound port, which is useful if port 0 was requested. */
     public int port() {
         return port;
     }
@@ -198,7 +197,7 @@ public final class Listener {
         }
     }
 
-    /** Wakes the selector, because the socket is only really closed once the selector deregisters it. */
+    /** Removes a connection and wakes the selector, which must deregister the socket before it is fully closed. */
     private void closed(SocketConnection socket) {
         open.remove(socket);
         selector.wakeup();

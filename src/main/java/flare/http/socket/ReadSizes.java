@@ -11,7 +11,9 @@ import flare.model.ByteSize;
  */
 final class ReadSizes {
 
-    /** Large enough for a small object and its request head, so that the object can be stored without a stream. */
+    /**
+     * The normal read size. It fits a small object and its request headers, so that no stream is needed to store it.
+     */
     static final int LARGE_BYTES = (256 + 16) * 1024;
 
     static final int SMALL_BYTES = 8 * 1024;
@@ -38,7 +40,7 @@ final class ReadSizes {
             return (int) Math.max(SMALL_BYTES, Math.min(LARGE_BYTES, budget.available()));
         }
 
-        /** @param bytes the size of the socket's latest read, or 0 once its stream asks for more or has ended */
+        /** Records the bytes that the socket buffers: the size of its latest read, or 0 once they are consumed. */
         void holds(int bytes) {
             lastRead.resize(bytes);
         }

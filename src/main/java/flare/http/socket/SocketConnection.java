@@ -46,7 +46,6 @@ public final class SocketConnection {
 
     private volatile boolean writeBlocked;
 
-    /** An event that the socket delivers to its stream. */
     sealed interface Event {}
 
     record Received(ByteString bytes) implements Event {}
@@ -92,7 +91,10 @@ public final class SocketConnection {
         stream = events;
     }
 
-    /** Returns the next input event, or null if the callback will deliver it. Do not call this again before then. */
+    /**
+     * Returns the next input event if one is available. Otherwise returns null, and the event is later delivered to the
+     * callback. The caller must wait for that event before it calls this method again.
+     */
     @Nullable
     Event next() {
         sizes.holds(0);
@@ -136,7 +138,7 @@ public final class SocketConnection {
         return writeBlocked;
     }
 
-    /** Handles readiness. Called on the selector thread. */
+    /** Handles the operations that the selector reports as ready. Called on the selector thread. */
     void ready(int operations) {
         if ((operations & SelectionKey.OP_WRITE) != 0) {
             key.interestOpsAnd(~SelectionKey.OP_WRITE);
@@ -154,7 +156,9 @@ public final class SocketConnection {
         }
     }
 
-    /** Returns true if the stream is waiting for input. Otherwise leaves reading to the stream until it catches up. */
+    /**
+     * Returns true if the selector thread should read because the stream is waiting. Otherwise stops selecting reads.
+     */
     private synchronized boolean takeTurnToRead() {
         if (!awaited) {
             key.interestOpsAnd(~SelectionKey.OP_READ);

@@ -29,7 +29,8 @@ import org.apache.pekko.util.ByteString;
  * The directions end independently, and the socket closes when both have ended. Any failure resets the connection.
  *
  * <p>A blocked write is also retried on a timer. Linux reports a full socket as writable only when a third of its send buffer is
- * free, which takes a slow client many minutes. It accepts bytes as soon as any space is free, and that shows the client's progress.
+ * free, which can take many minutes with a slow client. A write succeeds as soon as any space is free, so the retry
+ * detects that the client is still reading.
  */
 final class SocketStage extends GraphStage<FlowShape<ByteString, ByteString>> {
 
@@ -62,7 +63,6 @@ final class SocketStage extends GraphStage<FlowShape<ByteString, ByteString>> {
 
         private final AsyncCallback<Event> events = createAsyncCallback(this::on);
         private ByteString unwritten = ByteString.emptyByteString();
-        /** True while a read is outstanding. */
         private boolean readPending;
 
         /** When the pending bytes arrived, or the socket last accepted some of them. */
@@ -143,7 +143,7 @@ final class SocketStage extends GraphStage<FlowShape<ByteString, ByteString>> {
             readPending = true;
             Event next = socket.next();
             if (next != null && isClosed(out)) {
-                // Go through the mailbox, so that a client that never stops sending cannot monopolize the thread.
+                // Handle the event asynchronously, so that a client that keeps sending cannot monopolize the thread.
                 events.invoke(next);
             } else if (next != null) {
                 on(next);

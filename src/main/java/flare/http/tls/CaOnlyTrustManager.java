@@ -9,15 +9,14 @@ import javax.net.ssl.SSLEngine;
 import javax.net.ssl.X509ExtendedTrustManager;
 
 /**
- * Trusts any certificate signed by the certificate authority, without checking the host name. Node addresses change,
- * and nodes prove their identity above TLS (see decision 0022).
+ * Trusts any certificate signed by the certificate authority. The host name is not checked, because node addresses
+ * change and the application protocol verifies each node's identity (see decision 0022).
  */
 final class CaOnlyTrustManager extends X509ExtendedTrustManager {
 
     private final Supplier<X509ExtendedTrustManager> current;
     private final Consumer<String> onRejected;
 
-    /** @param onRejected receives the reason when a certificate is rejected */
     CaOnlyTrustManager(Supplier<X509ExtendedTrustManager> current, Consumer<String> onRejected) {
         this.current = current;
         this.onRejected = onRejected;

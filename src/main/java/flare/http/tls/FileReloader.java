@@ -10,7 +10,7 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * Reloads a group of files after they change. A change is loaded only when two consecutive polls see the same files,
+ * Reloads a group of files after they change. It waits until the files are unchanged between two consecutive polls,
  * because a file may be partly written, and a certificate and its key are not replaced at the same moment.
  */
 public final class FileReloader {

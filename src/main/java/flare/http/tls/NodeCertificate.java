@@ -46,7 +46,7 @@ public final class NodeCertificate implements PortTls {
         return settings.isOn() ? Optional.of(new NodeCertificate(files(settings), clock)) : Optional.empty();
     }
 
-    /** Validates the files. Throws {@link InvalidCertificateException} if a start would reject them. */
+    /** Validates the files as at startup, and throws {@link InvalidCertificateException} if they are invalid. */
     public static void check(NodeTlsSettings settings, Clock clock) {
         NodeKeys.load(files(settings), clock.instant());
     }
@@ -82,12 +82,12 @@ public final class NodeCertificate implements PortTls {
         return parameters;
     }
 
-    /** Returns a key manager that follows reloads. */
+    /** Returns a key manager that always uses the most recently loaded key. */
     public X509ExtendedKeyManager keys() {
         return new CurrentKey(() -> certificate.current().keys());
     }
 
-    /** Returns a trust manager that follows reloads. */
+    /** Returns a trust manager that always uses the most recently loaded certificate authorities. */
     public X509ExtendedTrustManager trust() {
         return new CaOnlyTrustManager(
                 () -> certificate.current().trust(), reason -> logRejection("a Raft peer", reason));

@@ -32,7 +32,7 @@ public final class ServedCertificate implements PortTls {
                 .map(chain -> new ServedCertificate(chain, settings.key().orElseThrow(), clock));
     }
 
-    /** Validates the files. Throws {@link InvalidCertificateException} if a start would reject them. */
+    /** Validates the files as at startup, and throws {@link InvalidCertificateException} if they are invalid. */
     public static void check(TlsSettings settings) {
         ServerCertificate.load(
                 settings.certificate().orElseThrow(), settings.key().orElseThrow());

@@ -108,7 +108,6 @@ final class ServerCertificate implements ReloadingCertificate.Loaded {
         return tls13 || (suite.startsWith("TLS_ECDHE_") && (suite.contains("_GCM_") || suite.contains("_CHACHA20_")));
     }
 
-    /** Creates a server-side engine for a new connection. */
     SSLEngine engine() {
         SSLEngine engine = context.createSSLEngine();
         engine.setUseClientMode(false);

@@ -85,7 +85,10 @@ final class TlsEngine {
         return result;
     }
 
-    /** Ignores the engine's endless requests to close the other direction, because TLS 1.3 allows a half-close. */
+    /**
+     * Returns true if the status indicates a handshake in progress. After one direction is closed, the engine keeps
+     * asking to close the other. Those requests are ignored, because TLS 1.3 allows a half-closed connection.
+     */
     boolean isHandshaking(HandshakeStatus status, boolean outputEnded) {
         return switch (status) {
             case FINISHED, NOT_HANDSHAKING -> false;

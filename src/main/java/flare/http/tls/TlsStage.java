@@ -96,7 +96,7 @@ public final class TlsStage extends GraphStage<BidiShape<ByteString, ByteString,
         private ByteString decrypted = ByteString.emptyByteString();
 
         private boolean begun;
-        /** True if more input is needed to complete a record. */
+        /** True if more input is needed to complete a TLS record. */
         private boolean needsInput = true;
         /** True once the session has ended. Nothing more is sent, and input is discarded. */
         private boolean finished;
@@ -169,7 +169,7 @@ public final class TlsStage extends GraphStage<BidiShape<ByteString, ByteString,
             };
         }
 
-        /** Sends the engine's own handshake records, several in one element. */
+        /** Sends the handshake records that the engine produces, combined into one stream element. */
         private boolean wrap() throws SSLException {
             if (isClosed(cipherOut)) {
                 // The output is closed, so input is read only to detect its end.
@@ -265,7 +265,7 @@ public final class TlsStage extends GraphStage<BidiShape<ByteString, ByteString,
         private void endInput() {
             boolean ended = tls.isInboundDone() || (isClosed(cipherIn) && needsInput);
             if (ended && !tls.isHandshaken()) {
-                // If the ClientHello was rejected before the socket signaled demand, wait so that the alert is sent.
+                // If the handshake failed and the alert has not been sent yet, wait until the socket can take it.
                 if (tls.status() != HandshakeStatus.NEED_WRAP || isClosed(cipherOut)) {
                     end(ByteString.emptyByteString());
                 }

@@ -16,8 +16,9 @@ import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
- * The secret that all processes of a cluster share. One secret signs, and others may be accepted during a rotation. The
- * secrets can be replaced while in use. To prevent leaks, this class has no equals, toString or getter.
+ * The secret that all processes of a cluster share. During a rotation there are several secrets: the first is used for
+ * signing, and all are accepted. They can be replaced at run time. To prevent leaks, this class has no equals, toString
+ * or getter.
  */
 public final class ClusterSecret {
 
@@ -31,8 +32,9 @@ public final class ClusterSecret {
     private static final int FINGERPRINT_BYTES = 4;
 
     /**
-     * One secret. Older versions treat a byte order mark as part of the secret, and must still verify signatures during
-     * a rolling upgrade. A secret therefore signs as it was written, and is accepted both with and without a mark.
+     * One secret. Older versions of Flare treat a byte order mark as part of the secret, and must be able to verify
+     * signatures during a rolling upgrade. Signing therefore uses the secret exactly as written in the file, and
+     * verification accepts it both with and without the mark.
      */
     private record Key(SecretKeySpec written, SecretKeySpec clean, List<SecretKeySpec> accepted) {
 
@@ -52,7 +54,7 @@ public final class ClusterSecret {
         }
     }
 
-    /** The accepted secrets, of which the first one signs. Never empty. */
+    /** The accepted secrets. The list is never empty, and its first secret is used for signing. */
     private volatile List<Key> keys;
 
     private ClusterSecret(List<Key> keys) {
@@ -60,8 +62,8 @@ public final class ClusterSecret {
     }
 
     /**
-     * Parses one secret per line. The first one signs, and all are accepted. Throws {@link IllegalArgumentException} if
-     * a secret is too short; the message does not include the secret.
+     * Parses one secret per line, of which the first is used for signing. Throws {@link IllegalArgumentException} if a
+     * secret is too short. The exception message does not include the secret.
      */
     public static ClusterSecret of(String text) {
         return new ClusterSecret(parse(text));

@@ -34,7 +34,6 @@ public final class ClusterSecretFile {
         return secret;
     }
 
-    /** Returns the error of the last reload, if it failed. */
     public Optional<String> problem() {
         return reloader.problem();
     }

@@ -16,19 +16,18 @@ import java.util.regex.Pattern;
  * calls are idempotent.
  *
  * <p>Expiry uses the target node's {@link SteadyClock}, so changing the wall clock cannot extend a token's life. The
- * caller computes the expiry from the node's unauthenticated health response. A forged response could obtain long-lived
- * tokens, so the node rejects tokens that expire too far in the future.
+ * caller computes the expiry from the node's unauthenticated health response. An attacker could forge that response to
+ * obtain long-lived tokens, so the node limits the lifetime that it accepts.
  */
 public final class NodeToken {
 
-    /** The request header that carries the token. */
     public static final String HEADER = "Flare-Token";
 
     /** The error for a signature mismatch. Callers of all versions match this text, so do not reword it. */
     public static final String BAD_SIGNATURE =
             "the token was not made for this call on this node, or with another flare.cluster-secret";
 
-    /** Allows only the canonical spelling of cluster id and expiry, because the signature covers their values. */
+    /** The token syntax. Cluster id and expiry must be in canonical form, because their parsed values are signed. */
     private static final Pattern SHAPE = Pattern.compile(
             "v1\\.([0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12})\\.(0|[1-9][0-9]{0,17})\\.([A-Za-z0-9_-]{43})");
 
@@ -85,7 +84,7 @@ public final class NodeToken {
         return cluster;
     }
 
-    /** Compares the encoded text, because Base64 has several spellings of the same bytes. */
+    /** Verifies the signature. It is compared as text, because several Base64 strings decode to the same bytes. */
     private static boolean isSigned(ClusterSecret secret, String message, String signature) {
         byte[] presented = signature.getBytes(StandardCharsets.US_ASCII);
         boolean valid = false;
