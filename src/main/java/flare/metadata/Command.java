@@ -67,7 +67,7 @@ public sealed interface Command<R> {
     /** Adds a node, or returns the id that its UUID already has. Fails with CONFLICT if that node was removed. */
     record AddNode(UUID uuid, URI url, String zone, double weight) implements Command<NodeId> {}
 
-    /** Records a node's URL and incarnation. Fails with CONFLICT if the incarnation indicates a restored disk. */
+    /** Records a node's URL and incarnation. Fails with CONFLICT if the incarnation is too low (a restored disk). */
     record UpdateNode(NodeId node, URI url, long incarnation) implements Command<Done> {}
 
     /** Sets a node's state. Setting REMOVED fails with CONFLICT while the node has located, PENDING or FREED copies. */
@@ -80,19 +80,18 @@ public sealed interface Command<R> {
     record PlaceNode(NodeId node, Optional<String> zone, Optional<Double> weight) implements Command<Done> {}
 
     /**
-     * Marks a node LOST, so that its copies no longer count. Fails with CONFLICT if the node was removed, or if more
-     * than a third of the nodes would be LOST, which suggests a mistake or a network failure. {@link SetNodeState} has
-     * no such limit.
+     * Marks a node LOST, so that its copies are treated as missing. Fails with CONFLICT if the node was removed, or if
+     * more than a third of the nodes would be LOST, which suggests a mistake or a network failure. {@link SetNodeState}
+     * has no such limit.
      *
-     * @param term the term of the coordinator, which may only mark ACTIVE nodes. Empty if an operator marks the node,
-     *     in which case {@link ReturnNode} cannot undo it.
+     * @param term the coordinator's term, or empty for an operator's command. The coordinator may only mark ACTIVE
+     *     nodes. If an operator marks the node, {@link ReturnNode} cannot reactivate it.
      */
     record MarkLost(NodeId node, OptionalLong term) implements Command<Done> {}
 
     /**
-     * Makes a LOST node that is reachable again ACTIVE, so that its remaining copies count again. Fails with CONFLICT
-     * if the node is not LOST, if an operator marked it, or if its incarnation went down, which indicates a restored
-     * disk.
+     * Reactivates a LOST node that is reachable again, so that its remaining copies can be used. Fails with CONFLICT if
+     * the node is not LOST, if an operator marked it LOST, or if its incarnation decreased (a restored disk).
      */
     record ReturnNode(NodeId node, long incarnation, long term) implements Command<Done> {}
 
@@ -100,15 +99,15 @@ public sealed interface Command<R> {
     record RaiseFeatureLevel(int level) implements Command<Done> {}
 
     /**
-     * Sets the log's time back after a wrong clock moved it ahead, and restarts every bucket's lifecycle rules. The new time is
-     * the later of the proposer's clock and the members' clocks. Does nothing unless the log's time is ahead of both. Stored
-     * objects, uploads and locks keep their dates.
+     * Sets the log time back after a wrong clock has moved it into the future, and restarts lifecycle processing for
+     * every bucket. The new time is the later of the proposer's clock and the time that the Raft members agree on. Does
+     * nothing unless the log time is ahead of both. Stored objects, uploads and locks keep their dates.
      *
      * @param clock the proposer's clock
      */
     record ResetTime(Instant clock) implements Command<Done> {
 
-        /** The lead of the log time that needs no reset, because the clocks soon catch up. */
+        /** The log time may be this far ahead without needing a reset, because the clocks soon catch up. */
         public static final Duration TOLERANCE = Duration.ofMinutes(1);
     }
 
@@ -181,12 +180,12 @@ public sealed interface Command<R> {
     /**
      * Expires versions that are due under the bucket's lifecycle rules. A version is skipped if it is locked or if any
      * condition of its {@link Expiry} no longer holds. Fails with CONFLICT if the rules have changed, and with
-     * UNAVAILABLE if the midnight has not certainly passed.
+     * UNAVAILABLE if {@code midnight} may still be in the future.
      *
      * @param rules the number of the rule set that selected the versions
      * @param midnight the midnight at which the versions are due
      * @param rechecks the rechecks that have been done and can be removed
-     * @param last true if nothing else is due at that midnight
+     * @param last true if this is the bucket's last batch for that midnight
      */
     record ExpireVersions(
             BucketId bucket,
@@ -204,7 +203,7 @@ public sealed interface Command<R> {
         }
     }
 
-    /** Records that nothing was due in these buckets at a midnight. Skips buckets whose rules have changed. */
+    /** Marks a midnight as processed for buckets in which nothing was due. Skips buckets whose rules have changed. */
     record PassMidnight(List<BucketRules> buckets, Instant midnight, long term) implements Command<Done> {
         public PassMidnight {
             buckets = List.copyOf(buckets);
@@ -231,8 +230,8 @@ public sealed interface Command<R> {
     /**
      * A request to evaluate the lifecycle rules for a version again, regardless of its age.
      *
-     * @param millis the time from which the recheck is due
-     * @param requestedAt identifies the request, so that a later request for the same version is not removed with it
+     * @param millis the time at which the recheck becomes due
+     * @param requestedAt identifies this request, so that completing it does not remove a later one for the version
      */
     record Recheck(ObjectKey key, long millis, long version, long requestedAt) {}
 
@@ -277,8 +276,8 @@ public sealed interface Command<R> {
 
     /**
      * Stores a new version that shares the extents of an existing version, so that no data is moved (I2). Fails with
-     * NO_SUCH_BUCKET, NO_SUCH_KEY or NO_SUCH_VERSION, and with CONFLICT if the source is not the expected version. The
-     * attributes, tags, checksum and keys are taken from the source if they are empty.
+     * NO_SUCH_BUCKET, NO_SUCH_KEY or NO_SUCH_VERSION, and with CONFLICT if the source is not the expected version. If
+     * {@code attributes}, {@code tags}, {@code checksum} or {@code keys} is empty, the source's value is used.
      */
     record CopyObject(
             CopySource source,
@@ -420,7 +419,8 @@ public sealed interface Command<R> {
      * Stores a part that shares bytes with an existing object (I2). Fails like {@link CopyObject}, with NO_SUCH_UPLOAD,
      * and with RANGE_NOT_SATISFIABLE if the range extends past the end of the source.
      *
-     * @param etag if empty, the source's ETag is used if it is the MD5 of exactly these bytes, or else one is generated
+     * @param etag the part's ETag. If empty, the part gets the source's ETag if that is the MD5 of exactly these bytes,
+     *     and a generated ETag otherwise.
      * @param keys one replacement for each of the source's keys, or empty to keep those keys
      */
     record CopyPart(
@@ -468,7 +468,7 @@ public sealed interface Command<R> {
     record AbortUpload(UploadRef upload) implements Command<Done> {}
 
     /**
-     * Aborts those of the uploads that started before the given time, and drops the expired results of completed ones.
+     * Aborts the listed uploads that started before the given time, and deletes expired results of completed uploads.
      *
      * @param rules the number of the lifecycle rule set that selected the uploads, or 0 if their bucket had no rules.
      *     An upload is skipped if its bucket's rules have changed.
@@ -479,7 +479,6 @@ public sealed interface Command<R> {
             uploads = List.copyOf(uploads);
         }
 
-        /** Creates the command for uploads in buckets without lifecycle rules. */
         public ExpireUploads(List<UploadId> uploads, long createdBeforeMillis, long term) {
             this(uploads, createdBeforeMillis, term, 0);
         }
@@ -538,7 +537,6 @@ public sealed interface Command<R> {
     /** Removes a user with all keys and policies, but not the user's buckets and objects. Fails with NO_SUCH_USER. */
     record RemoveUser(CanonicalId user) implements Command<Done> {}
 
-    /** Enables or disables a user. Fails with NO_SUCH_USER. */
     record EnableUser(CanonicalId user, boolean enabled) implements Command<Done> {}
 
     /** Adds an access key. Fails with NO_SUCH_USER, ACCESS_KEY_ALREADY_EXISTS or LIMIT_EXCEEDED. */
@@ -559,14 +557,14 @@ public sealed interface Command<R> {
     /** Marks the copies of up to {@code limit} chunks of an unreferenced blob FREED. Returns true if chunks remain. */
     record FreeBlob(BlobId blob, int limit, long term) implements Command<Boolean> {}
 
-    /** Marks those of the copies that are orphans FREED, and returns the new FREED rows. */
+    /** Marks the node's copies of these chunks FREED if they are orphans. Returns the new FREED rows. */
     record FreeOrphans(NodeId node, List<ChunkId> chunks, long term) implements Command<List<FreedCopy>> {}
 
     /**
-     * Adds the node to the locations of chunks that it stores but is not recorded for. This happens when a copy was
-     * moved after a backup, was written after the quorum, or survived on a LOST node. Skips unreferenced chunks, copies
-     * that already have a record, and nodes that are neither ACTIVE nor DRAINING. Returns the number of locations
-     * added.
+     * Records the node as a location of chunks that are on its disk but whose records do not list it. This happens when
+     * a copy was moved after a backup, was written after the quorum was reached, or survived on a LOST node. Skips
+     * unreferenced chunks, copies that already have a record, and nodes that are neither ACTIVE nor DRAINING. Returns
+     * the number of locations added.
      */
     record AdoptCopies(NodeId node, List<ChunkId> chunks, long term) implements Command<Long> {
         public AdoptCopies {
@@ -578,8 +576,8 @@ public sealed interface Command<R> {
     record ClearFreed(List<FreedCopy> copies) implements Command<Done> {}
 
     /**
-     * Creates a PENDING row for a copy that the target is about to pull, and returns its index, which is the copy's
-     * generation. Fails with CONFLICT if the chunk is gone or the copy is already located, PENDING or FREED.
+     * Creates a PENDING row for a copy that the target is about to pull. Returns the row's log index, which becomes the
+     * copy's generation. Fails with CONFLICT if the chunk is gone or the copy is already located, PENDING or FREED.
      */
     record PlanCopy(ChunkId chunk, NodeId target, long term) implements Command<Long> {}
 
@@ -594,13 +592,13 @@ public sealed interface Command<R> {
      * now has too few copies. Fails with CONFLICT if this is the chunk's last location.
      *
      * @param checkedAt a log index that was applied before the copy was checked (feature level 2). The command fails
-     *     with CONFLICT if the chunk has gained a copy since then, because that may be a rebuilt version of this copy.
+     *     with CONFLICT if the chunk has gained a copy since then, because the bad copy may have been rebuilt.
      */
     record DropCopy(ChunkId chunk, NodeId node, OptionalLong checkedAt) implements Command<Done> {}
 
     /**
-     * Drops a good copy that other copies make redundant (I15). It is valid only in the coordinator's term, because the
-     * next coordinator may rely on this copy and drop one of the others.
+     * Drops a good copy that is redundant (I15). The command is valid only in the term in which it was issued, because
+     * the next coordinator may rely on this copy and drop another one.
      *
      * @param others the nodes with the other copies. The command fails with CONFLICT if one of these copies is gone,
      *     for example because an earlier command timed out but still took effect.
@@ -619,7 +617,7 @@ public sealed interface Command<R> {
     /** Starts, pauses or resumes a worker, regardless of the process in which it runs. */
     record ControlWorker(String worker, WorkerAction action) implements Command<Done> {}
 
-    /** An operator's action on a worker. Each worker defines what a start means for it. */
+    /** An operator's action on a worker. */
     enum WorkerAction {
         /** Restarts the worker from the beginning and ends a pause. */
         START,
@@ -629,8 +627,8 @@ public sealed interface Command<R> {
     }
 
     /**
-     * Sets the wanted copies of these chunks' blobs to the cluster's setting, and queues chunks with too few or too
-     * many copies for repair. Skips dead blobs. Returns the number of chunks affected.
+     * Applies the cluster's configured number of copies to the blobs of these chunks, and queues chunks with too few or
+     * too many copies for repair. Skips unreferenced blobs. Returns the number of chunks affected.
      */
     record AlignChunks(List<ChunkId> chunks, long term) implements Command<Long> {
         public AlignChunks {
@@ -639,8 +637,8 @@ public sealed interface Command<R> {
     }
 
     /**
-     * Adds a batch of rows that predate space accounting to the byte totals, continuing after the previous batch.
-     * Concurrent writes are counted as they happen. Returns true if rows remain.
+     * Adds the sizes of the next batch of rows to the byte totals. This covers rows that were written before space
+     * accounting was introduced. Concurrent writes are counted as they happen. Returns true if rows remain.
      */
     record CountSpace(int limit, long term) implements Command<Boolean> {}
 
@@ -659,16 +657,16 @@ public sealed interface Command<R> {
             this(process, url, FeatureLevel.SUPPORTED);
         }
 
-        /** Returns the process id for a Raft peer id. */
         public static UUID processOf(String peer) {
             return UUID.nameUUIDFromBytes(peer.getBytes(StandardCharsets.UTF_8));
         }
     }
 
     /**
-     * Renews a session and updates its marks. Also reports blobs that will never be committed, and unused copies of
-     * committed blobs. These copies become FREED unless they are located or PENDING. Fails with UNAVAILABLE if the
-     * session has ended.
+     * Renews a session and updates its write mark and read mark. Fails with UNAVAILABLE if the session has ended.
+     *
+     * @param abandoned blobs that will never be committed, and unused copies of committed blobs. The listed copies
+     *     become FREED unless they are located or PENDING.
      */
     record RenewSession(long session, long writeMark, long readMark, List<NewContent.Blob> abandoned)
             implements Command<Done> {

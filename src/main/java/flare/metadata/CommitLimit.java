@@ -12,7 +12,7 @@ import java.util.concurrent.TimeoutException;
 /** A deadline for one client request, shared by all the metadata commands that the request submits. */
 public final class CommitLimit {
 
-    /** Shorter than the timeout of the command line, so that the operator sees this error. */
+    /** Shorter than the CLI's request timeout, so that the operator gets an error from the server. */
     private static final Duration ADMIN_TIMEOUT = Duration.ofSeconds(20);
 
     private final Metadata metadata;
@@ -24,14 +24,11 @@ public final class CommitLimit {
         this.limit = limit;
     }
 
-    /** Starts the deadline now. */
     public static CommitLimit begin(Metadata metadata, Duration limit) {
         return new CommitLimit(metadata, limit);
     }
 
-    /**
-     * Submits an operator's command with a deadline, so that it cannot take effect long after it was reported failed.
-     */
+    /** Submits an operator's command. The deadline keeps it from taking effect long after a timeout was reported. */
     public static <T> CompletionStage<T> submitAdmin(Metadata metadata, Command<T> command) {
         return submit(metadata, ADMIN_TIMEOUT, command);
     }

@@ -1,6 +1,6 @@
 package flare.metadata;
 
-/** The status in the metadata of a copy that was found on a data node. */
+/** The status of a copy that was found on a data node, according to the metadata. */
 public enum CopyStatus {
     /** The chunk's record lists the node as a location. */
     LOCATED,
@@ -14,6 +14,6 @@ public enum CopyStatus {
     UNLOCATED,
     /** No record refers to the copy, and none can in the future. */
     ORPHAN,
-    /** The blob's session never existed, which indicates a foreign disk or lost metadata and must raise an alarm. */
+    /** The blob's session never existed. This must raise an alarm, because it means a foreign disk or lost metadata. */
     UNKNOWN_SESSION
 }

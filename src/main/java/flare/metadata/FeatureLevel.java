@@ -7,9 +7,9 @@ import java.util.stream.Collectors;
 
 /**
  * The version of the metadata format that a cluster writes. A command, field or value may be used only after the
- * cluster has reached its level, and a node stops if it reads a level that it does not support. Commands declare their
- * level in their specs, as do {@link flare.model.BucketInfo.DocumentKind} and {@link flare.model.Fault}. The first
- * feature of a new level raises {@link #SUPPORTED}.
+ * cluster has reached the level that introduced it. A node stops if it reads a level that it does not support. Command
+ * specs, {@link flare.model.BucketInfo.DocumentKind} and {@link flare.model.Fault} declare the level that they need.
+ * Increment {@link #SUPPORTED} when you add the first feature of a new level.
  *
  * <p>Level 1 is the format of release 0.1.0. Level 2 adds {@link Command.DrainNode}, {@link Command.RetireCopy},
  * {@link Command.DropCopy#checkedAt} and the record of sessions ended by a restore. Level 3 adds object lock and

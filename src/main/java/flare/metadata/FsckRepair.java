@@ -2,7 +2,6 @@ package flare.metadata;
 
 /** The changes that a metadata check (fsck) may make. */
 public enum FsckRepair {
-    /** Only reports problems. */
     NONE,
     /**
      * Recomputes derived values from their source rows, but never lowers a reference count. A count that is too high

@@ -46,12 +46,12 @@ public interface Metadata {
     /** Returns this process's session, which issues blob ids and read pins. */
     Session session();
 
-    /** Returns the loss of metadata files that has made this process read-only, with its remedy; empty if there is none. */
+    /** If this process is read-only because metadata files were lost, returns a description and the remedy. */
     default Optional<String> lostFiles() {
         return Optional.empty();
     }
 
-    /** Returns the reason why new data is currently rejected, if it is. Reads and deletes still work in that case. */
+    /** Returns the reason if new data is rejected for lack of disk space. Reads and deletes still work in that case. */
     default Optional<String> shortage() {
         return Optional.empty();
     }
@@ -82,7 +82,6 @@ public interface Metadata {
         throw new UnsupportedOperationException("This implementation has no stored rows");
     }
 
-    /** Returns the API for listing and changing the members of the Raft group. */
     default RaftPeers peers() {
         throw new UnsupportedOperationException("This implementation has no Raft group");
     }

@@ -14,7 +14,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongSupplier;
 
-/** Records the latency and the pending number of commands and queries, including those that fail. */
+/** Records metrics for commands and queries: their latency (also on failure) and the number in flight. */
 public final class MeteredMetadata implements Metadata {
 
     private final Metadata delegate;

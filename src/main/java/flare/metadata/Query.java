@@ -71,12 +71,11 @@ public sealed interface Query<R> {
 
     // ---- buckets and objects ----------------------------------------------------------------------------------------
 
-    /** Returns the id of the bucket, or empty if it does not exist. */
     record FindBucket(BucketName name) implements Query<Optional<BucketId>> {}
 
     /**
-     * Fails with QUOTA_EXCEEDED if an object certainly exceeds the quota, so that it can be rejected before its body is
-     * sent. Otherwise returns true, and the command that stores the object makes the final check.
+     * Fails with QUOTA_EXCEEDED if an object of this size cannot fit in the quota, so that the request can be rejected
+     * before its body is sent. Otherwise returns true. The command that stores the object makes the final check.
      */
     record CheckQuota(BucketId bucket, ObjectKey key, long bytes) implements Query<Boolean> {}
 
@@ -93,7 +92,7 @@ public sealed interface Query<R> {
     record ListLifecycleBuckets(Optional<BucketId> after, int limit) implements Query<LifecycleBuckets> {}
 
     /**
-     * Lists the versions that became due between the last processed midnight and the given one, oldest first.
+     * Lists the versions that became due between the last processed midnight and {@code midnight}, oldest first.
      *
      * @param limit the maximum number of age index rows to read
      */
@@ -128,7 +127,8 @@ public sealed interface Query<R> {
     }
 
     /**
-     * Opens a version for a pinned read. Fails like {@link StatObject}, and with UNAVAILABLE if the session has ended.
+     * Opens a version for a read that holds a {@link Session.Pin}. Fails like {@link StatObject}, and with UNAVAILABLE
+     * if the session has ended.
      *
      * @param part the number of a part to look up. Other parts are not returned, because there can be 10,000.
      */
@@ -175,8 +175,8 @@ public sealed interface Query<R> {
     record ListOldUploads(Optional<UploadId> after, Duration maxAge, int limit) implements Query<OldUploads> {}
 
     /**
-     * Lists a blob's chunks in order. For a dead blob, the chunks list the nodes of their FREED copies, which a pinned
-     * read may still use (I13).
+     * Lists a blob's chunks in order. If the blob is no longer referenced, each chunk lists the nodes that hold its
+     * FREED copies, because a read in flight may still use them (I13).
      */
     record ListChunks(BlobId blob, int fromOrdinal, int limit) implements Query<List<ChunkRecord>> {}
 
@@ -200,7 +200,7 @@ public sealed interface Query<R> {
 
     record FindUser(UserName name) implements Query<Optional<UserInfo>> {}
 
-    /** Returns the display names of those users that exist. */
+    /** Returns the display names of the given users. Unknown ids are omitted. */
     record GetDisplayNames(Set<CanonicalId> ids) implements Query<Map<CanonicalId, String>> {
         public GetDisplayNames {
             ids = Set.copyOf(ids);
@@ -214,7 +214,6 @@ public sealed interface Query<R> {
         }
     }
 
-    /** Lists users in name order. */
     record ListUsers(String after, int limit) implements Query<UserPage> {}
 
     // ---- copies -----------------------------------------------------------------------------------------------------
@@ -229,19 +228,19 @@ public sealed interface Query<R> {
     record FindFreed(NodeId node, ChunkId chunk) implements Query<Optional<Command.FreedCopy>> {}
 
     /**
-     * Lists PENDING rows by node and chunk, starting at node {@code from}, to find those left by a failed coordinator.
+     * Lists PENDING rows by node and chunk, starting at node {@code from}. Used to clean up after a failed coordinator.
      */
     record ListPending(NodeId from, int limit) implements Query<List<PendingCopy>> {
 
-        /** Starts at the first node. */
         public ListPending(int limit) {
             this(new NodeId(1), limit);
         }
     }
 
     /**
-     * Lists chunks that have too few or too many copies, those with the fewest first. Chunks of dead blobs are included
-     * with zero wanted copies until they are freed, because skipping millions of them would make the query unbounded.
+     * Lists chunks that have too few or too many copies, starting with the chunks that have the fewest. Chunks of
+     * unreferenced blobs are also listed until they are freed, with zero wanted copies. Skipping them could require a
+     * scan of millions of rows.
      */
     record ListRepairs(Optional<RepairItem> after, int limit) implements Query<List<RepairItem>> {}
 
@@ -261,7 +260,6 @@ public sealed interface Query<R> {
      */
     record OpenedObject(ObjectInfo info, StoredContent content, Optional<ObjectPart> part, long appliedIndex) {}
 
-    /** A bucket's id, and whether the bucket encrypts new objects by default. */
     record WriteTarget(BucketId id, boolean encrypts) {}
 
     /** The wrapped keys of a version's content, and the internal number of that version. */
@@ -387,8 +385,8 @@ public sealed interface Query<R> {
             Instant lastRenewed) {}
 
     /**
-     * The live sessions and their lowest read mark. Without live sessions, the mark is the index after the last applied
-     * entry, because a session opened later may need copies that are freed from there on.
+     * The live sessions and their lowest read mark. If no session is live, the mark is the index of the next log entry,
+     * because a future session may need the copies that are freed at or after that index.
      */
     record Sessions(List<SessionInfo> live, long lowestReadMark) {}
 
@@ -454,7 +452,6 @@ public sealed interface Query<R> {
             long uploadBytes,
             Quota quota) {
 
-        /** Creates the totals of a bucket that has no quota. */
         public BucketSpace(
                 BucketName name,
                 String owner,

@@ -12,7 +12,7 @@ public sealed interface RaftChange {
     /**
      * Promotes listeners to voters.
      *
-     * @param replaced a voter that the first peer replaces in the same step
+     * @param replaced an existing voter to remove when the first of {@code peers} is promoted
      * @param even true to allow an even number of voters
      */
     record Add(List<String> peers, Optional<String> replaced, boolean even) implements RaftChange {

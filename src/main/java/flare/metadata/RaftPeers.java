@@ -10,8 +10,8 @@ public interface RaftPeers {
     CompletionStage<List<RaftPeerView>> list();
 
     /**
-     * Applies a change and completes when it is committed. Fails with CONFLICT if the group would have no reachable
-     * majority, or an even number of voters that the change does not explicitly allow.
+     * Applies a change and completes when it is committed. Fails with CONFLICT if the group would lose its reachable
+     * majority, or would have an even number of voters (unless the change allows that).
      */
     CompletionStage<Void> change(RaftChange change);
 }

@@ -23,15 +23,16 @@ public interface Session {
     void settle(BlobId blob);
 
     /**
-     * Reports that a blob will never be committed. The next renewal marks the copies in {@code chunks} FREED, and the
-     * blob stays in flight until that renewal is applied. The orphan sweep finds any copies that are not listed.
+     * Reports that a blob will never be committed. The next session renewal marks the copies in {@code chunks} FREED,
+     * and the blob stays in flight until that renewal is applied. The orphan sweep finds any copies that are not
+     * listed.
      */
     void abandon(BlobId blob, List<ChunkRecord> chunks);
 
     /**
-     * Reports copies that may exist although the blob was committed without them. The next renewal marks them FREED
-     * unless repair has started to use them. Call this after their writes have ended, because only the orphan sweep
-     * finds a copy that appears later.
+     * Reports copies that may exist on nodes but were left out when the blob was committed. The next session renewal
+     * marks them FREED unless repair has started to use them. Call this only after the writes of these copies have
+     * ended. Otherwise a copy could appear later and remain on disk until the orphan sweep finds it.
      */
     void reportUnusedCopies(BlobId blob, List<ChunkRecord> chunks);
 
@@ -41,7 +42,7 @@ public interface Session {
     /** A registered read. Closing it more than once has no effect. */
     interface Pin extends AutoCloseable {
 
-        /** Returns the session that holds the pin. The query checks in its own snapshot that this session is live. */
+        /** Returns the id of the session that holds the pin. {@link Query.OpenObject} checks that it is still live. */
         long session();
 
         @Override

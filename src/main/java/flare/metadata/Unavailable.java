@@ -3,7 +3,6 @@ package flare.metadata;
 import flare.model.Fault;
 import flare.model.FlareException;
 
-/** Creates the exception for metadata that is temporarily unavailable. */
 public final class Unavailable {
 
     private Unavailable() {}

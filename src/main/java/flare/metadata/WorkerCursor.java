@@ -12,16 +12,16 @@ import java.util.TreeMap;
  */
 public record WorkerCursor(String position, Map<String, Long> numbers) {
 
-    /** The worker that is restarted when the node map changes. */
+    /** The name of the worker that is restarted when the node map changes. */
     public static final String REBALANCE = "rebalance";
 
-    /** The worker that is restarted when the wanted number of copies changes. */
+    /** The name of the worker that is restarted when the wanted number of copies changes. */
     public static final String POLICY = "policy";
 
-    /** The worker that a restore pauses, so that nothing is deleted from disks. */
+    /** The name of the worker that deletes data from disks. A restore pauses it. */
     public static final String RECLAIM = "reclaim";
 
-    /** The explanation of that pause for operators, which is appended to other messages. */
+    /** Explains to operators why a restore paused the reclaim worker. The text is appended to other messages. */
     public static final String RESTORED =
             "nothing is deleted from disks because the metadata was restored from a backup. Verify that "
                     + "your objects are intact, then run 'flare repair resume --orphans'. This deletes all data "

@@ -18,7 +18,7 @@ public final class RocksLibrary {
 
     private RocksLibrary() {}
 
-    /** Unpacks and loads the library once per JVM. Empties the directory first, so no other process may use it. */
+    /** Unpacks and loads the library once per JVM. The directory is emptied first, so it must not be shared. */
     public static synchronized void load(Path directory) throws IOException {
         Files.createDirectories(directory);
         try (DirectoryStream<Path> leftovers = Files.newDirectoryStream(directory)) {

@@ -85,7 +85,7 @@ final class BucketSpecs {
         return Math.max(ofDocuments, create.objectLock() ? 3 : 1);
     }
 
-    /** A server of level 4 would store a block on SSE-C but not enforce it. */
+    /** Requires level 5 to block SSE-C, because a level 4 server would store the setting but not enforce it. */
     private static int level(DocumentKind kind, Document document) {
         boolean blocksCustomerKeys =
                 kind == DocumentKind.ENCRYPTION && BucketEncryption.blocksCustomerKeys(document.bytes());

@@ -5,13 +5,13 @@ import flare.metadata.Command;
 import flare.metadata.wire.Operation;
 
 /**
- * A command that is encoded once, regardless of how often it is proposed.
+ * An encoded command. It is kept so that retries do not encode the command again.
  *
  * @param level the lowest feature level that can read the command
  */
 public record CommandBytes(int level, ByteString bytes) {
 
-    /** The maximum overhead of an operation: three tagged numbers, plus the operation's own tag and length. */
+    /** The maximum encoding overhead per command: three tagged numbers, plus the tag and length of the operation. */
     private static final int OPERATION_BYTES = 3 * 11 + 6;
 
     /** Validates and encodes a command. Throws {@link flare.model.FlareException} if it is invalid. */

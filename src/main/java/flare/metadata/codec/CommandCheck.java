@@ -37,12 +37,10 @@ public final class CommandCheck {
 
     private CommandCheck() {}
 
-    /** Checks the length of a list in a command. */
     static void rows(String items, int number) {
         require(number <= MAX_ROWS, "number of " + items, number);
     }
 
-    /** Checks the number of rows that a command may change. */
     static void limit(int limit) {
         require(limit >= 1 && limit <= MAX_ROWS, "limit", limit);
     }

@@ -21,20 +21,20 @@ import java.util.function.ToIntFunction;
  */
 public final class CommandSpec<R, C extends Command<R>> {
 
-    /** Special handling that some commands need. */
     public enum Trait {
         /** Runs without a session and an operation id, and must therefore be safe to apply twice. */
         WITHOUT_SESSION,
 
-        /** Needs its own log entry, because release 0.1.0 ignores sessions that the same entry opens or ends. */
+        /** Needs its own log entry, because release 0.1.0 would miss sessions opened or ended in the same entry. */
         ALONE,
 
-        /** Maintains this process's session, and is therefore accepted even if the queue is full. */
+        /** Opens, renews or closes this process's session, and is therefore accepted even if the queue is full. */
         KEEPS_SESSION,
 
         /**
          * Adds rows that remain until a user deletes them, and is therefore rejected when the disk is nearly full.
-         * Commands that delete or move data, and the cluster's own commands, must still run in order to free space.
+         * Commands that delete or move data and internal commands lack this trait, because they are needed to free
+         * space.
          */
         GROWS
     }
@@ -87,7 +87,6 @@ public final class CommandSpec<R, C extends Command<R>> {
         return new CommandSpec<>(type, wireCase, writer, reader, validator, level, fallback, traits);
     }
 
-    /** Sets the feature level that introduced the command. */
     CommandSpec<R, C> since(int featureLevel) {
         return since(any -> featureLevel);
     }

@@ -10,7 +10,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** Looks up a {@link CommandSpec} by command type or by the command's field in a log entry. */
 public final class CommandSpecs {
 
     private static final Map<Class<?>, CommandSpec<?, ?>> BY_TYPE = new HashMap<>();

@@ -7,7 +7,7 @@ import flare.metadata.wire.UuidValue;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Encodes the content of an object or a part. Both messages have the same three fields under different numbers. */
+/** Encodes the content fields of PutObject and PutPart, which have the same types but different field numbers. */
 final class ContentCodec {
 
     private ContentCodec() {}

@@ -15,7 +15,7 @@ import java.util.List;
 /** Encodes and decodes log entries, which hold commands, a timestamp and the feature level needed to read them. */
 public final class EntryCodec {
 
-    /** The maximum number of commands per entry. A command's index in its entry is part of its version number. */
+    /** The maximum number of commands per entry. Version numbers include a command's position in its entry. */
     public static final int MAX_COMMANDS = 1 << 16;
 
     /** A decoded entry. Its time is the proposer's clock until the leader replaces it with the log time. */
@@ -36,8 +36,8 @@ public final class EntryCodec {
     private EntryCodec() {}
 
     /**
-     * Builds an entry from commands that are already encoded. The bytes are the same as Protocol Buffers would produce,
-     * because the fields of the operation id precede the command.
+     * Builds an entry by concatenating commands that are already encoded. The result equals the output of Protocol
+     * Buffers, because the operation id has lower field numbers than the command.
      *
      * @param stampMillis the proposer's clock
      */
@@ -80,7 +80,6 @@ public final class EntryCodec {
         return entry;
     }
 
-    /** Returns an operation that contains only the id and no command. */
     private static Operation operationId(EncodedEnvelope encoded) {
         return Operation.newBuilder()
                 .setSession(encoded.envelope().session())
@@ -94,8 +93,9 @@ public final class EntryCodec {
     }
 
     /**
-     * Sets the leader's timestamp on an encoded entry without decoding it. This appends the fields, because Protocol
-     * Buffers keeps the last value of a duplicate field. The timestamp must not be 0, which would be omitted.
+     * Sets the leader's timestamp on an encoded entry without decoding it. The new fields are appended, which works
+     * because Protocol Buffers keeps the last value of a duplicate field. The timestamp must not be 0, because Protocol
+     * Buffers omits zero values.
      */
     public static byte[] stamp(byte[] encoded, LogTime time) {
         byte[] stamp = flare.metadata.wire.Entry.newBuilder()

@@ -6,18 +6,18 @@ import flare.model.ChunkId;
 import flare.model.NodeId;
 
 /**
- * A command with its operation id (session and sequence). If the same operation is applied again, the first outcome is
- * returned. Saved outcomes below {@code lowestUnanswered} are deleted (I4).
+ * A command with its operation id (session and sequence number). If the same operation is applied again, its saved
+ * outcome is returned (I4).
  *
  * @param session the session id, or 0 for commands with the trait {@link CommandSpec.Trait#WITHOUT_SESSION}
+ * @param lowestUnanswered the lowest sequence number that the session is waiting for. Older outcomes are deleted.
  */
 public record Envelope(long session, long sequence, long lowestUnanswered, Command<?> command) {
 
-    /** A command that is always rejected, because no PENDING row has index 0. */
+    /** A command that never changes the state. It is always rejected, because no PENDING row has index 0. */
     public static final Command<?> NO_EFFECT =
             new Command.AbandonCopy(new ChunkId(new BlobId(0, 0), 0), new NodeId(1), 0);
 
-    /** Returns an envelope with the same operation id and a different command. */
     public Envelope with(Command<?> other) {
         return new Envelope(session, sequence, lowestUnanswered, other);
     }

@@ -9,7 +9,7 @@ package flare.metadata.codec;
  */
 public record LogTime(long stampMillis, long earliestMillis) {
 
-    /** Returns a time whose timestamp is fully trusted. */
+    /** Creates a log time for which the timestamp is assumed to be correct. */
     public static LogTime of(long stampMillis) {
         return new LogTime(stampMillis, Long.MAX_VALUE);
     }

@@ -15,7 +15,6 @@ public final class MalformedEntryException extends IOException {
         this("", message, cause);
     }
 
-    /** Creates an exception whose message is the field's name followed by {@code problem}. */
     MalformedEntryException(String field, String problem, @Nullable Throwable cause) {
         super(field.isEmpty() ? problem : "Field " + field + problem, cause);
         this.field = field;

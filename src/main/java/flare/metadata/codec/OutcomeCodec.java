@@ -111,7 +111,7 @@ public final class OutcomeCodec {
         }
     }
 
-    /** Maps a fault that only a newer release knows to INVALID_REQUEST. The message still gives the real reason. */
+    /** Parses a fault name. An unknown name becomes INVALID_REQUEST, and the message still gives the real reason. */
     private static Fault fault(String name) {
         return Stream.of(Fault.values())
                 .filter(fault -> fault.name().equals(name))

@@ -50,7 +50,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.UUID;
 
-/** Converts model values to and from Protocol Buffers. Decoding propagates the exceptions of their constructors. */
+/** Converts model values to and from Protocol Buffers. Decoding throws if a model constructor rejects a value. */
 public final class ValueCodec {
 
     private ValueCodec() {}

@@ -9,11 +9,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A log segment and the extent of its valid entries.
+ * A log segment and the position at which its valid entries end.
  *
  * @param last index of the last valid entry, or the first index minus one if there is none
- * @param end byte offset of the end of that entry
- * @param tornEnd byte offset of the end of a torn write after it; equal to {@code end} if nothing is torn
+ * @param end byte offset of the end of the last valid entry
+ * @param tornEnd byte offset of the end of a torn write after that entry; equal to {@code end} if nothing is torn
  */
 record CheckedSegment(Segment segment, long last, int end, int tornEnd) {
 
@@ -32,7 +32,7 @@ record CheckedSegment(Segment segment, long last, int end, int tornEnd) {
         return !isOpen() && last < segment.last().getAsLong();
     }
 
-    /** Zeroes the torn write, because Ratis would refuse to start. */
+    /** Overwrites the torn write with zeros. Otherwise Ratis would refuse to start. */
     void clearTorn() throws IOException {
         if (tornEnd == end) {
             return;

@@ -29,7 +29,6 @@ final class DirectorySync {
 
     private final String program;
 
-    /** @param program the command that sets attributes, normally {@code chattr} */
     DirectorySync(String program) {
         this.program = program;
     }

@@ -43,7 +43,6 @@ public final class LogFiles {
         return segments(directory).stream().mapToLong(Segment::first).min();
     }
 
-    /** Returns the segments in no particular order. */
     static List<Segment> segments(Path directory) throws IOException {
         if (!Files.isDirectory(directory)) {
             return List.of();
@@ -65,7 +64,10 @@ public final class LogFiles {
                         : new Segment(file, Long.parseLong(name.group(1)), OptionalLong.empty()));
     }
 
-    /** Returns the stored number of voters (the larger one during a change), or empty if it cannot be read. */
+    /**
+     * Returns the number of voters in the stored configuration, or empty if it cannot be read. During a membership
+     * change, returns the larger of the old and the new number.
+     */
     public static OptionalInt recordedVoters(Path directory) throws IOException {
         return configuration(directory)
                 .map(conf -> OptionalInt.of(Math.max(conf.getPeersCount(), conf.getOldPeersCount())))

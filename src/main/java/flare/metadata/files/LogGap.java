@@ -11,8 +11,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Detects entries that are in neither the last readable snapshot nor the log. Ratis would wait forever for entries
- * missing after the snapshot. If entries were missing at the end, it would vote as if they had never existed.
+ * Detects entries that are missing from both the last readable snapshot and the log. If entries are missing right after
+ * the snapshot, Ratis would wait for them forever. If entries are missing at the end of the log, Ratis would vote as if
+ * they had never existed.
  */
 public final class LogGap {
 
@@ -24,8 +25,8 @@ public final class LogGap {
     private LogGap() {}
 
     /**
-     * Repairs crash damage in the log, and takes a snapshot if only the state covers the entries before the log's
-     * start. Returns the index of the last entry in the log or a snapshot.
+     * Repairs crash damage in the log. Also takes a snapshot if no readable snapshot reaches the start of the log.
+     * Returns the index of the last entry in the log or a snapshot.
      *
      * @param current the Ratis directory that contains the log
      * @throws IOException if entries are damaged or missing; the log is then left unchanged
@@ -33,7 +34,7 @@ public final class LogGap {
     public static long close(Path current, ReplicatedState state, Snapshots snapshots) throws IOException {
         long applied = state.applied().index();
         long newest = snapshots.newestIndex();
-        // An empty state also reports index 0.
+        // An empty state reports index 0 although it has applied no entry, so pass -1 instead.
         List<CheckedSegment> segments = TornTail.check(current, Math.max(applied == 0 ? -1 : applied, newest));
         long begin = LogFiles.firstIndex(current).orElse(newest + 1);
         if (applied + 1 < begin) {
@@ -43,10 +44,10 @@ public final class LogGap {
         }
         long last = segments.stream().mapToLong(CheckedSegment::last).reduce(newest, Math::max);
         if (applied > Math.max(0, last)) {
-            // A peer applies only synced entries, so it has acknowledged entries that are now missing.
+            // Only synced entries are applied, so this peer has acknowledged entries that are now missing.
             throw new IOException("The metadata state reaches entry " + applied + ", but the Raft log ends at entry "
                     + last + ": log files are missing from " + current
-                    + ". Restore them. Otherwise this peer must not vote: " + REMEDY);
+                    + ". Restore them. If you cannot, leave this peer stopped and " + REMEDY);
         }
         Snapshots.Snapshot latest = snapshots.latest();
         List<CheckedSegment> kept = deleteBeforeGap(segments, index(latest));
@@ -73,8 +74,8 @@ public final class LogGap {
     }
 
     /**
-     * Deletes the segments before a gap or an overlap that the snapshot covers, because Ratis would refuse to start.
-     * Ratis leaves such segments behind when it cannot purge a misnamed one. Throws if the gap is not covered.
+     * Deletes the segments that precede a gap or an overlap in the log, because Ratis would refuse to start with them.
+     * They are left behind when Ratis fails to purge a misnamed segment. Throws unless the snapshot covers the gap.
      */
     private static List<CheckedSegment> deleteBeforeGap(List<CheckedSegment> segments, long snapshotIndex)
             throws IOException {
@@ -107,15 +108,13 @@ public final class LogGap {
                 ? "Raft log entries " + (before.last() + 1) + " to " + (next.first() - 1) + " are missing between "
                         + file + " and " + nextFile
                 : file + " and " + nextFile + " both contain entry " + next.first();
-        return new IOException(
-                what + ", and no intact snapshot reaches that far. Restore the original log files. Otherwise this "
-                        + "peer must not vote: " + REMEDY);
+        return new IOException(what + ", and no intact snapshot reaches that far. Restore the original log files. "
+                + "If you cannot, leave this peer stopped and " + REMEDY);
     }
 
     /**
-     * Completes a segment rename that a crash interrupted, because Ratis would neither purge nor read the segment.
-     * Ratis renames a segment after truncating it for a new leader, and closes the open segment after installing a
-     * snapshot that is ahead of it.
+     * Completes a segment rename that a crash interrupted. Ratis would neither purge nor read a misnamed segment. It
+     * renames a segment after truncating it for a new leader, and after installing a snapshot that is ahead of the log.
      */
     private static void closeEnded(CheckedSegment segment, long snapshotIndex) throws IOException {
         boolean passed = segment.isOpen() && segment.first() <= segment.last() && segment.last() < snapshotIndex;

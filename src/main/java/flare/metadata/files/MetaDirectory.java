@@ -19,14 +19,14 @@ import java.util.zip.CRC32C;
 /**
  * A peer's metadata directory, locked by one process. It contains the peer's {@code identity}, the Ratis directory
  * ({@code raft}) and the live {@code state}. The identity is written after the Ratis directory is formatted and before
- * the peer votes. From then on, an empty Ratis directory means that votes and log are lost, and startup fails.
+ * the peer votes. If the identity exists but the Ratis directory is empty, the log was lost and startup fails.
  */
 public final class MetaDirectory implements AutoCloseable {
 
     /** The peer and the group that a directory permanently belongs to. */
     public record Identity(String peer, UUID group) {}
 
-    /** Instructions for joining. A founder's name cannot be reused, and the founders may all be gone. */
+    /** The settings needed to join. An initial peer's name cannot be reused, and the initial peers may all be gone. */
     public static final String JOIN_SETTINGS =
             "with flare.raft.join = true, a new flare.raft.peer, and running peers in flare.raft.peers";
 
@@ -73,7 +73,6 @@ public final class MetaDirectory implements AutoCloseable {
         return root.resolve("export");
     }
 
-    /** Returns the working directory of an import. */
     public Path importing() {
         return root.resolve("import");
     }
@@ -144,7 +143,7 @@ public final class MetaDirectory implements AutoCloseable {
         Optional<Identity> found = readIdentity();
         if (found.isPresent()) {
             check(found.get(), name);
-            // Remove the marker, or a directory emptied except for the marker would look as if it had never voted.
+            // Remove the bootstrap marker. If only the marker survived a data loss, this peer could vote again.
             unmarkFounding();
         }
         return found;
@@ -167,7 +166,7 @@ public final class MetaDirectory implements AutoCloseable {
         return root.resolve("joining");
     }
 
-    /** Returns true if the bootstrap marker exists, which was written when no founder had the group. */
+    /** Returns true if the bootstrap marker exists for this identity. See {@code BootstrapRule}. */
     public boolean founding(Identity identity) throws IOException {
         return Files.exists(foundingFile()) && Files.readString(foundingFile()).equals(render(identity));
     }
@@ -186,25 +185,22 @@ public final class MetaDirectory implements AutoCloseable {
         return root.resolve("founding");
     }
 
-    /** Writes the identity file, unless it already exists. */
     public void writeIdentity(Identity identity) throws IOException {
         if (!Files.exists(identityFile())) {
             DurableFiles.sync(raft());
             DurableFiles.sync(root);
-            // Ratis has created directories since open(), and on btrfs new directories don't inherit the attribute.
+            // Ratis has created directories since open(), and on btrfs they don't inherit the D attribute.
             makeRenamesDurable();
             DurableFiles.replace(identityFile(), render(identity).getBytes(StandardCharsets.UTF_8));
         }
         unmarkFounding();
     }
 
-    /** Returns the instructions for rejoining after the peer was removed. */
     public static String rejoinInstructions() {
         return "Start it " + JOIN_SETTINGS
                 + ". It joins under a new id; then run 'flare raft add NEW' to make it a voter";
     }
 
-    /** Returns the instructions for replacing a peer whose metadata is lost. */
     public static String replaceInstructions(String peer) {
         return "Start it " + JOIN_SETTINGS + ". It joins under a new id; then run 'flare raft add NEW --replace " + peer
                 + "' to replace the old voter";
@@ -229,7 +225,7 @@ public final class MetaDirectory implements AutoCloseable {
         }
     }
 
-    /** Describes what has happened to the identity file; empty if it still has this identity. */
+    /** Describes how the identity file was lost or changed. Returns empty if it still contains this identity. */
     Optional<String> identityLoss(Identity identity) throws IOException {
         try {
             return Arrays.equals(
@@ -244,8 +240,9 @@ public final class MetaDirectory implements AutoCloseable {
     }
 
     /**
-     * Records how far the log had reached when files were lost, if a directory that a start would accept is left. Otherwise a lone
-     * peer would start silently from an older state, and treat the chunks of newer objects as orphans.
+     * Records the log index that had been reached when files were lost. Does nothing if the identity file is gone too.
+     * Without this record, a sole voter could silently restart from an older state and treat the chunks of newer
+     * objects as orphans.
      */
     public void recordExpectedIndex(long index) throws IOException {
         if (Files.exists(identityFile()) && !Files.exists(expectedIndexFile())) {
@@ -333,7 +330,7 @@ public final class MetaDirectory implements AutoCloseable {
         renames = outcome;
     }
 
-    /** Returns the warning for a peer with other voters, if a power loss could undo its vote. */
+    /** Returns a warning if a power loss could undo this peer's vote. This matters only if there are other voters. */
     public Optional<String> voteWarning() {
         if (renamesDurable()) {
             return Optional.empty();

@@ -18,10 +18,11 @@ import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 
 /**
- * Checks that the files of a running peer are still where the next start will look for them. Writes to an open file succeed after
- * it was deleted, moved or replaced, so no write error reveals such a loss.
+ * Checks that the files of a running peer still exist at their original paths. Writes to an open file succeed even
+ * after it was deleted, moved or replaced, so no write error reveals such a loss.
  *
- * <p>Each check returns a description of the loss. It throws if it cannot decide, for example without a free file descriptor.
+ * <p>Each check returns a description of the loss, or empty if there is none. It throws if the check itself fails, for
+ * example because the process has run out of file descriptors.
  */
 public final class OpenPeerFiles implements Closeable {
 
@@ -50,7 +51,6 @@ public final class OpenPeerFiles implements Closeable {
     private final Identity identity;
     private final Pinned log;
     private final Pinned state;
-    /** Used by {@link #segmentReplacement} only. */
     private Optional<WrittenSegment> written = Optional.empty();
 
     public OpenPeerFiles(MetaDirectory directory, Identity identity) throws IOException {
@@ -80,10 +80,10 @@ public final class OpenPeerFiles implements Closeable {
     }
 
     /**
-     * Checks that the log segments have every entry after the last snapshot.
+     * Checks that the log segments contain every entry after the last snapshot.
      *
-     * @param flushed the last durable entry, determined before the call
-     * @param snapshotIndex read after the segments are listed, because a snapshot precedes the purge of its segments
+     * @param flushed the index of the last durable entry, read before this call
+     * @param snapshotIndex called after the segments are listed, so that it covers any segment purged in the meantime
      */
     public Optional<String> segmentLoss(long flushed, LongSupplier snapshotIndex) throws IOException {
         List<Segment> segments = LogFiles.segments(log.path).stream()
@@ -101,8 +101,8 @@ public final class OpenPeerFiles implements Closeable {
     }
 
     /**
-     * Checks that the segment that was open at an earlier call is still the same file: Ratis would never write to a copy in its
-     * place. Not thread-safe.
+     * Checks that the log segment that was open during an earlier call is still the same file. If it was replaced by a
+     * copy, Ratis keeps writing to the original, so the copy lacks the new entries. Not thread-safe.
      *
      * @param appendOnly false if a leader may truncate this peer's log, which recreates a segment under the same name
      */
@@ -117,7 +117,7 @@ public final class OpenPeerFiles implements Closeable {
                 open = Optional.of(new WrittenSegment(segment.first(), inodeOf(segment.file())));
             }
         }
-        // Remembers a segment while it is away, because a copy may come back.
+        // Keep the inode of a missing segment, to detect if a copy is later put in its place.
         written = appendOnly ? open.or(() -> written) : Optional.empty();
         return Optional.empty();
     }
@@ -127,7 +127,7 @@ public final class OpenPeerFiles implements Closeable {
                 Files.readAttributes(path, BasicFileAttributes.class).fileKey());
     }
 
-    /** Checks the state directory. A start rebuilds it from the snapshot and the log. */
+    /** Checks the state directory. If it is lost, a restart rebuilds it from the snapshot and the log. */
     public Optional<String> stateLoss() throws IOException {
         Optional<String> loss = state.loss();
         if (loss.isPresent()) {

@@ -36,7 +36,7 @@ public final class RatisProperties {
     /** The retry cache is useless here: each attempt has a new call id, and Flare deduplicates by operation id. */
     private static final Duration RETRY_CACHE_EXPIRY = Duration.ofSeconds(2);
 
-    /** Lets a paused process continue. By default Ratis closes the server after a pause of one minute. */
+    /** Effectively disables a Ratis check that closes the server after the process was paused for one minute. */
     private static final Duration CLOSE_THRESHOLD = Duration.ofDays(365);
 
     private static final int KEPT_SNAPSHOTS = 2;
@@ -77,9 +77,8 @@ public final class RatisProperties {
     }
 
     private static void reads(RaftProperties properties, RaftSettings settings) {
-        // By default a deposed leader may serve reads. Flare reads through ReadIndex instead
-        // (docs/development/decisions), but no
-        // Ratis read should be stale either.
+        // By default, a deposed leader may serve stale reads. Flare uses its own ReadIndex class for reads, so this
+        // setting is only a safeguard.
         Read.setOption(properties, Read.Option.LINEARIZABLE);
         // Leases require clocks that never pause, so they are unsafe if a machine is suspended.
         Read.setLeaderLeaseEnabled(properties, false);
@@ -90,17 +89,17 @@ public final class RatisProperties {
 
     private static void log(RaftProperties properties, RaftSettings settings) {
         Log.setUseMemory(properties, false);
-        // Both options acknowledge entries that are not on disk, the asynchronous one even after a failed sync.
+        // Both options acknowledge entries that are not on disk. Async flush does so even after a failed sync.
         Log.setUnsafeFlushEnabled(properties, false);
         Log.setAsyncFlushEnabled(properties, false);
         Log.setForceSyncNum(properties, TornTail.MAX_ENTRIES_PER_SYNC);
-        // With this option, a follower rejects all appends after one failure until it is restarted.
+        // If this were enabled, a follower would reject all appends after one failure until it is restarted.
         Log.setAppendEntriesComposeEnabled(properties, false);
         Log.StateMachineData.setSync(properties, true);
         // Stop the peer on corruption in the middle of the log. The alternative silently truncates the log.
         Log.setCorruptionPolicy(properties, Log.CorruptionPolicy.EXCEPTION);
-        // This would add an entry for each change of the commit index, halving a single client's throughput. After a
-        // restart the commit index comes from the leader instead.
+        // If this were enabled, each change of the commit index would add a log entry, which halves the throughput of a
+        // single client. After a restart, the peer gets the commit index from the leader instead.
         Log.setLogMetadataEnabled(properties, false);
         Log.setSegmentSizeMax(properties, size(settings.segmentSize().bytes()));
         // Space preallocated beyond the segment size would only be truncated again.
@@ -113,11 +112,11 @@ public final class RatisProperties {
         // The local snapshot covers the purged entries, and a follower that needs them gets the snapshot.
         Log.setPurgeUptoSnapshotIndex(properties, true);
         Log.setPurgeGap(properties, 1);
-        // By default Ratis waits 5 s between calls to a peer that has been down for long.
+        // By default, Ratis waits 5 s between calls to a peer that has been down for a long time.
         Log.Appender.setRetryPolicy(properties, "1ms,10, 100ms,50, 500ms,1000");
         Log.Appender.setInstallSnapshotEnabled(properties, true);
-        // Cache few closed segments. Long-lived entries are promoted to the old generation, and each collection of it
-        // pauses the process for about 100 ms.
+        // Cache only one closed segment. Cached entries end up in the JVM's old generation, and each old-generation
+        // garbage collection pauses the process for about 100 ms.
         Log.setSegmentCacheNumMax(properties, 1);
         Log.setSegmentCacheSizeMax(properties, size(settings.segmentSize().bytes()));
     }
@@ -150,12 +149,13 @@ public final class RatisProperties {
     }
 
     private static void snapshots(RaftProperties properties) {
-        // SnapshotPace triggers snapshots, because Ratis ignores sizes and retries a failure on every entry. The
-        // trigger stays enabled because Ratis would otherwise skip the snapshot at shutdown.
+        // SnapshotPace triggers snapshots, because the Ratis trigger ignores the log's size and retries a failed
+        // snapshot after every entry. The Ratis trigger must stay enabled, or Ratis would skip the snapshot at
+        // shutdown.
         Snapshot.setAutoTriggerEnabled(properties, true);
         Snapshot.setAutoTriggerThreshold(properties, Long.MAX_VALUE);
         Snapshot.setRetentionFileNum(properties, KEPT_SNAPSHOTS);
-        // A clean shutdown leaves nothing to replay.
+        // Take a snapshot at shutdown, so that the next start has nothing to replay.
         Snapshot.setTriggerWhenStopEnabled(properties, true);
         Snapshot.setCreationGap(properties, 1);
     }

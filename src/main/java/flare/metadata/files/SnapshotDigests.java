@@ -108,7 +108,6 @@ public final class SnapshotDigests {
         return new IOException(directory.resolve(FILE) + " is damaged or was written by a newer version", cause);
     }
 
-    /** Verifies the digests of all files. */
     void verify(Path directory) throws IOException {
         for (String name : entries.keySet()) {
             verify(directory, name);

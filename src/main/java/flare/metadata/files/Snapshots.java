@@ -36,7 +36,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class Snapshots implements StateMachineStorage {
 
-    /** A complete snapshot. */
     public record Snapshot(Path directory, Position position, SnapshotDigests digests) {
 
         /** Verifies all digests and then copies the files to the target. */
@@ -59,9 +58,9 @@ public final class Snapshots implements StateMachineStorage {
     private static final Logger LOG = LoggerFactory.getLogger(Snapshots.class);
     private static final String PREFIX = "snapshot.";
     private static final String TEMPORARY = "unfinished.";
-    /** Suffix, followed by a timestamp, with which Ratis moves the directory aside during an installation. */
+    /** During a snapshot installation, Ratis renames the old directory with this suffix and a timestamp. */
     private static final String REPLACED = ".tmp";
-    /** Each snapshot re-verifies this many bytes of the files shared with the previous one, in rotation. */
+    /** The number of bytes to verify again per snapshot, rotating through the files shared with the previous one. */
     private static final long REREAD_BYTES = 64L << 20;
 
     private @Nullable Path root;
@@ -69,7 +68,7 @@ public final class Snapshots implements StateMachineStorage {
     private volatile boolean restoring;
     private volatile @Nullable Snapshot latest;
     private volatile @Nullable SnapshotInfo latestInfo;
-    /** Transfer directories that existed at the last installation. */
+    /** The directories of snapshot transfers that already existed during the last installation. */
     private List<Path> staleTransfers = List.of();
 
     private String rereadUpTo = "";
@@ -80,7 +79,7 @@ public final class Snapshots implements StateMachineStorage {
         incoming = storage.getStorageDir().getTmpDir().toPath();
         Files.createDirectories(root);
         removeUnfinished();
-        // Each transfer has its own directory there, and transfers are not resumed after a restart.
+        // Delete partly received snapshots, because transfers are not resumed after a restart.
         DurableFiles.deleteTree(incoming);
         reload();
         removeReplaced();
@@ -94,7 +93,8 @@ public final class Snapshots implements StateMachineStorage {
 
     /**
      * Cleans up after an interrupted installation. Ratis moves the old directory aside, moves the new one in, and
-     * deletes the old one. After a crash between the moves the old snapshots are restored, because the log is purged.
+     * deletes the old one. If it crashed between the two moves, this method moves the old snapshots back. They are
+     * needed because the log entries that they cover have been purged.
      */
     private void removeReplaced() throws IOException {
         List<Path> replaced = children(Objects.requireNonNull(directory().getParent()), name(directory()) + REPLACED);
@@ -113,9 +113,9 @@ public final class Snapshots implements StateMachineStorage {
 
     /**
      * Takes a snapshot of the state, which must not change meanwhile. The snapshot is verified before it gets its final
-     * name, because it allows the log to be purged. Files shared with the previous snapshot are only partly re-read
-     * (docs/development/decisions/0014-snapshot-integrity.md). Throws {@link DamagedStateException} if a file is corrupt,
-     * because the state is hard-linked to the same file.
+     * name, because the log may be purged after that. Files shared with the previous snapshot are only partly re-read
+     * (docs/development/decisions/0014-snapshot-integrity.md). Throws {@link DamagedStateException} if a file is
+     * corrupt, because the live state shares the file through a hard link.
      */
     public void take(ReplicatedState state) throws IOException {
         Position position = state.applied();
@@ -155,9 +155,9 @@ public final class Snapshots implements StateMachineStorage {
     }
 
     /**
-     * Syncs a received snapshot before Ratis publishes it and purges the log, because Ratis 3.3.0 does not. Also
+     * Syncs a received snapshot to disk, because Ratis 3.3.0 publishes it and purges the log without doing so. Also
      * deletes the transfers left over from the last installation. Fails while the previous snapshot is still being
-     * restored, because the installation would delete its files.
+     * restored, because the new installation would delete that snapshot's files.
      */
     public void syncIncoming() throws IOException {
         rejectIfRestoring();
@@ -170,12 +170,11 @@ public final class Snapshots implements StateMachineStorage {
         staleTransfers = children(transfers, "");
     }
 
-    /** Sets whether the latest snapshot is being restored. */
     public void restoring(boolean on) {
         restoring = on;
     }
 
-    /** Deletes the received files when rejecting, because the leader sends them again to a new directory. */
+    /** Throws if a restore is in progress. Deletes the received files first, because the leader sends them again. */
     private void rejectIfRestoring() throws IOException {
         if (restoring) {
             for (Path transfer : children(Objects.requireNonNull(incoming), "")) {
@@ -239,7 +238,6 @@ public final class Snapshots implements StateMachineStorage {
         return all.isEmpty() ? -1 : position(all.get(0)).index();
     }
 
-    /** Returns an empty list if the directory does not exist. */
     private static List<Path> children(Path parent, String prefix) throws IOException {
         if (!Files.isDirectory(parent)) {
             return List.of();

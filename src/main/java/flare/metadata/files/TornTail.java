@@ -14,7 +14,7 @@ import java.util.zip.CRC32C;
 /**
  * Distinguishes a torn write at the end of the open log segment from corruption. Segments are preallocated with zeros,
  * and a disk writes sectors atomically but in any order, so after a power loss any sector of an unsynced entry may be
- * missing. Such an entry was never acknowledged, so it is discarded; Ratis would refuse to start.
+ * missing. Such an entry was never acknowledged. It is discarded, because Ratis would otherwise refuse to start.
  *
  * <p>Anything else is corruption, which stops startup and leaves the log unchanged. Ratis would mistake a corrupt length
  * for a truncated entry and drop the rest of the log. A zeroed sector alone proves nothing, because an entry may contain
@@ -42,7 +42,10 @@ final class TornTail {
     private static final int TERM = 0x08;
 
     private static final int INDEX = 0x10;
-    /** A larger torn entry could match a bit flip by chance, so it is tested only if valid entries follow it. */
+    /**
+     * The size limit for the bit flip test. A larger torn entry could look like a single flipped bit by chance, so it
+     * is tested only if a valid entry follows it.
+     */
     private static final int MAX_BIT_FLIP_TEST_BYTES = 64 << 10;
     /** The CRC-32C polynomial in reversed bit order. */
     private static final int POLYNOMIAL = 0x82f63b78;
@@ -83,7 +86,8 @@ final class TornTail {
             index++;
         }
         boolean closed = segment.last().isPresent();
-        // Ratis ignores data after a closed segment's last entry. A file with fewer entries was being truncated.
+        // Ratis ignores data after a closed segment's last entry. If a closed segment has too few entries, a crash
+        // interrupted its truncation.
         boolean cut = at == limit && index > segment.first();
         if (closed ? cut || index > segment.last().getAsLong() : isZero(at, limit)) {
             return new CheckedSegment(
@@ -103,7 +107,8 @@ final class TornTail {
     private IOException damaged(int at, long index, String detail) {
         return new IOException("Raft log entry " + index + " at byte " + at + " of " + segment.file()
                 + " does not match its checksum, " + detail
-                + ". The file was left unchanged. Replace it with an intact copy. Otherwise this peer must not vote: "
+                + ". The file was left unchanged. Replace it with an intact copy. "
+                + "If you cannot, leave this peer stopped and "
                 + LogGap.REMEDY);
     }
 
@@ -138,7 +143,7 @@ final class TornTail {
         return limit;
     }
 
-    /** Returns the index that an entry at this offset would have, or -1. Cheaper than a checksum at each offset. */
+    /** Returns the log index of an entry that starts at this offset, or -1. This is much cheaper than a checksum. */
     private long index(int at) {
         bytes.position(at);
         if (readVarint() <= 0 || readVarint() != TERM || readVarint() <= 0) {
@@ -199,7 +204,10 @@ final class TornTail {
         return bytes.getInt(checksumAt) == (int) crc.getValue();
     }
 
-    /** Detects a single flipped bit, whose effect on a CRC depends only on its distance from the end. */
+    /**
+     * Returns true if one flipped bit explains the checksum difference. The effect of a bit on a CRC depends only on
+     * the bit's distance from the end.
+     */
     private static boolean isOneBit(int difference, long entryBytes) {
         int effect = 1;
         for (long bits = (entryBytes - Integer.BYTES) * Byte.SIZE; bits > 0; bits--) {
@@ -233,7 +241,9 @@ final class TornTail {
         return end;
     }
 
-    /** Treats bytes past the end of the file as zeros, because the write that extended it may be lost. */
+    /**
+     * Returns true if the range is all zeros. Bytes past the end count as zeros, because a crash may undo file growth.
+     */
     private boolean isZero(long from, long to) {
         for (long at = from; at < Math.min(to, limit); at++) {
             if (bytes.get((int) at) != 0) {

@@ -37,7 +37,6 @@ public final class ChunkUsers {
     private final Map<BlobId, List<Range>> ranges = new HashMap<>();
     private final List<Referent> found = new ArrayList<>();
 
-    /** A byte range of a blob. */
     private record Range(long from, long until) {
 
         boolean overlaps(SliceRow slice) {
@@ -45,7 +44,6 @@ public final class ChunkUsers {
         }
     }
 
-    /** Creates a search that stops after {@code limit} results. */
     public ChunkUsers(RowReader rows, int limit) {
         this.rows = rows;
         this.limit = limit;

@@ -17,9 +17,9 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks the metadata for consistency. It compares all derived data (reference counts, traces, node usage, counters and
- * queues) with the source rows, and checks that referenced rows exist. Scans need constant memory, except that
- * references are counted in a table of bounded size, in as many passes as necessary.
+ * Checks the metadata for consistency. It compares all derived data (reference counts, copy counts, node usage,
+ * counters and queues) with the source rows, and checks that referenced rows exist. Memory use is bounded. Blob
+ * references are counted in a table of limited size, in as many passes as necessary.
  *
  * <p>A repair recomputes derived data. Versions and parts determine the references, and chunk, FREED and PENDING rows
  * determine the node usage. Missing rows that cannot be recomputed are replaced by the placeholders of
@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Fsck {
 
-    /** The number of blobs in the reference table, which then needs tens of MiB. */
+    /** The number of blobs whose references are counted in one pass. This needs tens of MiB of memory. */
     public static final int BLOBS_PER_PASS = 250_000;
 
     private final RowReader rows;
@@ -48,7 +48,7 @@ public final class Fsck {
         return state.read(rows -> new Fsck(rows, blobsPerPass).run());
     }
 
-    /** Repairs a state that has no running log, fixing up to {@code batchSize} problems per write. */
+    /** Repairs an offline state, fixing up to {@code batchSize} problems per write. */
     public static void repair(RocksState state, FsckRepair repair, int blobsPerPass, int batchSize) throws IOException {
         AtomicBoolean done = new AtomicBoolean();
         while (!done.get()) {

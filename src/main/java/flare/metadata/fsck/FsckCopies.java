@@ -129,7 +129,9 @@ final class FsckCopies {
         return atRow;
     }
 
-    /** Counts a blob's FREED and PENDING rows, and also checks the rows of missing blobs that sort before it. */
+    /**
+     * Counts a blob's FREED and PENDING rows. Also checks any skipped rows, which belong to blobs that do not exist.
+     */
     private long traces(@Nullable BlobId blob, boolean exists) {
         long traces = 0;
         for (Copies copies : scans) {
@@ -324,7 +326,7 @@ final class FsckCopies {
                 batch -> batch.counters().setDeadBlobs(dead));
     }
 
-    /** Checks that a queued chunk has the number of copies in its queue key, and wants a different number. */
+    /** Checks that a repair queue key matches the chunk's number of copies, and that the chunk needs repair. */
     private void queued(byte[] key) {
         byte[] chunkKey = Arrays.copyOfRange(key, Integer.BYTES, key.length);
         ChunkId chunk = Keys.chunkOf(chunkKey);

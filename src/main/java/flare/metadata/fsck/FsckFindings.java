@@ -15,7 +15,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class FsckFindings {
 
-    /** The maximum number of problems that are described individually. */
     static final int MAX_REPORTED = 1_000;
 
     /** The maximum number of repairs that are held in memory and written in one batch. */
@@ -91,7 +90,7 @@ public final class FsckFindings {
         compare(subject, recorded, counted, null);
     }
 
-    /** Compares the values, with a repair that stores the computed one. */
+    /** Like {@link #compare(String, long, long)}, with a repair that stores the computed value. */
     void compare(String subject, long recorded, long counted, @Nullable Consumer<EntryBatch> remedy) {
         if (recorded != counted) {
             problem(subject + ": recorded " + recorded + ", counted " + counted, remedy);

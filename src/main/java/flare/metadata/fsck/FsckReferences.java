@@ -77,7 +77,7 @@ final class FsckReferences {
         }
     }
 
-    /** Finds queued dead blobs that do not exist, because reclaim would retry them forever. */
+    /** Reports rows in the dead blob queue whose blob does not exist. Reclaim would retry them forever. */
     private void deadBlobs() {
         try (RowScan scan = rows.scan(Family.DEAD, Keys.FIRST, Keys.LAST)) {
             while (scan.next()) {
@@ -174,7 +174,9 @@ final class FsckReferences {
         return blob.getReferences() > 0 ? count : count.andThen(batch -> restoreLocations(id, blob.getChunks(), batch));
     }
 
-    /** Turns the FREED copies of a blob that was wrongly dead back into locations, before reclaim deletes them. */
+    /**
+     * Turns the FREED copies of a blob that was wrongly marked dead back into locations, so that reclaim keeps them.
+     */
     private static void restoreLocations(BlobId id, int chunks, EntryBatch batch) {
         for (int ordinal = 0; ordinal < chunks; ordinal++) {
             byte[] key = Keys.chunk(id, ordinal);
@@ -194,7 +196,9 @@ final class FsckReferences {
         }
     }
 
-    /** Returns a repair that changes the blob's row as it is when the repair runs. */
+    /**
+     * Returns a repair that changes the blob's row. It reads the row again, because other repairs may have changed it.
+     */
     static Consumer<EntryBatch> change(BlobId id, Consumer<BlobRow.Builder> change) {
         return batch -> {
             byte[] key = Keys.blob(id);
@@ -204,7 +208,7 @@ final class FsckReferences {
             change.accept(row);
             BlobRow after = row.build();
             batch.put(Family.BLOB, key, after);
-            // If counting is complete, the totals are checked and repaired separately.
+            // Once the initial space count is complete, the byte totals are checked and repaired separately.
             if (!SpaceTally.isComplete(batch.counters())) {
                 batch.space().blob(key, before, after);
             }

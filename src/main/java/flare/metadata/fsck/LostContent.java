@@ -18,9 +18,9 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * Placeholders for missing content, blob and chunk rows. Commands require these rows, and applying a command that finds
- * one missing would stop every peer, again after each restart. A version with a placeholder cannot be read, but it can
- * be overwritten, copied and deleted.
+ * Placeholders for missing content, blob and chunk rows. Without them, a command that needs such a row would stop every
+ * peer, and would do so again when it is replayed after a restart. A version with a placeholder cannot be read, but it
+ * can be overwritten, copied and deleted.
  */
 final class LostContent {
 
@@ -46,15 +46,15 @@ final class LostContent {
                 .anyMatch(slice -> !slice.hasInline() && slice.getSession() == NO_SESSION);
     }
 
-    /** Derives the length of every chunk except the last from one chunk. Returns 0 if that is not possible. */
+    /** Computes the blob's full chunk length from the length of one chunk. Returns 0 if that is not possible. */
     static long fullLength(BlobRow blob, ChunkId chunk, long length) {
         boolean last = chunk.ordinal() == blob.getChunks() - 1;
         return !last ? length : chunk.ordinal() == 0 ? 0 : (blob.getSize() - length) / chunk.ordinal();
     }
 
     /**
-     * Returns rows for missing chunks, which keep remaining copies from being deleted as orphans. The rows have no
-     * locations, because the checksums are lost and the copies cannot be verified.
+     * Returns placeholder rows for missing chunks, so that surviving copies are not deleted as orphans. The rows have
+     * no locations, because the checksums are lost and the copies cannot be verified.
      *
      * @param fullLength the length of every chunk except the last, or 0 if unknown
      */

@@ -24,13 +24,12 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Changes the rows of a backup during a restore. It increments the epoch and ends all earlier sessions, including those
- * that the backup does not know. It raises the feature level to this release's, because older releases cannot tell
+ * opened after the backup. It raises the feature level to the highest supported one, because older releases cannot tell
  * which sessions a restore ended. It also pauses deletion from disks until an operator resumes it, because a chunk that
- * the backup does not know may be the only remaining copy of some data.
+ * was written after the backup may be the only remaining copy of some data.
  */
 public final class Restore {
 
-    /** The result of a restore, including the number of sessions that it closed. */
     public record Done(Position position, int epoch, int sessions) {}
 
     private final UUID cluster;

@@ -20,8 +20,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Bootstraps a Raft group with several initial peers (founders). Waits, without a timeout, until all founders have
- * shown that no entry can have been acknowledged yet. See {@link BootstrapRule}.
+ * Bootstraps a Raft group with several initial peers (founders). Waits indefinitely until all founders have responded
+ * and {@link BootstrapRule} allows this peer to create the group.
  */
 final class Bootstrap {
 
@@ -29,7 +29,7 @@ final class Bootstrap {
     private static final Duration PAUSE = Duration.ofMillis(50);
     private static final Duration LOG_INTERVAL = Duration.ofSeconds(10);
 
-    /** A founder's stage (empty if it is unreachable or in another group), and the reason to log while waiting. */
+    /** A founder's stage (empty if it is unreachable or in another group), and a log text for why it is not ready. */
     private record Response(Optional<Stage> stage, String problem) {}
 
     private final MetaDirectory directory;

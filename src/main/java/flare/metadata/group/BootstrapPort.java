@@ -42,7 +42,6 @@ final class BootstrapPort implements Closeable {
                 .build();
     }
 
-    /** Throws {@link IOException} if the port cannot be bound. */
     static BootstrapPort open(InetSocketAddress address, UUID group, String peer, Stage stage, RaftTransport transport)
             throws IOException {
         BootstrapPort port = new BootstrapPort(address, group, peer, stage, transport);
@@ -50,7 +49,7 @@ final class BootstrapPort implements Closeable {
         return port;
     }
 
-    /** Returns the group id that encodes a founder's stage. A founder that has the group reports the real id. */
+    /** Returns the synthetic group id that encodes a founder's stage, or the real id if the stage is HAS. */
     static RaftGroupId advertisedId(UUID group, String peer, Stage stage) {
         String text = "flare founding\n" + stage + "\n" + group + "\n" + peer;
         return RaftGroupId.valueOf(

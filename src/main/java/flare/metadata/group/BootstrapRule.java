@@ -4,9 +4,11 @@ import java.util.Collection;
 import java.util.Optional;
 
 /**
- * Decides when a founder may create its Raft group. An entry can be acknowledged only after two founders have the
- * group, and that happens only after every founder has written its marker. A founder without a marker that finds an
- * existing group has therefore lost its data and must not rejoin. The marker distinguishes it from a slow founder.
+ * Decides when a founder (an initial peer) may create its Raft group. Each founder first writes a marker file, and
+ * creates the group only after all founders have written theirs. No entry can be acknowledged before that.
+ *
+ * <p>If a founder has no marker but the group already exists on another peer, the founder must have lost its data, so
+ * it must not rejoin. The marker distinguishes this case from a founder that is only slow to start.
  */
 final class BootstrapRule {
 
@@ -14,9 +16,9 @@ final class BootstrapRule {
     enum Stage {
         /** The directory is new or was emptied. */
         FRESH,
-        /** The directory has the marker, which was written when no founder had the group. */
+        /** The directory has the marker file, which is written only while no founder has created the group. */
         MARKED,
-        /** The directory has the group. */
+        /** The directory contains the Raft group. */
         HAS
     }
 

@@ -43,7 +43,7 @@ public final class GroupAdmin implements RaftPeers, Closeable {
     private static final Logger LOG = LoggerFactory.getLogger(GroupAdmin.class);
     private static final Duration QUERY_TIMEOUT = Duration.ofSeconds(2);
     private static final Duration TRANSFER_TIMEOUT = Duration.ofSeconds(10);
-    /** Bounds the wait for a partitioned leader. A listener that needs longer keeps catching up afterwards. */
+    /** Limits the wait for an unreachable leader. A slow listener continues to catch up after this timeout. */
     private static final Duration CHANGE_TIMEOUT = Duration.ofSeconds(20);
 
     /** Timeout for a leader change or a membership change in progress to finish. */
@@ -61,7 +61,6 @@ public final class GroupAdmin implements RaftPeers, Closeable {
         return thread;
     });
 
-    /** @param local supplies the configuration in this peer's log */
     public GroupAdmin(RaftGroupId group, Supplier<RaftConfiguration> local, RaftTransport transport) {
         this.statusRpc = new PeerRpc(QUERY_TIMEOUT, transport);
         this.changeRpc = new PeerRpc(CHANGE_TIMEOUT, transport);
@@ -109,7 +108,7 @@ public final class GroupAdmin implements RaftPeers, Closeable {
                 threads);
     }
 
-    /** Joins as a listener. Returns true once that is committed, or false while a change is in progress. */
+    /** Joins as a listener. Returns true once the join is committed, or false if the leader is busy with a change. */
     boolean joinAsListener(RaftPeer own) throws IOException {
         GroupView view = fetchView();
         List<RaftPeer> listeners = new ArrayList<>(view.listeners());
@@ -117,8 +116,9 @@ public final class GroupAdmin implements RaftPeers, Closeable {
             listeners.add(own);
         }
         try {
-            // Send the request even if the leader already lists this peer, because that entry may be uncommitted and
-            // the next leader may undo it. A no-op change is rejected until the commit and succeeds right after it.
+            // Send the request even if the leader already lists this peer, because that configuration may be
+            // uncommitted and the next leader may undo it. Ratis rejects the repeated request until the configuration
+            // is committed.
             setMembers(view, view.voters(), listeners);
             return true;
         } catch (IOException e) {
@@ -132,7 +132,7 @@ public final class GroupAdmin implements RaftPeers, Closeable {
 
     /**
      * Records the new address of a sole voter that has moved, because joining peers take the address from the log. With
-     * several voters, a moved peer must be replaced instead. Returns true if there is nothing left to do.
+     * several voters, a moved peer must be replaced instead. Returns false if the caller should check again later.
      */
     boolean moveIfAlone(RaftPeer own) throws IOException {
         RaftConfiguration conf = local.get();
@@ -211,8 +211,9 @@ public final class GroupAdmin implements RaftPeers, Closeable {
     }
 
     /**
-     * Forces a leader change after voters were added. A Ratis leader treats a voter added in its own term as still
-     * catching up: it ignores that voter's higher term, and stops replicating to it if a joining listener is lost.
+     * Forces a leader change after voters were added, to work around a Ratis problem. A leader treats a voter that was
+     * added during its term as still catching up. It ignores higher terms from that voter, and stops replicating to the
+     * voter if a joining listener fails.
      */
     private void changeLeader() {
         try {
@@ -256,7 +257,9 @@ public final class GroupAdmin implements RaftPeers, Closeable {
         }
     }
 
-    /** Applies one step. Retries across leader changes for as long as the membership is the one planned for. */
+    /**
+     * Applies one step of a plan. Retries after leader changes, but fails if the membership was changed concurrently.
+     */
     private GroupView step(GroupView decidedFor, List<String> voters, List<String> listeners) {
         long deadline = System.nanoTime() + STEP_TIMEOUT.toNanos();
         GroupView view = decidedFor;
@@ -289,7 +292,7 @@ public final class GroupAdmin implements RaftPeers, Closeable {
         }
     }
 
-    /** Throws {@link FlareException} if there is no leader for longer than a leadership transfer takes. */
+    /** Waits for a leader, and throws {@link FlareException} if none appears within the transfer timeout. */
     private GroupView fetchLeaderView() {
         GroupView view = fetchView();
         if (view.leader().isEmpty()) {
@@ -330,7 +333,7 @@ public final class GroupAdmin implements RaftPeers, Closeable {
         return false;
     }
 
-    /** Transfers leadership first if the leader is being removed, because it would fail its last requests. */
+    /** Transfers leadership if the leader is about to be removed, because its removal would fail requests in flight. */
     private GroupView transferIfLeaderLeaves(GroupView view, List<String> stay) throws IOException {
         RaftPeer leader = view.requireLeader();
         if (stay.contains(leader.getId().toString())) {

@@ -42,7 +42,6 @@ record GroupView(
 
     private static final Logger LOG = LoggerFactory.getLogger(GroupView.class);
 
-    /** Queries all members in parallel. */
     static GroupView fetch(
             PeerRpc rpc,
             RaftGroupId group,
@@ -54,7 +53,7 @@ record GroupView(
         query(rpc, group, listeners, infos, executor);
         Optional<Map.Entry<RaftPeer, GroupInfoReply>> leader = leader(infos);
         if (leader.isEmpty()) {
-            // A joining process knows only its configured peers, so also ask the peers that those know.
+            // A joining process knows only its configured peers, so also query the members that those peers report.
             List<RaftPeer> others = infos.values().stream()
                     .flatMap(info -> info.getConf().stream())
                     .flatMap(conf -> peers(conf.getPeersList(), conf.getOldPeersList()).stream())
@@ -81,7 +80,6 @@ record GroupView(
                 .max(Comparator.comparingLong(entry -> leaderTerm(entry.getValue())));
     }
 
-    /** Returns the term in which the peer is leader. */
     static long leaderTerm(GroupInfoReply info) {
         return info.getRoleInfoProto().getLeaderInfo().getTerm();
     }
@@ -102,7 +100,9 @@ record GroupView(
                 response.join().ifPresent(info -> infos.put(responder(peer, info), info)));
     }
 
-    /** Uses the responder's own id, because the address may be reused and settings may omit the id's suffix. */
+    /**
+     * Uses the id from the response, because a new peer may have the address, or the configured id may lack its suffix.
+     */
     private static RaftPeer responder(RaftPeer requested, GroupInfoReply info) {
         return RaftPeer.newBuilder(requested)
                 .setId(info.getRoleInfoProto().getSelf().getId())
@@ -172,7 +172,7 @@ record GroupView(
                 .anyMatch(peer -> peer.getId().toString().equals(id));
     }
 
-    /** Returns true if the leader replicates to the peer. Ratis sometimes stops although it is still a member. */
+    /** Returns true if the leader replicates to the peer. Ratis sometimes stops replicating to a current member. */
     boolean leaderSendsTo(String id) {
         return requireLeaderInfo().getRoleInfoProto().getLeaderInfo().getFollowerInfoList().stream()
                 .anyMatch(follower -> follower.getId().getId().toStringUtf8().equals(id));
@@ -208,7 +208,10 @@ record GroupView(
                 leaderCommitted < 0 ? -1 : Math.max(0, leaderCommitted - applied));
     }
 
-    /** The commit index is at least the applied index, even if the entries have been purged from the log. */
+    /**
+     * Returns the commit index or the applied index. The commit index is reported as at least the applied index,
+     * because the committed entries may have been purged from the log.
+     */
     private static long index(LogInfoProto info, boolean committed) {
         TermIndexProto applied = info.getApplied();
         return committed && info.hasCommitted()

@@ -13,7 +13,6 @@ import org.slf4j.LoggerFactory;
 public final class LeadershipTransfer {
 
     private static final Logger LOG = LoggerFactory.getLogger(LeadershipTransfer.class);
-    /** Maximum time that shutdown waits for the transfer. */
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
     private final GroupAdmin peers;

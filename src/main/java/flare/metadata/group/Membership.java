@@ -19,9 +19,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * This process's peer id and Raft group. The settings determine them only at the first start; afterwards the
- * directory's identity does. At the first start the configured peers bootstrap a group together, or a joining process
- * finds their group and adds a random suffix to its id, so that a removed or wiped peer's id is never reused.
+ * This process's peer id and Raft group. They are derived from the settings at the first start, and read from the
+ * identity file after that. At the first start, the configured peers bootstrap a group together, or a joining process
+ * discovers their group. A joining process adds a random suffix to its id, so that an old peer's id is never reused.
  *
  * @param initialPeers the initial members; ignored once Ratis has stored a configuration
  * @param joins true if this peer still has to be added to the group as a listener

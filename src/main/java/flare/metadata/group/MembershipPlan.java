@@ -12,9 +12,11 @@ import java.util.stream.Collectors;
 /**
  * Plans a membership change from the current members, and rejects unsafe changes. Does no I/O.
  *
- * @param steps the voters after each step. Each step adds or replaces one voter, because Ratis rejects a change in
- *     which half of the voters are new (RATIS-1912), and so that a new voter is needed only after it has caught up
- * @param listeners the listeners after the last step; a promoted listener is removed in its own step
+ * <p>Each step adds or replaces only one voter, because Ratis rejects a change in which half of the voters are new
+ * (RATIS-1912). This also lets a new voter catch up before a majority depends on it.
+ *
+ * @param steps the voters after each step
+ * @param listeners the listeners after the last step
  */
 record MembershipPlan(List<List<String>> steps, List<String> listeners) {
 
@@ -26,7 +28,6 @@ record MembershipPlan(List<List<String>> steps, List<String> listeners) {
         listeners = List.copyOf(listeners);
     }
 
-    /** Returns the voters after the last step. */
     List<String> goal() {
         return steps.get(steps.size() - 1);
     }
@@ -49,8 +50,8 @@ record MembershipPlan(List<List<String>> steps, List<String> listeners) {
         List<String> voters = new ArrayList<>(ids(members, true));
         List<List<String>> steps = new ArrayList<>();
         for (int i = 0; i < added.size(); i++) {
-            // With one or two voters, add before removing: the new voter would be half of all, and may need to take
-            // over.
+            // With one or two voters, add the new voter before removing the old one. Otherwise at least half of the
+            // voters would be new. The new voter may also have to take over as leader.
             boolean exchanges = i == 0 && voters.size() > 2;
             if (exchanges) {
                 replaced.ifPresent(peer -> voters.remove(peer.id()));
@@ -144,7 +145,8 @@ record MembershipPlan(List<List<String>> steps, List<String> listeners) {
     private static void rejectEven(List<String> voters, boolean allowEven, String advice) {
         if (voters.size() % 2 == 0 && !allowEven) {
             throw conflict("The change would leave " + voters.size() + " voters, which need a majority of "
-                    + (voters.size() / 2 + 1) + " and tolerate no more failures than " + (voters.size() - 1) + ". "
+                    + (voters.size() / 2 + 1) + " and tolerate no more failures than a group of " + (voters.size() - 1)
+                    + ". "
                     + advice + ", or pass --even if this is temporary");
         }
     }

@@ -23,7 +23,6 @@ public final class MembershipWatch implements Closeable {
     public record Own(
             RaftPeer peer, boolean routable, BooleanSupplier isMember, BooleanSupplier hasLeader, LongSupplier term) {}
 
-    /** Callbacks for changes in the local peer's membership. */
     public interface Events {
         /** Records that the peer must join again, in case the process stops before it has done so. */
         void joining() throws IOException;
@@ -39,7 +38,7 @@ public final class MembershipWatch implements Closeable {
     private static final Logger LOG = LoggerFactory.getLogger(MembershipWatch.class);
     private static final Duration PERIOD = Duration.ofMillis(500);
     private static final int SILENT_PERIODS = 10;
-    /** Time to wait for a leader that can tell whether the stopped peer was removed. */
+    /** Time to wait for a leader, in order to ask it whether the stopped local peer was removed. */
     private static final Duration REMOVAL_CHECK_TIMEOUT = Duration.ofSeconds(5);
 
     private final Own own;
@@ -83,7 +82,7 @@ public final class MembershipWatch implements Closeable {
     }
 
     private void join() throws IOException {
-        // Ask the leader: the local configuration always lists this peer, or Ratis would not start a listener.
+        // Ask the leader, because the local configuration always lists this peer (Ratis requires that to start).
         if (group.joinAsListener(own.peer)) {
             joining = false;
             LOG.info(
@@ -104,7 +103,8 @@ public final class MembershipWatch implements Closeable {
                 events.removed();
             }
         } else if (view.get().listenerIds().contains(id) && !view.get().leaderSendsTo(id)) {
-            // Ratis drops all listeners added in a term if one of them is lost. A listener can safely leave and rejoin.
+            // If one listener fails, Ratis stops replicating to all listeners that were added in the same term. Leaving
+            // and rejoining fixes this, and is safe because a listener does not vote.
             LOG.warn("The Raft leader has stopped replicating to listener {}. Leaving and rejoining the group.", id);
             events.joining();
             joining = true;
@@ -130,7 +130,7 @@ public final class MembershipWatch implements Closeable {
         });
     }
 
-    /** Asks the leader, because a removed voter stops at its next pre-vote and may not have seen its removal. */
+    /** Asks the leader whether this peer was removed. A removed voter may stop before it receives that log entry. */
     private boolean wasRemoved() throws IOException {
         long deadline = System.nanoTime() + REMOVAL_CHECK_TIMEOUT.toNanos();
         while (true) {
@@ -145,7 +145,7 @@ public final class MembershipWatch implements Closeable {
         }
     }
 
-    /** Ignores leaders of earlier terms, because a partitioned leader may know less than this peer. */
+    /** Fetches the leader's view. Ignores a leader from an earlier term, because its view may be out of date. */
     private Optional<GroupView> leadersView() {
         return Optional.of(group.fetchView())
                 .filter(view -> view.leader().isPresent()

@@ -13,8 +13,8 @@ import org.apache.ratis.thirdparty.io.grpc.ServerInterceptor;
 import org.apache.ratis.thirdparty.io.grpc.Status;
 
 /**
- * Rejects Raft requests that are addressed to a different peer id, which Ratis does not check. Otherwise a peer that
- * returns under a new id at its old address would be counted as the voter that it used to be.
+ * Rejects Raft requests that are addressed to a different peer id, because Ratis does not check the id. Otherwise a new
+ * peer that reuses the address of an old voter would be counted as that voter.
  */
 final class PeerIdInterceptor implements ServerInterceptor {
 

@@ -37,7 +37,6 @@ public final class PeerRpc implements Closeable {
         rpc.addRaftPeers(List.of(peer));
     }
 
-    /** Returns the groups that the peer is a member of. */
     List<RaftGroupId> groups(RaftPeer peer) throws IOException {
         RaftClientReply reply =
                 send(peer, new GroupListRequest(id, peer.getId(), RaftGroupId.randomId(), calls.getAndIncrement()));

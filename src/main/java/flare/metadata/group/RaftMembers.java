@@ -10,12 +10,12 @@ import java.util.UUID;
 import java.util.stream.Collectors;
 
 /**
- * The configured Raft peers and this process's place among them. The group id is derived from the ids of the initial
- * peers, so only processes with the same list form a group. It does not change with later membership changes.
+ * The configured Raft peers, including this process. The group id is derived from the ids of the initial peers, so only
+ * processes with the same list form a group. Later membership changes do not affect the group id.
  *
  * @param own this process's entry, including the port to listen on
  * @param all the peers that bootstrap the group
- * @param joins true if this process is not one of them
+ * @param joins true if this process joins an existing group instead of bootstrapping it
  */
 public record RaftMembers(Member own, List<Member> all, boolean joins) {
 
@@ -46,7 +46,6 @@ public record RaftMembers(Member own, List<Member> all, boolean joins) {
             return port != 0 && !ANY.contains(host);
         }
 
-        /** Returns the same address with a different id. */
         Member withId(String other) {
             return new Member(other, host, port);
         }

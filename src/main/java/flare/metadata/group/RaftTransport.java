@@ -36,14 +36,12 @@ public final class RaftTransport {
         return tls.isPresent();
     }
 
-    /** Returns the parameters for a Ratis client. */
     public Parameters parameters() {
         Parameters parameters = new Parameters();
         tls.ifPresent(config -> GrpcConfigKeys.TLS.setConf(parameters, config));
         return parameters;
     }
 
-    /** Returns the parameters for a peer's Ratis server. */
     public Parameters parameters(RaftPeerId own) {
         Parameters parameters = parameters();
         GrpcConfigKeys.Server.setServicesCustomizer(

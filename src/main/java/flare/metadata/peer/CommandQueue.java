@@ -20,7 +20,6 @@ import java.util.stream.Stream;
  */
 final class CommandQueue {
 
-    /** A command with its operation id. */
     record Pending(EncodedEnvelope written, Submit submit) {
 
         Envelope envelope() {
@@ -28,8 +27,9 @@ final class CommandQueue {
         }
 
         /**
-         * Returns the command to propose on a retry. A timed-out command is replaced by a no-op with the same id, which
-         * returns the original's outcome if it was applied and otherwise prevents it from being applied later.
+         * Returns the command to propose on a retry. A timed-out command is replaced by a no-op with the same operation
+         * id. If the original was applied, the no-op returns its outcome. Otherwise the no-op keeps it from being
+         * applied later.
          */
         private Pending current(long nowNanos) {
             return envelope().session() == 0 || !submit.isTimedOut(nowNanos)
@@ -122,7 +122,7 @@ final class CommandQueue {
         return CommandSpecs.of(submit.command()).is(trait);
     }
 
-    /** Batches are numbered in sequence order, so the session's first pending command has its lowest sequence. */
+    /** Returns the session's lowest sequence number without an outcome. Batches are stored in sequence order. */
     private long lowestUnanswered(long session) {
         return inFlight.values().stream()
                 .flatMap(batch -> batch.commands.stream())

@@ -24,7 +24,7 @@ final class Exports implements Closeable {
         this.nanoTime = nanoTime;
     }
 
-    /** Throws SLOW_DOWN if another export is being read or is about to be. */
+    /** Starts an export. Throws SLOW_DOWN if another export is open and has not been abandoned. */
     synchronized BackupSource begin(Supplier<BackupSource> exporter) {
         BackupSource before = current;
         if (before != null && !before.closed() && !isAbandoned(before)) {

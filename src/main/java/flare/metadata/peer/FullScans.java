@@ -32,7 +32,6 @@ final class FullScans {
         this.directory = directory;
     }
 
-    /** Checks the rows for consistency. */
     FsckReport fsck() throws IOException {
         return walk(rows -> new Fsck(rows, Fsck.BLOBS_PER_PASS).run());
     }

@@ -18,8 +18,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * This process's session, as used by uploads and reads. {@link SessionKeeper} opens, renews and closes it.
  *
- * <p>Allocating a blob id, pinning a read and computing the marks all happen under one lock. The write mark and the
- * read mark therefore never pass an upload or a read in flight (I7, I13).
+ * <p>Allocating a blob id, pinning a read and computing the write mark and read mark all happen under one lock. The
+ * marks therefore never advance past an upload or a read that is still in flight (I7, I13).
  */
 final class LiveSession implements Session {
 
@@ -83,7 +83,7 @@ final class LiveSession implements Session {
     public void abandon(BlobId blob, List<ChunkRecord> chunks) {
         synchronized (lock) {
             Registration current = registration;
-            // An ended session can commit nothing more, and the orphan sweep finds its copies.
+            // Ignore blobs of an ended session. They cannot be committed, and the orphan sweep finds their copies.
             if (current != null && current.id == blob.session() && current.inFlight.contains(blob.counter())) {
                 current.abandoned.put(blob.counter(), report(blob, chunks));
             }
@@ -100,7 +100,7 @@ final class LiveSession implements Session {
         }
     }
 
-    /** Chunks beyond the limit are left to the orphan sweep. */
+    /** Lists up to {@link #MAX_REPORTED_CHUNKS} chunks of the blob. The orphan sweep finds the rest. */
     private static NewContent.Blob report(BlobId blob, List<ChunkRecord> chunks) {
         List<ChunkRecord> named = chunks.subList(0, Math.min(chunks.size(), MAX_REPORTED_CHUNKS));
         return new NewContent.Blob(blob, Math.max(1, copies(named)), named);
@@ -116,7 +116,6 @@ final class LiveSession implements Session {
         }
     }
 
-    /** Returns the live session's id, or 0 if there is none. */
     long idOrZero() {
         synchronized (lock) {
             return registration == null ? 0 : registration.id;

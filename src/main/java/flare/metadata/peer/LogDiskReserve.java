@@ -16,7 +16,6 @@ import org.slf4j.LoggerFactory;
  */
 final class LogDiskReserve {
 
-    /** Measures the fraction of the disk that is free. */
     interface Gauge {
         double freeShare() throws IOException;
     }
@@ -49,7 +48,9 @@ final class LogDiskReserve {
         return shortage.map(message -> new FlareException(Fault.INSUFFICIENT_STORAGE, message).shownToClients());
     }
 
-    /** A failed measurement rejects nothing, because the log itself detects a disk that cannot be written. */
+    /**
+     * Measures the free space. If that fails, the previous result is kept, because the log detects write errors itself.
+     */
     private void measure() {
         double free;
         try {

@@ -79,7 +79,7 @@ final class MetadataActor extends AbstractBehavior<MetadataActor.Message> {
     private static final Logger LOG = LoggerFactory.getLogger(MetadataActor.class);
     private static final Duration INITIAL_BACKOFF = Duration.ofMillis(20);
     private static final Duration MAX_BACKOFF = Duration.ofMillis(500);
-    /** Target time to apply one entry, because reads wait while an entry is being applied. */
+    /** The target time to apply one entry. It is short because reads wait while an entry is being applied. */
     private static final long ENTRY_WORK_NANOS = Duration.ofMillis(250).toNanos();
 
     private static final int MIN_BATCH_COMMANDS = 8;
@@ -235,7 +235,7 @@ final class MetadataActor extends AbstractBehavior<MetadataActor.Message> {
         getContext().getExecutionContext().execute(() -> result.completeExceptionally(error));
     }
 
-    /** SLOW_DOWN from the state machine describes a limit that the client has reached, so clients may see it. */
+    /** Converts a rejection to an exception. A SLOW_DOWN message describes a client's limit, so clients may see it. */
     private static FlareException rejection(Outcome.Rejected rejected) {
         FlareException rejection = new FlareException(rejected.fault(), rejected.message());
         return rejected.fault() == Fault.SLOW_DOWN ? rejection.shownToClients() : rejection;

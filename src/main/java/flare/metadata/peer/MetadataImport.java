@@ -41,15 +41,16 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Restores a backup into the unused directory of a new sole voter. The peer forms a new Raft group, so any old peer
- * that reappears is ignored. The new log starts at an index derived from the clock, above any index that was ever used.
- * Ids of versions, uploads and sessions issued after the backup, or after an earlier restore of it, are therefore never
- * reused.
+ * that reappears is ignored.
  *
- * <p>The work is done in {@code import/}. No peer starts on the directory while that exists.
+ * <p>The ids of versions, uploads and sessions are derived from the log index. To avoid reusing an id that was issued
+ * after the backup, the new log starts at an index that is computed from the clock and exceeds any earlier index.
+ *
+ * <p>The work is done in {@code import/}. A peer cannot start while that subdirectory exists.
  */
 public final class MetadataImport {
 
-    /** Higher than any sustained rate of log entries. Version ids can hold the resulting indexes until 2109. */
+    /** Converts the clock to a log index. No log sustains this rate, and the indexes fit in version ids until 2109. */
     private static final long ENTRIES_PER_MILLI = 32;
 
     private static final long LOST_TERMS = 1L << 20;
@@ -189,9 +190,11 @@ public final class MetadataImport {
         };
     }
 
-    /** Returns the new log index. Throws {@link IOException} if the clock yields one that may have been used. */
+    /**
+     * Computes the new log index from the clock. Throws {@link IOException} if that index may already have been used.
+     */
     static long nextLogIndex(BackupHeader header, Instant now) throws IOException {
-        // The index is ahead of the backup's time if an earlier restore ran with a clock that was ahead.
+        // The backup's index can imply a later time than its timestamp, if an earlier restore ran with a fast clock.
         Instant ofLog = Instant.ofEpochMilli(header.index() / ENTRIES_PER_MILLI + 1);
         Instant latest = ofLog.isAfter(header.taken()) ? ofLog : header.taken();
         if (now.isBefore(latest)) {

@@ -86,7 +86,7 @@ public final class RaftMetadata implements Metadata, AutoCloseable {
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(5);
     private static final AtomicInteger INSTANCES = new AtomicInteger();
 
-    /** Queries that read only a few rows, so that running them on the caller's thread is cheaper than switching. */
+    /** Queries that read only a few rows. They run on the caller's thread, because a thread switch would cost more. */
     private static final Set<Class<?>> LOOKUPS = Set.of(
             Query.GetCluster.class,
             Query.FindBucket.class,
@@ -140,7 +140,7 @@ public final class RaftMetadata implements Metadata, AutoCloseable {
                 Props.empty());
     }
 
-    /** Returns the host name at which other processes reach this one, from {@code flare.raft.peers} if listed. */
+    /** Returns the host name at which other processes reach this process. */
     public String host() {
         return node.host();
     }
@@ -191,7 +191,6 @@ public final class RaftMetadata implements Metadata, AutoCloseable {
         }
     }
 
-    /** Returns the address on which the Raft port listens. */
     public InetSocketAddress address() {
         return node.address();
     }
@@ -216,7 +215,7 @@ public final class RaftMetadata implements Metadata, AutoCloseable {
         return typed(mustBeDurable ? acknowledged(result) : result);
     }
 
-    /** Withholds the result of a command that was in flight when the files were lost. Failures pass through unwrapped. */
+    /** Fails a committed command if metadata files were lost while it was in flight. Other failures pass unchanged. */
     private CompletableFuture<Object> acknowledged(CompletableFuture<Object> committed) {
         CompletableFuture<Object> acknowledged = new CompletableFuture<>();
         var unused = committed.whenComplete((value, failure) -> {
@@ -237,7 +236,7 @@ public final class RaftMetadata implements Metadata, AutoCloseable {
         }
     }
 
-    /** S3 clients see this error, so it names no path. */
+    /** Creates the read-only error. It contains no file path, because S3 clients see it. */
     private static FlareException readOnly() {
         return Unavailable.because("The server is read-only because its metadata directory was deleted, moved or"
                         + " replaced. An administrator can run 'flare status' for the remedy.")
@@ -249,7 +248,9 @@ public final class RaftMetadata implements Metadata, AutoCloseable {
         return node.lostFiles();
     }
 
-    /** Restricts the command to the cluster's feature level, because an older peer would stop at a newer entry. */
+    /**
+     * Returns a form of the command that the cluster's feature level allows. An older peer would stop on a newer one.
+     */
     private <R> Command<R> allowed(Command<R> command) {
         CommandSpec<R, ?> spec = CommandSpecs.of(command);
         if (spec.level(command) > featureLevel) {
@@ -263,7 +264,7 @@ public final class RaftMetadata implements Metadata, AutoCloseable {
     @Override
     public Optional<String> shortage() {
         if (lostFiles().isPresent()) {
-            // There may be no directory to measure.
+            // The directory may be gone, so its free space cannot be measured.
             return Optional.empty();
         }
         return diskReserve.rejection().map(rejection -> String.valueOf(rejection.getMessage()));
@@ -370,7 +371,6 @@ public final class RaftMetadata implements Metadata, AutoCloseable {
         }
     }
 
-    /** Registers the metrics for the metadata disk and snapshots. */
     public void measure(MeterRegistry metrics) {
         Gauge.builder(
                         "flare.metadata.disk.short",
@@ -436,7 +436,7 @@ public final class RaftMetadata implements Metadata, AutoCloseable {
         }
     }
 
-    /** An unreadable row means that the local state is damaged, so the peer stops even if it is the leader. */
+    /** Runs a query on the local state. An unreadable row means that the state is damaged, so the peer is stopped. */
     private <R> R query(Query<R> query) {
         try {
             return node.live().read(state -> state.query(query));

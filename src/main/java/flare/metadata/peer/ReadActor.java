@@ -18,17 +18,19 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.Receive;
 
 /**
- * Confirms linearizable reads in batches. One confirmation covers all reads that were waiting when it was requested,
- * and later reads wait for the next. A read that is not confirmed within the timeout fails (I11).
+ * Confirms linearizable reads in batches. One confirmation covers all reads that were waiting when it was requested.
+ * Later reads wait for the next confirmation. A read that is not confirmed within the timeout fails (I11).
  */
 final class ReadActor extends AbstractBehavior<ReadActor.Message> {
 
     sealed interface Message {}
 
-    /** {@code confirmed} completes, outside the actor, when the local state may be read, or fails as UNAVAILABLE. */
+    /**
+     * Asks for confirmation that the local state is safe to read. The future completes when it is, or fails with
+     * UNAVAILABLE. It is completed outside the actor.
+     */
     record Confirm(CompletableFuture<Void> confirmed) implements Message {}
 
-    /** Fails all waiting reads and stops the actor. */
     record Stop() implements Message {}
 
     private record Confirmed() implements Message {}

@@ -24,8 +24,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps this process's session alive. Opens a session, renews it with the current marks, and opens a new one if it has
- * expired. At most one of these commands is in flight.
+ * Keeps this process's session alive. Opens a session, renews it with the current write mark and read mark, and opens a
+ * new session if it has expired. At most one of these commands is in flight.
  */
 final class SessionKeeper extends AbstractBehavior<SessionKeeper.Message> {
 
@@ -149,7 +149,6 @@ final class SessionKeeper extends AbstractBehavior<SessionKeeper.Message> {
         return Behaviors.stopped();
     }
 
-    /** Starts the next operation, unless one is in flight. */
     private Behavior<Message> step() {
         if (busy) {
             return this;

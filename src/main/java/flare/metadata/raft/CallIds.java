@@ -10,7 +10,7 @@ import java.util.function.LongSupplier;
  */
 final class CallIds {
 
-    /** Offset that distinguishes these ids from those of version 0.1.0, which counts from 0. */
+    /** Offset that distinguishes these ids from those of release 0.1.0, whose call ids start at 0. */
     static final long FIRST = 1L << 52;
 
     private final LongSupplier nanoTime;

@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Detects whether a follower is catching up with this leader. A snapshot taken during that time would purge log entries
- * that the follower still needs, forcing it to start over, repeatedly under load.
+ * that the follower still needs. The follower would have to start over, and under load it might never finish.
  */
 final class CatchUp {
 
@@ -16,7 +16,6 @@ final class CatchUp {
 
     private CatchUp() {}
 
-    /** @param snapshotIndex the log index of the last snapshot */
     static boolean isInProgress(DivisionInfo own, long snapshotIndex) {
         if (!own.isLeader()) {
             return false;

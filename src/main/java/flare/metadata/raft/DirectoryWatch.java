@@ -18,9 +18,9 @@ import org.slf4j.LoggerFactory;
 /**
  * Stops a peer from acknowledging writes when its directory was deleted, moved or replaced.
  *
- * <p>A peer with other voters ends its process, because its votes and acknowledgements would count towards a majority. A lone voter
- * may hold the last copy of the metadata in its open files. It stays up read-only, so that the operator can put the directory back
- * or copy the objects out, and it accepts writes again when its files are back.
+ * <p>If there are other voters, the process exits, so that a majority never relies on this peer's lost files. A sole
+ * voter may hold the last copy of the metadata in its open files. It keeps running read-only, so that the operator can
+ * put the directory back or copy the objects out. It accepts writes again when its files are back.
  */
 final class DirectoryWatch implements Closeable {
 
@@ -77,7 +77,7 @@ final class DirectoryWatch implements Closeable {
                 timer.scheduleWithFixedDelay(this::check, PERIOD.toMillis(), PERIOD.toMillis(), TimeUnit.MILLISECONDS);
     }
 
-    /** Returns the loss with its remedy, or empty while all files are in place. */
+    /** Returns a description of the lost files and the remedy, or empty if all files are in place. */
     Optional<String> problem() {
         return Optional.ofNullable(loss.get()).map(Loss::message);
     }
@@ -88,8 +88,9 @@ final class DirectoryWatch implements Closeable {
     }
 
     /**
-     * Returns true if a snapshot may be written. After a loss, only a stopping peer whose directories are in place takes one: it
-     * saves what a lost segment held. A running peer would stop if the snapshot found damage, and it may hold the last copy.
+     * Returns true if a snapshot may be written. After files were lost, this is allowed only during shutdown, and only
+     * if the directories still exist. That snapshot preserves the entries of a lost log segment. It is not taken
+     * earlier, because a snapshot that finds damage stops the process, which may hold the last copy of the metadata.
      */
     boolean allowsSnapshot(BooleanSupplier stopping) throws IOException {
         checkLogDirectory();
@@ -103,7 +104,7 @@ final class DirectoryWatch implements Closeable {
         try {
             Loss before = loss.get();
             Optional<Loss> found = findLoss();
-            // A loss that checkLogDirectory found in the meantime is newer than this result.
+            // Discard this result if checkLogDirectory has found a loss in the meantime.
             if (loss.compareAndSet(before, found.orElse(null))) {
                 react(found);
             }
@@ -128,7 +129,7 @@ final class DirectoryWatch implements Closeable {
                 : files.stateLoss().map(state -> new Loss(state, true));
     }
 
-    /** Ratis renames, truncates and purges segments concurrently, so only a gap in two consecutive checks is a loss. */
+    /** Reports a log gap only if two consecutive checks find it, because Ratis may be renaming or purging segments. */
     private Optional<String> segmentLoss() throws IOException {
         boolean installing = stateMachine.isInstallingSnapshot();
         Optional<String> missing = files.segmentLoss(division.flushed(), stateMachine::snapshotIndex)

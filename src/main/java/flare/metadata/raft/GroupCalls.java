@@ -45,7 +45,6 @@ final class GroupCalls {
         this.conf = conf;
     }
 
-    /** Asks the leader to append an entry. */
     CompletableFuture<RaftClientReply> append(ByteString entry, RaftPeerId leader) {
         return send(request(leader, Message.valueOf(entry), RaftClientRequest.writeRequestType()), leader);
     }

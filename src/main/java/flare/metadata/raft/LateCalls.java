@@ -8,16 +8,16 @@ import java.util.function.LongSupplier;
 import org.apache.ratis.protocol.ClientId;
 
 /**
- * Detects calls that arrive after their caller has timed out. A healed network partition delivers delayed packets, and
- * a write that was abandoned long ago would then overwrite newer ones. Thread-safe.
+ * Detects calls that arrive after their caller has timed out. When a network partition heals, delayed packets may be
+ * delivered, and a write that was abandoned long ago could then overwrite newer writes. Thread-safe.
  */
 final class LateCalls {
 
     /** Maximum number of tracked callers. A process gets a new id at every start. */
     private static final int MAX_CALLERS = 256;
-    /** Clocks drift apart by less than 1/DRIFT, even while both are being slewed (chrony slews by up to 1/12). */
+    /** The rates of two clocks are assumed to differ by less than 1/DRIFT. (chrony adjusts a rate by up to 1/12.) */
     private static final long DRIFT = 5;
-    /** If all of a caller's calls look late for this long, its clock is assumed to have stopped (as in a suspend). */
+    /** If all calls from a caller look late for this long, its clock probably paused, so its offset is reset. */
     static final Duration RESYNC_AFTER = Duration.ofSeconds(10);
 
     private final long limitMicros;
@@ -31,14 +31,13 @@ final class LateCalls {
         }
     };
 
-    /** @param timeout the callers' timeout */
     LateCalls(Duration timeout, LongSupplier nanoTime) {
         // Reduce the limit by the drift allowance, so that no call older than the timeout is accepted.
         this.limitMicros = micros(timeout.toNanos()) * DRIFT / (DRIFT + 1);
         this.nanoTime = nanoTime;
     }
 
-    /** Never true for a caller's first call, or for older versions whose call ids are not {@link CallIds}. */
+    /** Always returns false for a caller's first call, and for older releases that do not use {@link CallIds}. */
     synchronized boolean isLate(ClientId caller, long callId) {
         if (callId < CallIds.FIRST) {
             return false;
@@ -66,7 +65,7 @@ final class LateCalls {
         }
 
         boolean isLate(long offset, long now) {
-            // Cap the drift, because delayed calls arrive first after a partition and must not look recent.
+            // Cap the drift allowance. Otherwise, delayed calls after a long partition would look recent.
             long drift = Math.min(now - driftedUntil, limitMicros) / DRIFT;
             driftedUntil = now;
             maxOffset = Math.max(offset, maxOffset - drift);

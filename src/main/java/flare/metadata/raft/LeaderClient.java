@@ -21,7 +21,7 @@ import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 
 /**
- * Sends each request to another peer exactly once. Bypasses the Ratis client, whose retries and ordering would
+ * Sends requests to other peers without retrying them. Bypasses the Ratis client, whose retries and ordering would
  * interfere with those of the metadata actor.
  */
 final class LeaderClient implements Closeable {
@@ -38,7 +38,7 @@ final class LeaderClient implements Closeable {
         rpc = new GrpcFactory(transport.parameters()).newRaftClientRpc(id, properties);
     }
 
-    /** Sends a request to the peer. Fails after the request timeout, although it may still take effect. */
+    /** Sends a request to the peer. The future fails after the timeout, but the request may still take effect. */
     CompletableFuture<RaftClientReply> send(RaftClientRequest request, RaftPeer peer) {
         rpc.addRaftPeers(List.of(peer));
         Map<Long, CompletableFuture<RaftClientReply>> toPeer =

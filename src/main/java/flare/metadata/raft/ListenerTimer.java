@@ -7,8 +7,8 @@ import java.util.List;
 
 /**
  * Works around a deadlock in Ratis 3.3.0 by stopping a listener's unused election timer. When a listener is promoted to
- * voter, Ratis waits for the timer thread to end while holding the server lock, which a timer that has just woken up
- * also needs. The promoted voter gets a new timer.
+ * voter, Ratis holds the server lock and waits for the timer thread to end. If the timer has just woken up, it waits
+ * for the same lock. Stopping the timer is safe, because the promoted voter gets a new one.
  */
 final class ListenerTimer {
 
@@ -45,7 +45,6 @@ final class ListenerTimer {
         }
     }
 
-    /** Returns the running timer threads. */
     static List<Thread> of(ThreadGroup threads) {
         return threads(threads).stream()
                 .filter(thread -> thread.getName().endsWith(NAME_SUFFIX))

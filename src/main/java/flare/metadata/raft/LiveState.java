@@ -21,10 +21,10 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Holds the currently open state. When an installed snapshot replaces it, the old state is closed and deleted after its
- * last reader finishes. It is stored outside the Ratis directory, which a snapshot installation replaces.
+ * last reader finishes. The state is stored outside the Ratis directory, which a snapshot installation replaces.
  *
- * <p>Each generation has its own numbered directory, and the highest number is current. A directory gets its number
- * only when it is complete and synced.
+ * <p>Each replacement creates a new numbered directory (a generation), and the highest number is current. A directory
+ * gets its number only when it is complete and synced.
  */
 public final class LiveState implements AutoCloseable {
 
@@ -47,7 +47,7 @@ public final class LiveState implements AutoCloseable {
         this.opener = opener;
     }
 
-    /** Opens the state on disk, or restores the snapshot if it is newer, because older entries may be purged. */
+    /** Opens the state on disk. Restores the snapshot instead if it is newer, because the log may have been purged. */
     void open(Snapshots.@Nullable Snapshot snapshot) throws IOException {
         long generation = highest();
         removeAllBut(generation);
@@ -67,7 +67,6 @@ public final class LiveState implements AutoCloseable {
         }
     }
 
-    /** Replaces the state with an installed snapshot. */
     void replaceBy(Snapshots.Snapshot snapshot) throws IOException {
         Handle old = current;
         current = restore(snapshot, highest() + 1);
@@ -76,7 +75,7 @@ public final class LiveState implements AutoCloseable {
         }
     }
 
-    /** Only for the apply thread, which needs no reference count because it also replaces the state. */
+    /** Returns the state without taking a reference. Only the apply thread, which replaces the state, may call this. */
     ReplicatedState state() {
         Handle handle = current;
         if (handle == null) {
@@ -85,7 +84,6 @@ public final class LiveState implements AutoCloseable {
         return handle.state;
     }
 
-    /** Applies an entry and measures the time per command. */
     List<Outcome> apply(Position position, LogTime time, List<Envelope> commands) throws IOException {
         long began = System.nanoTime();
         List<Outcome> outcomes = state().apply(position, time, commands);

@@ -55,7 +55,7 @@ final class LocalDivision implements LogDiskWatch.Log {
         return conf.getPreviousPeers().isEmpty() && conf.getCurrentPeers().size() == 1 && conf.getPeer(own()) != null;
     }
 
-    /** Returns true if the leader was heard from recently. A removed listener still reports its old leader. */
+    /** Returns true if the leader was heard from recently. The leader id is not enough: a removed listener keeps it. */
     boolean hasActiveLeader() {
         DivisionInfo info = info();
         return info.isLeader()

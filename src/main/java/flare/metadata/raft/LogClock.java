@@ -30,7 +30,6 @@ final class LogClock {
 
     private static final Logger LOG = LoggerFactory.getLogger(LogClock.class);
 
-    /** Clock adjustments up to this size are considered normal. */
     private static final long TOLERANCE_MILLIS = Command.ResetTime.TOLERANCE.toMillis();
 
     private static final long WARN_JUMP_MILLIS = Duration.ofHours(1).toMillis();
@@ -100,9 +99,9 @@ final class LogClock {
                 .sorted()
                 .toArray();
         if (2 * known.length <= members.size()) {
-            // Apply ignores an earlier timestamp, so the log's time does not move backwards.
-            // A log time that is ahead of the clock must not be used here: it would end locks early,
-            // and undo a reset that has not been applied yet.
+            // Too few clocks are known, so don't advance the log time (the state machine ignores earlier timestamps).
+            // Never return a log time that is ahead of the local clock, because that would end locks early and undo a
+            // pending ResetTime command.
             return logMillis == 0 ? clock.millis() : Math.min(logMillis, clock.millis());
         }
         return now + known[(known.length - 1) / 2];

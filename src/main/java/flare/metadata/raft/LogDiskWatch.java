@@ -25,10 +25,8 @@ final class LogDiskWatch implements Closeable {
 
         boolean leads();
 
-        /** Returns the index of the last appended entry. */
         long appended();
 
-        /** Returns the index of the last entry that is synced to disk. */
         long flushed();
     }
 

@@ -66,13 +66,12 @@ final class MetadataStateMachine extends BaseStateMachine {
         /** Called when enough entries have been applied since the last snapshot to slow down the next start. */
         void snapshotDue();
 
-        /** Returns false if a loss of files forbids a snapshot: nothing may be created at the path of a deleted directory. */
+        /** Returns false if files were lost, because a snapshot must not recreate a deleted directory. */
         boolean allowsSnapshot() throws IOException;
 
         /** Returns true if a follower still needs log entries that a snapshot would purge. */
         boolean isFollowerCatchingUp();
 
-        /** Called when the leader changes. */
         void leaderChanged(RaftPeerId leader);
 
         /** Returns the {@link ProposerId} of each current voter. */
@@ -147,7 +146,6 @@ final class MetadataStateMachine extends BaseStateMachine {
         return getLifeCycleState() != LifeCycle.State.RUNNING;
     }
 
-    /** Returns the number of failed snapshots since the last successful one. */
     int snapshotFailures() {
         return pace.consecutiveFailures();
     }
@@ -185,7 +183,7 @@ final class MetadataStateMachine extends BaseStateMachine {
         } catch (DamagedStateException e) {
             throw fail(e);
         } catch (UncheckedIOException e) {
-            // Ratis would stop the peer on an unchecked exception.
+            // Convert to a checked exception, because Ratis stops the peer on an unchecked one.
             throw snapshotFailed(position, new IOException(e.getMessage(), e));
         } catch (IOException e) {
             throw snapshotFailed(position, e);
@@ -204,7 +202,7 @@ final class MetadataStateMachine extends BaseStateMachine {
         return failure;
     }
 
-    /** Called before Ratis replaces the snapshot with a received one. If this throws, the leader sends it again. */
+    /** Called before Ratis installs a received snapshot. If this throws, the leader sends the snapshot again. */
     @Override
     public void pause() {
         try {

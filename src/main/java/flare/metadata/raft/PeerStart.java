@@ -20,7 +20,6 @@ import org.apache.ratis.conf.RaftProperties;
 /** Starts the local Raft peer from its settings and directory. */
 public final class PeerStart {
 
-    /** Timeout for finding the group when joining. */
     private static final Duration JOIN_TIMEOUT = Duration.ofSeconds(60);
 
     private final RaftSettings settings;

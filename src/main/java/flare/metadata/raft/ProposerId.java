@@ -16,7 +16,6 @@ final class ProposerId {
 
     private ProposerId() {}
 
-    /** Returns a new, unique client id for the peer. */
     static ClientId newClientId(RaftPeerId peer) {
         return ClientId.valueOf(new UUID(of(peer), UUID.randomUUID().getLeastSignificantBits()));
     }
@@ -30,7 +29,7 @@ final class ProposerId {
         return UUID.nameUUIDFromBytes(name).getMostSignificantBits();
     }
 
-    /** Caches the voters' ids per configuration, because every proposal needs them and each is a hash. */
+    /** Caches the voters' proposer ids, because every proposal needs them and computing each one requires a hash. */
     static final class Voters {
 
         private volatile @Nullable Named last;

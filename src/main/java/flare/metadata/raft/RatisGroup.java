@@ -44,7 +44,7 @@ final class RatisGroup implements ReadIndex.Group {
         long term = info.getCurrentTerm();
         RaftConfiguration conf = division.get().getRaftConf();
         boolean settled = conf.getPreviousPeers().isEmpty() && conf.getPeer(own) != null;
-        // Read the term again, because this peer may have become leader in a later term.
+        // Read the term again, in case this peer was elected in a later term during the checks.
         if (!settled || !info.isLeader() || !info.isLeaderReady() || info.getCurrentTerm() != term) {
             return Optional.empty();
         }

@@ -105,7 +105,7 @@ public final class RatisNode implements CommandLog, AutoCloseable {
                 .setGroup(RaftGroup.valueOf(groupId, membership.initialPeers()))
                 .setProperties(properties)
                 .setParameters(replicated.transport().parameters(own))
-                // Format only a new directory. The builder's default would always format.
+                // RECOVER formats the directory only if it is new. The default option would always format it.
                 .setOption(RaftStorage.StartupOption.RECOVER)
                 .setStateMachine(stateMachine)
                 .build();
@@ -151,7 +151,7 @@ public final class RatisNode implements CommandLog, AutoCloseable {
                 .build());
         watch.start();
         diskWatch.start();
-        // A lone voter can only vote for itself. The doctor warns when it gets other voters.
+        // A lost vote is harmless for a sole voter. 'flare doctor' warns if more voters are added later.
         if (!division.isSoleVoter()) {
             directory.voteWarning().ifPresent(LOG::warn);
         }
@@ -191,7 +191,6 @@ public final class RatisNode implements CommandLog, AutoCloseable {
         return membership.own().host();
     }
 
-    /** Returns the address on which the Raft port listens. */
     public InetSocketAddress address() {
         return server.getServerRpc().getInetSocketAddress();
     }
@@ -268,7 +267,8 @@ public final class RatisNode implements CommandLog, AutoCloseable {
 
     @Override
     public boolean confirmed() {
-        // Only a sole voter can commit. Check the applied index, because a listener may already expose newer data.
+        // A sole voter needs no confirmation from others, but it must have applied all committed entries, because a
+        // listener may already have served them.
         return !failure.happened()
                 && division.isSoleVoter()
                 && division.info().isLeaderReady()
@@ -276,8 +276,8 @@ public final class RatisNode implements CommandLog, AutoCloseable {
     }
 
     /**
-     * Uses the read index if possible. During a membership change or with older peers it commits an empty entry
-     * instead: once an entry proposed after the call is applied here, so is everything committed before the call.
+     * Uses the read index protocol if possible. During a membership change or with older peers, commits an empty entry
+     * instead. Once that entry is applied locally, all entries committed before the call are applied too.
      */
     @Override
     public CompletionStage<Void> confirm() {
@@ -346,7 +346,7 @@ public final class RatisNode implements CommandLog, AutoCloseable {
 
         @Override
         public boolean allowsSnapshot() throws IOException {
-            // Ratis also stops by itself, when it cannot rename a deleted segment.
+            // Ratis may also be stopping on its own, which happens when it cannot rename a deleted segment.
             return directoryWatch.isEmpty()
                     || directoryWatch
                             .get()

@@ -16,19 +16,18 @@ import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 
 /**
  * Raft's read index protocol (D. Ongaro, Consensus, 2014, section 6.4), which finds the log index that a read must see
- * without appending an entry. The leader notes its commit index, and then a majority of voters confirm that they know
- * no later term. A later leader needs a vote from one of them, so it cannot have committed anything before the read
- * began.
+ * without appending an entry. The leader notes its commit index, and then a majority of voters confirm that they have
+ * seen no later term. A newer leader needs a vote from one of these voters, so it cannot have committed anything before
+ * the read began.
  */
 final class ReadIndex {
 
-    /** After this timeout an empty entry is used instead, so that one silent peer cannot block reads. */
+    /** After this timeout, the caller commits an empty entry instead, so that one silent peer cannot block reads. */
     static final Duration TIMEOUT = Duration.ofMillis(500);
 
     private static final Message TERM = Message.valueOf("term");
     private static final Message INDEX = Message.valueOf("read index");
 
-    /** This peer's view of the Raft group. */
     interface Group {
 
         RaftPeerId own();
@@ -55,13 +54,15 @@ final class ReadIndex {
     private final Group group;
     private final Duration timeout;
 
-    /** @param timeout timeout for the other voters' responses */
     ReadIndex(Group group, Duration timeout) {
         this.group = group;
         this.timeout = timeout;
     }
 
-    /** Fails if no leader is known, too few voters confirm it in time, or they run an older version. */
+    /**
+     * Returns the read index. Fails if no leader is known, or if too few voters confirm the leader in time. Voters that
+     * run an older release cannot confirm.
+     */
     CompletionStage<Long> find() {
         Optional<Leading> leading = group.leading();
         if (leading.isPresent()) {
@@ -73,7 +74,9 @@ final class ReadIndex {
                         Unavailable.because("No Raft leader is known to ask for the read index")));
     }
 
-    /** Handles another peer's request. Returns an empty message on failure, which keeps the connection open. */
+    /**
+     * Handles another peer's request. Failures return an empty message, because an error would close the connection.
+     */
     CompletableFuture<Message> handle(Message request) {
         if (request.getContent().equals(TERM.getContent())) {
             return CompletableFuture.completedFuture(message(group.term()));
@@ -124,7 +127,9 @@ final class ReadIndex {
         return group.query(peer, request).thenApply(response -> number(response, peer.getId()));
     }
 
-    /** Includes this peer's id, because a different peer may now be running at the same address. */
+    /**
+     * Encodes a response. It includes this peer's id, so that the caller can detect a different peer at this address.
+     */
     private Message message(long number) {
         ByteString bytes = ByteString.copyFrom(
                 ByteBuffer.allocate(Long.BYTES).putLong(0, number).array());

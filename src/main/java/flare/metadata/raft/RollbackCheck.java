@@ -18,9 +18,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Detects a metadata directory that was restored from an older copy. Running peers remember this peer's commit index,
- * which never exceeds what it had synced. If its log ends before that index, it has forgotten votes and acknowledged
- * entries, and letting it vote could lose committed data.
+ * Detects a metadata directory that was restored from an older copy. The other running peers remember this peer's
+ * commit index, and this peer had synced its log at least up to that index. If the local log now ends earlier, this
+ * peer has forgotten votes and acknowledged entries, and letting it vote could lose committed data.
  */
 final class RollbackCheck {
 
@@ -33,7 +33,7 @@ final class RollbackCheck {
     private final List<RaftPeer> configured;
     private final RaftTransport transport;
 
-    /** @param configured the configured peers, because a copy from a single-peer group lists no others */
+    /** @param configured the peers in the settings. They are asked too, because an old copy may list no other peers. */
     RollbackCheck(RaftGroupId group, RaftPeerId own, List<RaftPeer> configured, RaftTransport transport) {
         this.configured = List.copyOf(configured);
         this.group = group;
@@ -61,8 +61,8 @@ final class RollbackCheck {
             if (known.isPresent() && known.getAsLong() > last) {
                 throw new IOException("The Raft log ends at entry " + last + ", but peer "
                         + others.get(i).getId() + " knows that this peer had entry " + known.getAsLong() + ", so "
-                        + current + " was restored from an older copy. Restore the newest copy. Otherwise this peer "
-                        + "must not vote: " + LogGap.REMEDY);
+                        + current + " was restored from an older copy. Restore the newest copy. "
+                        + "If you cannot, leave this peer stopped and " + LogGap.REMEDY);
             }
         }
     }

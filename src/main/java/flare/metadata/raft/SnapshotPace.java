@@ -31,7 +31,10 @@ final class SnapshotPace {
         this.notBeforeNanos = nanoTime.getAsLong();
     }
 
-    /** Counts an applied entry and returns true if a snapshot should be requested. Lost requests are repeated. */
+    /**
+     * Counts an applied entry and returns true if a snapshot is due. Returns true again after each backoff period until
+     * a snapshot is taken.
+     */
     boolean isDueAfter(int entryBytes) {
         entries++;
         bytes += entryBytes;

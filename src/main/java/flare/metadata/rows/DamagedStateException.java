@@ -12,7 +12,7 @@ public final class DamagedStateException extends IOException {
                     + "the log. If that also fails, the snapshot is damaged too. In that case, leave this peer "
                     + "stopped and replace it with a new peer, which copies the metadata from the others.";
 
-    /** Creates an exception for a problem that names the damaged file or row, and appends the remedy. */
+    /** Appends the remedy to {@code problem}, which should name the damaged file or row. */
     public DamagedStateException(String problem, @Nullable Throwable cause) {
         super(problem + REMEDY, cause);
     }

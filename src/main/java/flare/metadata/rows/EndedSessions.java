@@ -7,7 +7,7 @@ import java.util.List;
 
 /**
  * The ids of all ended sessions. They are kept forever, because they distinguish an orphan from a copy of unknown
- * origin (I14). They are stored compactly, and separately from the live sessions, which are listed every few seconds.
+ * origin (I14). They are stored apart from the live sessions, so that the frequent listing of live sessions stays fast.
  * Each row is keyed by its highest id, and holds all ended ids above the previous row's key.
  */
 public final class EndedSessions {
@@ -22,7 +22,6 @@ public final class EndedSessions {
         }
     }
 
-    /** Adds the id unless it is already present. */
     static void add(EntryBatch batch, long id) {
         long highest = batch.counters().getHighestEndedSession();
         if (id > highest) {

@@ -183,7 +183,7 @@ public final class EntryBatch implements RowReader, AutoCloseable {
         put(Family.META, Keys.COUNTERS, counters.build());
     }
 
-    /** Deletes a range row by row. The caller must know that the number of rows is bounded. */
+    /** Deletes a range row by row. Use this only for ranges with a bounded number of rows. */
     public void deleteAll(Family family, byte[] from, byte[] to) {
         try (RowScan scan = scan(family, from, to)) {
             while (scan.next()) {
@@ -192,7 +192,7 @@ public final class EntryBatch implements RowReader, AutoCloseable {
         }
     }
 
-    /** Writes the batch atomically, together with the new position. */
+    /** Writes the batch atomically, together with the entry's log position. */
     public void write(PositionRow position) throws IOException {
         put(Family.META, Keys.POSITION, position);
         try {

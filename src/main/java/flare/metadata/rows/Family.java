@@ -35,7 +35,7 @@ public enum Family {
     PART("part", true),
     /** Noncurrent versions and all delete markers, newest first within each key. */
     VERSION("version", true),
-    /** The number of each key's null version, if that version is in VERSION. */
+    /** The internal number of each key's null version (S3 version id "null"), if that version is in VERSION. */
     NULL_VERSION("null-version", true),
     /** Bucket configuration documents. They are separate from the bucket row, which changes with every write. */
     DOCUMENT("document", false),
@@ -62,8 +62,8 @@ public enum Family {
     }
 
     /**
-     * Returns true if the family is only created for its first row. Older releases reject a store with unknown
-     * families, and must be able to open the store until the feature level is raised.
+     * Returns true if the family is not created until its first row is written. This lets older releases, which reject
+     * unknown families, open the store until the feature level is raised.
      */
     boolean isCreatedLazily() {
         return createdLazily;
@@ -77,7 +77,7 @@ public enum Family {
         return id;
     }
 
-    /** Returns true if clients list this family, so that scans starting anywhere must not be slowed by tombstones. */
+    /** Returns true if S3 list requests scan this family. Too many tombstones would slow them down. */
     boolean isListed() {
         return this == OBJECT || this == VERSION || this == UPLOAD;
     }

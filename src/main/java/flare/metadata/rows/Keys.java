@@ -21,7 +21,6 @@ public final class Keys {
     public static final byte[] CLUSTER = name("cluster");
     public static final byte[] COUNTERS = name("counters");
     public static final byte[] MASTER_KEYS = name("master-keys");
-    /** The key prefix of the rows of {@link EndedSessions}. */
     static final byte[] ENDED = name("ended/");
 
     private static final String WORKER = "worker/";
@@ -137,7 +136,7 @@ public final class Keys {
         return ageRow(bucket, AGE, millis, version, key);
     }
 
-    /** Returns the lower bound of the age rows from the given time on. */
+    /** Returns the key at which to start a scan of the age rows with at least the given time. */
     public static byte[] ages(BucketId bucket, long millis) {
         return ageRow(bucket, AGE, millis, 0, FIRST);
     }
@@ -147,7 +146,7 @@ public final class Keys {
         return ageRow(bucket, RECHECK, millis, version, key);
     }
 
-    /** Includes the object key, because versions of different keys can have the same number. */
+    /** Builds an age index key. It includes the object key, because a version number alone may not be unique. */
     private static byte[] ageRow(BucketId bucket, byte kind, long millis, long version, byte[] key) {
         return ByteBuffer.allocate(AGE_PREFIX_BYTES + key.length)
                 .putLong(bucket.value())

@@ -17,7 +17,6 @@ public interface RowReader {
         return row == null ? null : EntryBatch.parse(family, row, parser);
     }
 
-    /** Counts all rows of a family by scanning it. */
     default long count(Family family) {
         long count = 0;
         try (RowScan scan = scan(family, Keys.FIRST, Keys.LAST)) {

@@ -4,7 +4,6 @@ import org.jspecify.annotations.Nullable;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.Snapshot;
 
-/** Reads rows from a RocksDB snapshot that is taken when the reader is created. */
 public final class SnapshotReader implements RowReader, AutoCloseable {
 
     private final Store store;

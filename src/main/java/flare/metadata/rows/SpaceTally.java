@@ -9,10 +9,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Maintains the byte totals. Rows written before space accounting existed are not in the totals, so
- * {@code SpaceCommands} scans them family by family in key order. A change to a row that the scan has passed updates
- * the totals, and a change to any other row does not. The totals are therefore correct when the scan ends, and
- * identical on all peers.
+ * Maintains the byte totals. Rows written before space accounting was introduced are missing from the totals, so
+ * {@code SpaceCommands} scans all rows, family by family in key order. A change to a row updates the totals only if the
+ * scan has already passed that row. The totals are therefore correct when the scan ends, and identical on all peers.
  */
 public final class SpaceTally {
 
@@ -104,7 +103,7 @@ public final class SpaceTally {
         }
     }
 
-    /** Returns a lower bound on the bytes of a blob that no slice uses. The real number is higher if slices overlap. */
+    /** Returns a lower bound on the unused bytes of a blob. The real number is higher if slices of the blob overlap. */
     static long held(BlobRow blob) {
         return Math.max(0, blob.getSize() - blob.getReferredBytes());
     }

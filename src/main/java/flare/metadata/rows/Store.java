@@ -49,7 +49,7 @@ import org.rocksdb.WriteOptions;
  */
 public final class Store implements AutoCloseable {
 
-    /** The sizes of the write buffer and the block cache. All families share both. */
+    /** The sizes of the write buffer and the block cache, which are shared by all column families. */
     public record Memory(long writeBufferBytes, long blockCacheBytes) {}
 
     private static final double FILTER_BITS_PER_KEY = 10;
@@ -59,12 +59,12 @@ public final class Store implements AutoCloseable {
     private static final long DELETES_TRIGGER = 8_192;
     private static final double DELETES_SHARE = 0.5;
     /**
-     * The number of tombstones in a listed family's memtable that triggers a flush. Memtables are never compacted, and
-     * each tombstone adds about 0.1 µs to every scan that crosses it.
+     * A flush is triggered when the memtable of a {@link Family#isListed listed} family has this many tombstones.
+     * Memtables are never compacted, and each tombstone adds about 0.1 µs to every scan that crosses it.
      */
     static final long MAX_DELETES_IN_MEMORY = 32_768;
 
-    /** Limits the replay after a crash, which applies only a few thousand entries per second on a cold JVM. */
+    /** Flushing after this many entries limits crash recovery, which replays only a few thousand entries per second. */
     static final int MAX_ENTRIES_IN_MEMORY = 10_000;
 
     private static final String DELETES_IN_MEMORY = "rocksdb.num-deletes-active-mem-table";
@@ -80,7 +80,7 @@ public final class Store implements AutoCloseable {
     private final WriteOptions unlogged = new WriteOptions().setDisableWAL(true);
     private final DBOptions options;
     private final RocksDB db;
-    /** The number of entries written since one of the limits above triggered a flush. */
+    /** The number of entries written since the last flush that {@link #write} triggered. */
     private int entriesInMemory;
 
     static {
@@ -231,7 +231,9 @@ public final class Store implements AutoCloseable {
         return handle;
     }
 
-    /** Returns the handle for writing to a family, and creates the family if needed. Only for the writing thread. */
+    /**
+     * Returns the handle for writing to a family, and creates the family if needed. Call only from the writer thread.
+     */
     ColumnFamilyHandle writeHandle(Family family) throws RocksDBException {
         ColumnFamilyHandle handle = handle(family);
         if (notCreated.contains(family)) {
@@ -242,7 +244,11 @@ public final class Store implements AutoCloseable {
         return handle;
     }
 
-    /** Writes a batch from the single writing thread. {@code listedDeleted} are the listed families it deletes from. */
+    /**
+     * Writes a batch. Call only from the writer thread.
+     *
+     * @param listedDeleted the {@link Family#isListed listed} families from which the batch deletes rows
+     */
     void write(WriteBatchWithIndex batch, Set<Family> listedDeleted) throws RocksDBException {
         db.write(unlogged, batch);
         entriesInMemory++;

@@ -5,8 +5,8 @@ import flare.model.ByteRange;
 import flare.model.CiphertextSize;
 
 /**
- * Maps a slice to the range of its blob that it needs. Slices, parts and versions count plaintext bytes, whereas blobs
- * and chunks count stored bytes, which include the overhead of encryption.
+ * Computes the range of a blob that must be read for a slice. The sizes of slices, parts and versions are in plaintext
+ * bytes, whereas the sizes of blobs and chunks include the overhead of encryption.
  */
 public final class StoredBytes {
 
@@ -20,7 +20,6 @@ public final class StoredBytes {
         return isPlain(slice) ? slice.getLength() : pieces(slice).length();
     }
 
-    /** Returns the exclusive end of the stored range. */
     public static long end(SliceRow slice) {
         return offset(slice) + length(slice);
     }

@@ -22,7 +22,6 @@ import java.util.Optional;
  */
 final class AgeIndex {
 
-    /** The time of a recheck that is due immediately. */
     private static final long NOW = 0;
 
     private final ApplyContext entry;
@@ -45,7 +44,6 @@ final class AgeIndex {
         }
     }
 
-    /** Removes the index rows of a deleted version. */
     void remove(BucketRowOrBuilder bucket, ObjectKey key, ObjectRow row) {
         if (bucket.getAged()) {
             batch.delete(Family.AGE, ageKey(bucket, key, row));
@@ -61,9 +59,9 @@ final class AgeIndex {
     }
 
     /**
-     * Schedules a recheck of a removed version's predecessor if its dates are out of order. After the log time was set
-     * back, a version can have a later date than its successor. Removing it makes the predecessor noncurrent as of that
-     * earlier date, which the lifecycle worker may already have processed.
+     * Schedules a recheck of a removed version's predecessor if the versions' dates are out of order, which can happen
+     * after the log time was set back. The predecessor now counts as noncurrent since the date of the removed version's
+     * successor. If that date is earlier than before, the lifecycle worker may already have passed it.
      */
     private void recheckPredecessorIfMisdated(BucketRowOrBuilder bucket, ObjectKey key, ObjectRow removed) {
         BucketId id = new BucketId(bucket.getId());

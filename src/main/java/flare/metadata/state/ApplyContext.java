@@ -52,7 +52,7 @@ public final class ApplyContext {
     }
 
     /**
-     * Returns a unique, increasing number for the current command, so that two writes in one entry get two versions.
+     * Returns a unique, increasing number for the current command. Commands in the same entry get different numbers.
      */
     long version() {
         return position.index() * EntryCodec.MAX_COMMANDS + commandIndex;
@@ -68,7 +68,7 @@ public final class ApplyContext {
     }
 
     /**
-     * Rejects the command unless the condition holds. Call it before the command's first write, which is not undone.
+     * Rejects the command unless the condition holds. Call this before any write, because writes are not rolled back.
      */
     static void require(boolean condition, Fault fault, Supplier<String> message) {
         if (!condition) {

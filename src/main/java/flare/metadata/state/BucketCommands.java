@@ -122,7 +122,7 @@ final class BucketCommands {
         return bucket.getDocumentsList().contains(DocumentKind.ENCRYPTION.name());
     }
 
-    /** Rejects a plaintext object if the bucket encrypts by default. The writer may have missed a recent change. */
+    /** Rejects a plaintext object if the bucket encrypts by default, which may have been enabled during the upload. */
     static void requireEncrypted(BucketRowOrBuilder bucket, boolean encrypted) {
         ApplyContext.require(
                 encrypted || !encrypts(bucket),

@@ -52,7 +52,7 @@ final class BucketQueries {
         return find(name).map(id -> info(existing(id), true));
     }
 
-    /** Scans the names of all buckets with the prefix, but reads the rows of only those that it returns. */
+    /** Scans the name index for the prefix, and reads a bucket's row only if the bucket is part of the result. */
     Query.BucketPage list(Query.ListBuckets list) {
         CopyQueries.checkLimit(list.limit());
         byte[] prefix = Keys.name(list.prefix());

@@ -15,7 +15,7 @@ import java.nio.file.Path;
 import java.util.EnumSet;
 import org.jspecify.annotations.Nullable;
 
-/** Verifies that a checkpoint can be opened before the log entries that it replaces are purged. */
+/** Verifies that a checkpoint can be opened. This runs before the log entries that it covers are purged. */
 final class CheckpointCheck {
 
     private CheckpointCheck() {}

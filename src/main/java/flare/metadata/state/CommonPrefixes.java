@@ -20,7 +20,7 @@ record CommonPrefixes(byte[] prefix, byte[] delimiter) {
         return null;
     }
 
-    /** Returns the common prefix that contains the marker, or null. As in S3, the listing continues after all of it. */
+    /** Returns the common prefix that contains the marker, or null. As in S3, the listing skips that whole prefix. */
     byte @Nullable [] enclosing(byte[] marker) {
         boolean isInside =
                 marker.length >= prefix.length && Arrays.equals(marker, 0, prefix.length, prefix, 0, prefix.length);

@@ -133,7 +133,6 @@ final class CopyCommands {
         return adopted;
     }
 
-    /** Records the node as a location of the chunk. */
     private void addLocation(ChunkId id, NodeId node, int wanted) {
         ChunkRow chunk = chunk(id);
         changeUsage(node, 1, chunk.getLength());
@@ -146,7 +145,7 @@ final class CopyCommands {
         batch.put(Family.CHUNK, Keys.chunk(id), updated.build());
     }
 
-    /** Subtracts copies that are now accounted for from those that the node may have kept while it was LOST. */
+    /** Lowers the estimate of untracked copies left on a formerly LOST node, after some were adopted or freed. */
     private void reduceLeftBehind(NodeId node, long files) {
         UsageRow.Builder usage = batch.usage(node);
         usage.setLeftBehind(Math.max(0, usage.getLeftBehind() - files));
@@ -184,8 +183,8 @@ final class CopyCommands {
     }
 
     /**
-     * Decrements the blob's traces, which count its located, PENDING and FREED copies. The rows of a dead blob are
-     * deleted with its last trace (I13). This deletes no more rows than the blob's creation wrote.
+     * Decrements the blob's traces, which count its located, PENDING and FREED copies. When an unreferenced blob has no
+     * traces left, its rows are deleted (I13). The cost is bounded, because a single command also created these rows.
      */
     private void removeTrace(BlobId id) {
         BlobRow blob = blob(id);
@@ -249,7 +248,7 @@ final class CopyCommands {
         byte[] key = pending(abandon.target(), abandon.chunk(), abandon.pendingIndex());
         batch.delete(Family.PENDING, key);
         countPending(abandon.target(), -1);
-        // The node deletes only copies with a smaller generation, and this copy's generation is its PENDING index.
+        // The FREED index must exceed the copy's generation (its PENDING index), or the node would keep the copy.
         putFreed(
                 abandon.target(),
                 abandon.chunk(),

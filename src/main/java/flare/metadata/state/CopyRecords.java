@@ -45,7 +45,10 @@ final class CopyRecords {
                 : EntryBatch.parse(Family.META, cluster, ClusterValue.parser()).getEpoch();
     }
 
-    /** Returns the index of the last restore. Older sessions have ended, even if restoring twice repeated an epoch. */
+    /**
+     * Returns the log index of the last restore. All sessions opened before it have ended. The epoch alone does not
+     * show this, because restoring the same backup twice produces the same epoch.
+     */
     private static long restoredAt(RowReader rows) {
         byte[] counters = rows.get(Family.META, Keys.COUNTERS);
         return counters == null

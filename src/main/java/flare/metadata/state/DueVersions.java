@@ -31,7 +31,6 @@ final class DueVersions {
 
     private record VersionKey(ObjectKey key, long version) {}
 
-    /** A range of {@link Family#AGE} keys, with an exclusive end. */
     private record Range(byte[] from, byte[] to) {}
 
     private final RowReader rows;
@@ -69,7 +68,9 @@ final class DueVersions {
         return toPage(numbered.get().number(), Optional.empty());
     }
 
-    /** Orders the versions oldest first, because a noncurrent version only expires while its successor still exists. */
+    /**
+     * Builds the page, oldest version first, because an expiry is skipped if the version's successor is already gone.
+     */
     private Query.DueVersions toPage(long rules, Optional<byte[]> next) {
         List<Query.DueVersion> oldestFirst = due.values().stream()
                 .sorted(Comparator.comparingLong(match -> match.expiry().version()))
@@ -151,7 +152,9 @@ final class DueVersions {
         }
     }
 
-    /** Evaluates all noncurrent versions, because a new version can push older ones past the number to keep. */
+    /**
+     * Evaluates all noncurrent versions, because a new version can make the key exceed the number of versions to keep.
+     */
     private void evaluateAllNoncurrent(ObjectKey key, ObjectRow newest, LifecycleRules rules) {
         ObjectRow successor = newest;
         int newer = 0;

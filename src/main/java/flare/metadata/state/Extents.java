@@ -76,7 +76,6 @@ final class Extents {
                 .build();
     }
 
-    /** Returns true if the content has no plaintext bytes. */
     static boolean isFullyEncrypted(ExtentsRow row) {
         return row.getInline().isEmpty() && row.getSlicesList().stream().allMatch(SliceRow::hasSeal);
     }
@@ -113,7 +112,6 @@ final class Extents {
         }
     }
 
-    /** Returns the extents of a byte range. */
     static ExtentsRow cut(ExtentsRow row, ByteRange range) {
         ExtentsRow.Builder cut = ExtentsRow.newBuilder();
         if (row.hasInline()) {
@@ -188,7 +186,6 @@ final class Extents {
         return parts;
     }
 
-    /** Returns the part with this number, or empty if the object has no such part. */
     static Optional<ObjectPart> part(ExtentsRow row, int number) {
         long offset = 0;
         for (PartSizeRow part : row.getPartsList()) {

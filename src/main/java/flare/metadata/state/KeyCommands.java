@@ -12,7 +12,7 @@ import flare.model.Fault;
 import flare.model.MasterKey;
 import java.util.List;
 
-/** Reads and replaces the master keys. They share one row, because they are few and are changed as a whole. */
+/** Reads and replaces the master keys. They are stored in one row, because there are few and they change together. */
 final class KeyCommands {
 
     static final HandlerTable<KeyCommands> HANDLERS =

@@ -34,7 +34,9 @@ final class LifecycleCommands {
             .on(Command.ExpireVersions.class, LifecycleCommands::expire)
             .on(Command.PassMidnight.class, LifecycleCommands::pass);
 
-    /** The document kind of the rules. Unlike other documents, they are too large to load for every request. */
+    /**
+     * The document kind of lifecycle rules. They can be large, so they are not loaded with the other bucket documents.
+     */
     static final String DOCUMENT = "LIFECYCLE";
 
     /** The column families whose rows are added to the age index, in order. */
@@ -79,8 +81,9 @@ final class LifecycleCommands {
     }
 
     /**
-     * Restarts the lifecycle rules of every bucket after the time was set back. While the time was ahead, future
-     * midnights were marked as processed, and the rechecks of active locks were consumed. Indexing again restores them.
+     * Restarts lifecycle processing for every bucket after the log time was set back. While the time was ahead, future
+     * midnights were marked as processed, and rechecks were removed for locks that are still active. Rebuilding the age
+     * index restores these rechecks.
      */
     void restartAll() {
         Map<BucketId, Long> ruled = new LinkedHashMap<>();
@@ -142,9 +145,7 @@ final class LifecycleCommands {
         return row.getWalked() < SCAN_ORDER.size();
     }
 
-    /**
-     * Indexes up to {@code limit} rows of the current family, advancing to the next at its end. Returns their number.
-     */
+    /** Indexes up to {@code limit} rows of the current column family, and returns the number of rows indexed. */
     private int indexPage(BucketRow.Builder bucket, LifecycleRow.Builder row, int limit) {
         Family family = SCAN_ORDER.get(row.getWalked());
         byte[] all = Keys.number(bucket.getId());

@@ -45,7 +45,7 @@ final class MultipartCommands {
 
     /** The maximum number of open uploads per bucket. */
     static final int MAX_UPLOADS = 100_000;
-    /** The maximum number of extents per version, which must be readable as a single row. */
+    /** The maximum number of extents per version. It limits the size of the row that holds them. */
     static final int MAX_EXTENTS = 50_000;
     /** The maximum number of a version's bytes that are stored in its row instead of in blobs. */
     static final long MAX_INLINE_BYTES = 4L << 20;
@@ -245,7 +245,8 @@ final class MultipartCommands {
     }
 
     /**
-     * Transfers a part's references to the object. Blob rows change only if just one of the two is in the byte totals.
+     * Transfers a part's blob references to the object. The blobs' byte counts need an update only if the initial space
+     * count has covered the part but not the object, or vice versa.
      */
     private void moveToObject(UploadRef upload, PartRow part) {
         int number = part.getInfo().getNumber();
@@ -296,7 +297,6 @@ final class MultipartCommands {
                         + " inline bytes; the limits are " + MAX_EXTENTS + " and " + MAX_INLINE_BYTES);
     }
 
-    /** Deletes the rows of the upload and its parts. */
     private void close(UploadRef upload) {
         batch.deleteAll(
                 Family.PART,

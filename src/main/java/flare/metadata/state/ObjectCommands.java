@@ -100,10 +100,9 @@ final class ObjectCommands {
         return batch.space().isCounted(Family.EXTENTS, Keys.number(entry.version()));
     }
 
-    /** The metadata of a version that is about to be written. */
     record NewVersion(long size, String etag, ObjectAttributes attributes, ObjectExtras extras, int parts) {}
 
-    /** Stores the extents as the key's newest version. The caller must have counted their blob references. */
+    /** Stores the extents as the key's newest version. The caller must already have added their blob references. */
     ObjectInfo add(BucketRow.Builder bucket, ObjectKey key, NewVersion created, ExtentsRow extents) {
         VersionId id = VersionCommands.assignsVersionIds(bucket) ? new VersionId(entry.version()) : VersionId.NULL;
         ObjectInfo info = new ObjectInfo(

@@ -9,7 +9,7 @@ import flare.model.Fault;
 import flare.model.Quota;
 import java.util.Optional;
 
-/** Sets and enforces bucket quotas. They are exact, because the command that is checked also updates the totals. */
+/** Sets and enforces bucket quotas. Quotas are exact, because one command both checks and updates the totals. */
 final class Quotas {
 
     static final HandlerTable<Quotas> HANDLERS = new HandlerTable<Quotas>().on(Command.SetQuota.class, Quotas::set);

@@ -44,7 +44,7 @@ final class References {
         release(extents, batch.space().isCounted(Family.EXTENTS, key));
     }
 
-    /** Adds references for another row with the same slices. {@code counted} is true if it is in the byte totals. */
+    /** Adds a reference for each slice. {@code counted} is true if the new row is included in the byte totals. */
     void share(ExtentsRow extents, boolean counted) {
         for (SliceRow slice : extents.getSlicesList()) {
             if (!slice.hasInline()) {
@@ -53,7 +53,7 @@ final class References {
         }
     }
 
-    /** Releases the references of a deleted row. {@code counted} is true if it was in the byte totals. */
+    /** Releases the reference of each slice. {@code counted} is true if the deleted row was in the byte totals. */
     void release(ExtentsRow extents, boolean counted) {
         for (SliceRow slice : extents.getSlicesList()) {
             if (!slice.hasInline()) {

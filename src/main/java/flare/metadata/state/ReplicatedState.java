@@ -33,7 +33,7 @@ public interface ReplicatedState extends AutoCloseable {
      */
     List<Outcome> apply(Position position, LogTime time, List<Envelope> commands) throws IOException;
 
-    /** Applies an entry whose timestamp is fully trusted. */
+    /** Applies an entry whose timestamp is assumed to be correct. */
     default List<Outcome> apply(Position position, long stampMillis, List<Envelope> commands) throws IOException {
         return apply(position, LogTime.of(stampMillis), commands);
     }
@@ -48,15 +48,14 @@ public interface ReplicatedState extends AutoCloseable {
     void checkpoint(Path directory) throws IOException;
 
     /**
-     * Verifies that a checkpoint opens at {@code position} and that all of {@code files} can be read, before the log is
-     * purged. Throws {@link DamagedStateException} if the data is corrupt.
+     * Verifies that a checkpoint opens at {@code position} and that all of {@code files} can be read. Call this before
+     * purging the log. Throws {@link DamagedStateException} if the data is corrupt.
      */
     void check(Path checkpoint, Position position, Collection<String> files) throws IOException;
 
     @Override
     void close();
 
-    /** A position in the Raft log. */
     record Position(long term, long index) {
 
         @Override

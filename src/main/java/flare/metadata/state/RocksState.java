@@ -49,7 +49,7 @@ public final class RocksState implements ReplicatedState {
         this.lastStampMillis = position.getStampMillis();
     }
 
-    /** Opens the state in {@code directory}, creating an empty one. Throws if it is damaged or of a newer version. */
+    /** Opens or creates the state in {@code directory}. Throws if it is damaged or was written by a newer release. */
     public static RocksState open(Path directory, Store.Memory memory) throws IOException {
         return open(Store.open(directory, memory));
     }
@@ -136,7 +136,7 @@ public final class RocksState implements ReplicatedState {
         }
     }
 
-    /** Fails after {@link #close}, because Ratis may still apply entries and must not touch freed native memory. */
+    /** Creates a batch. Fails after {@link #close}, so that late calls from Ratis do not access freed native memory. */
     private EntryBatch openBatch() throws IOException {
         if (closed) {
             throw new IOException("The metadata store is closed");
@@ -144,9 +144,7 @@ public final class RocksState implements ReplicatedState {
         return new EntryBatch(store);
     }
 
-    /**
-     * Writes a change atomically as if it were the entry at {@code position}. Only for a state without a running log.
-     */
+    /** Writes a change atomically, as if it were the entry at {@code position}. Use this only on an offline state. */
     public void change(Position position, Consumer<ApplyContext> change) throws IOException {
         try (EntryBatch batch = new EntryBatch(store)) {
             change.accept(new ApplyContext(batch, position, LogTime.of(lastStampMillis)));

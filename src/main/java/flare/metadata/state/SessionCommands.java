@@ -37,7 +37,6 @@ public final class SessionCommands {
     private final ClusterCommands cluster;
     private final CopyCommands copies;
 
-    /** Returns the cluster epoch in which the session was opened. */
     static long epoch(long session) {
         return session >>> EPOCH_SHIFT;
     }
@@ -100,8 +99,8 @@ public final class SessionCommands {
     }
 
     /**
-     * Frees the reported copies, except for those that are located or PENDING. If the blob is not committed, also
-     * prevents it from being committed before the write mark passes it.
+     * Frees the reported copies, except for those that are located or PENDING. If the blob is not committed yet, also
+     * records it as abandoned, so that a late commit is rejected. The write mark later takes over that role.
      */
     private void abandon(Command.NewContent.Blob blob, long writeMark) {
         boolean committed = batch.get(Family.BLOB, Keys.blob(blob.id())) != null;

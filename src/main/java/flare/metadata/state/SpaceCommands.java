@@ -43,9 +43,7 @@ final class SpaceCommands {
         return !SpaceTally.isComplete(batch.counters());
     }
 
-    /**
-     * Counts up to {@code limit} rows of the current family, advancing to the next at its end. Returns their number.
-     */
+    /** Counts up to {@code limit} rows of the current column family, and returns the number of rows counted. */
     private int countPage(int limit) {
         CountersRow.Builder counters = batch.counters();
         int phase = Math.max(1, counters.getSpacePhase());

@@ -126,7 +126,7 @@ final class StateQueries {
         return bucket;
     }
 
-    /** Checks the quota, assuming that the write frees the key's current version. */
+    /** Checks the quota, optimistically assuming that the write replaces the key's current version. */
     private boolean checkQuota(Query.CheckQuota check) {
         BucketRow bucket = bucket(check.bucket());
         if (bucket.hasQuota()) {
@@ -196,7 +196,7 @@ final class StateQueries {
         return extent instanceof Extent.EncryptedSlice encrypted ? encrypted.stored() : extent;
     }
 
-    /** Starts with point reads, because most objects have a single chunk and then need no iterator. */
+    /** Returns a blob's first chunks. Tries point reads first, because most blobs have one chunk and need no scan. */
     private List<ChunkRecord> firstChunks(BlobId blob) {
         ChunkId first = new ChunkId(blob, 0);
         ChunkRow row = rows.read(Family.CHUNK, Keys.chunk(first), ChunkRow.parser());
@@ -236,7 +236,7 @@ final class StateQueries {
     private Query.Sessions sessions() {
         List<Query.SessionInfo> live = new ArrayList<>();
         PositionRow position = rows.read(Family.META, Keys.POSITION, PositionRow.parser());
-        // No read mark is higher than this, and a session that is opened later starts reading here.
+        // Start with the next log index, which is the lowest read mark that a future session can have.
         long lowest = position == null ? 0 : position.getIndex() + 1;
         try (RowScan scan = rows.scan(Family.SESSION, Keys.FIRST, Keys.LAST)) {
             while (scan.next()) {

@@ -163,7 +163,10 @@ final class UploadQueries {
         return new Query.OldUploads(due, createdBefore, Optional.empty());
     }
 
-    /** Returns the number of the bucket's rule set if the upload is due, unless a lifecycle rule covers the upload. */
+    /**
+     * If the open upload should expire, returns the number of its bucket's rule set (0 if there is none). Returns empty
+     * if the upload is too recent or is covered by a lifecycle rule.
+     */
     private Optional<Long> expires(UploadIdRow row, long createdBefore) {
         byte[] found = rows.get(Family.BUCKET, Keys.bucket(new BucketId(row.getBucket())));
         if (found == null) {

@@ -41,7 +41,7 @@ final class VersionCommands {
         return BucketCommands.versioning(bucket) == Versioning.ENABLED;
     }
 
-    /** Rejects a new version that would exceed the quota, allowing for the null version that it may replace. */
+    /** Rejects a new version that would exceed the quota. A null version that it replaces is not counted. */
     void checkQuota(BucketRow.Builder bucket, ObjectKey key, long bytes) {
         if (!bucket.hasQuota()) {
             return;

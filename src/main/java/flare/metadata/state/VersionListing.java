@@ -114,7 +114,8 @@ final class VersionListing {
     }
 
     /**
-     * Returns true if the current version is older than the marker, as when a client deletes each page that it lists.
+     * Returns true if the key's current version is older than the marker and must still be listed. This happens when a
+     * client deletes the versions of each page before it requests the next page.
      */
     private boolean isNewestAfterMarker(byte[] marker) {
         ObjectKey key = ObjectKey.of(marker);

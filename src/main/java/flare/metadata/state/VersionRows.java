@@ -21,13 +21,15 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the versions of a key. The newest version is in OBJECT, unless it is a delete marker. All others are in
- * VERSION, newest first, and NULL_VERSION points to the null version among them. Version numbers increase with every
- * write.
+ * Reads the versions of a key. The newest version is in the column family OBJECT, unless it is a delete marker. All
+ * others are in VERSION, newest first, and NULL_VERSION points to the null version among them. Version numbers increase
+ * with every write.
  */
 public final class VersionRows {
 
-    /** The maximum number of rows to scan per key. With more delete markers than this, a due version may be kept. */
+    /**
+     * The maximum number of rows to scan per key. If a key has more delete markers, lifecycle may keep a due version.
+     */
     static final int MAX_SCANNED = 1000;
 
     private final RowReader rows;
@@ -51,7 +53,6 @@ public final class VersionRows {
         }
     }
 
-    /** Returns the row in VERSION with this number. */
     @Nullable
     ObjectRow older(BucketId bucket, ObjectKey key, long number) {
         return parse(Family.VERSION, rows.get(Family.VERSION, Keys.version(bucket, key.bytes(), number)));
@@ -193,7 +194,6 @@ public final class VersionRows {
         return newest != null && newest.getVersion() < number;
     }
 
-    /** Returns true if the row is the newest of its key. */
     boolean isLatest(BucketId bucket, ObjectKey key, ObjectRow row) {
         ObjectRow newest = current(bucket, key);
         if (newest == null) {
@@ -203,7 +203,8 @@ public final class VersionRows {
     }
 
     /**
-     * Returns the number of a version that may be deleted. A deleted null version is treated as newer than all others.
+     * Returns the internal number for a version id, even if the version no longer exists. A deleted null version is
+     * treated as newer than all others.
      */
     long number(BucketId bucket, ObjectKey key, VersionId id) {
         if (!id.isNull()) {

@@ -38,7 +38,7 @@ public final class WorkerCommands {
         return new Command.Done();
     }
 
-    /** Restarts rebalancing without ending a pause. A worker that has no cursor yet has nothing to restart. */
+    /** Restarts the rebalance worker if it has saved any progress. A paused worker stays paused. */
     void nodesChanged() {
         WorkerRow.Builder row = row(WorkerCursor.REBALANCE);
         if (row.hasCursor()) {
@@ -50,7 +50,7 @@ public final class WorkerCommands {
         put(WorkerCursor.POLICY, row(WorkerCursor.POLICY).setStarted(entry.version()));
     }
 
-    /** Returns true if the wanted number of copies ever changed. Only then can a process use an outdated number. */
+    /** Returns true if the wanted number of copies was ever changed. If not, no process can have an outdated value. */
     boolean haveCopiesChanged() {
         return batch.get(Family.META, Keys.worker(WorkerCursor.POLICY)) != null;
     }
