@@ -22,12 +22,13 @@ import java.util.concurrent.CompletionStage;
 /** Entry point for bucket lifecycle rules: creates the worker, reports its status, and pauses or resumes it. */
 public final class Lifecycle {
 
-    /** One age index entry can expire many versions of a key, and all of a step's must fit into one command. */
+    /**
+     * Maximum number of age index entries per step. All versions that a step expires must fit into one command, and one
+     * entry can expire many versions of a key.
+     */
     private static final int MAX_BATCH = 1000;
 
-    /** Number of buckets read per query. */
     private static final int PAGE = 1000;
-    /** Maximum number of bucket names in a report. */
     private static final int MAX_REPORTED_BUCKETS = 10;
 
     private final Metadata metadata;

@@ -27,9 +27,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Applies bucket lifecycle rules at each midnight, and immediately after rules change. Candidates come from the age
- * index, and the command that removes them checks them again. A new leader restarts the pass and finds only the
- * remaining work.
+ * Applies bucket lifecycle rules at each midnight, and immediately after rules change. Candidates for expiration are
+ * read from the age index, and the state machine checks each one again before removing it. A new leader restarts the
+ * pass, and finds only the work that remains.
  */
 final class LifecycleWorker implements Worker {
 
@@ -40,7 +40,6 @@ final class LifecycleWorker implements Worker {
 
     private static final Pattern UNPRINTABLE = Pattern.compile("[\\p{Cntrl}\\u2028\\u2029]");
 
-    /** Upper bound on the delay before new rules are noticed. */
     private static final Duration MAX_POLL_INTERVAL = Duration.ofMinutes(1);
 
     private static final int POLLS_PER_DAY = 20;
@@ -52,7 +51,7 @@ final class LifecycleWorker implements Worker {
     private final LifecycleMetrics metrics;
     private final long term;
     private final Deque<LifecycleBucket> waiting = new ArrayDeque<>();
-    /** Buckets in which nothing expired and whose pass has not been recorded yet. */
+    /** Buckets that had nothing to expire and have not been marked as processed yet. */
     private final List<Command.BucketRules> quiet = new ArrayList<>();
 
     private Instant now = Instant.EPOCH;
@@ -76,7 +75,7 @@ final class LifecycleWorker implements Worker {
     /** Progress through one bucket for one midnight. */
     private static final class Pass {
 
-        /** In order: versions by age, delete markers left without any version behind them, multipart uploads. */
+        /** The phases of a pass, in order: expired versions, expired delete markers, and multipart uploads. */
         private enum Part {
             VERSIONS,
             LEFT_ALONE,
@@ -108,7 +107,8 @@ final class LifecycleWorker implements Worker {
             return advance();
         } catch (FlareException e) {
             if (e.fault() == Fault.UNAVAILABLE) {
-                // Midnight may not have passed yet. Read the log time again, because an operator can set it back.
+                // The state machine may have rejected the command because midnight has not passed yet. Start over and
+                // read the log time again, because an operator may have set it back.
                 pass = null;
                 waiting.clear();
                 quiet.clear();
@@ -136,7 +136,7 @@ final class LifecycleWorker implements Worker {
         return new Step.Busy(0);
     }
 
-    /** Records all buckets in which nothing expired with one command. Usually these are nearly all buckets. */
+    /** Marks all buckets that had nothing to expire as processed. They share one command, because there are many. */
     private Step recordQuietBuckets() {
         List<Command.BucketRules> buckets = List.copyOf(quiet);
         quiet.clear();
@@ -144,7 +144,6 @@ final class LifecycleWorker implements Worker {
         return new Step.Busy(0);
     }
 
-    /** Scans the next page of buckets for those that need processing. */
     private Step scanBuckets() {
         Query.LifecycleBuckets page = metadata.read(new Query.ListLifecycleBuckets(after, batch));
         now = page.now();

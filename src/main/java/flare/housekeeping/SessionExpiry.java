@@ -76,7 +76,7 @@ public final class SessionExpiry implements Worker {
      */
     private boolean wasStalled(long now) {
         long limit = settings.expireAfter().toNanos();
-        // A session renews at least three times per expiry period, so the log advances in each third of it.
+        // A session renews at least three times per expiry period, so the log normally advances at least that often.
         boolean stalled = now - lastCheckNanos > limit / 3 || now - lastAppliedNanos > limit / 2;
         lastCheckNanos = now;
         long applied = metadata.appliedIndex();
@@ -87,7 +87,10 @@ public final class SessionExpiry implements Worker {
         return stalled;
     }
 
-    /** Returns at most half of the gap that counts as a pause of this process, because steps take time too. */
+    /**
+     * Returns the poll interval. It must stay well below a third of the expiry period, because {@link #wasStalled}
+     * treats a longer gap between checks as a pause of this process.
+     */
     private Duration pollInterval() {
         Duration max = settings.expireAfter().dividedBy(6);
         return settings.renewEvery().compareTo(max) < 0 ? settings.renewEvery() : max;

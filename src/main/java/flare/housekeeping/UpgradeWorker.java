@@ -37,15 +37,21 @@ public final class UpgradeWorker implements Worker {
     private final Duration interval;
     private final Duration finishAfter;
     private final LongSupplier nanoTime;
-    /** Keyed by feature level, so that a cluster several levels behind waits for all of them concurrently. */
+    /**
+     * The time since which all processes have supported each feature level. Tracking each level separately lets a
+     * cluster that is several levels behind wait only once.
+     */
     private final Map<Integer, Long> supportedSinceNanos = new HashMap<>();
 
     private long done;
     private String note = "";
 
     /**
-     * @param voters peer ids of the Raft group's voters
-     * @param finishAfter zero for a new cluster, which has no upgrade to wait for or to log
+     * Creates the worker.
+     *
+     * @param voters supplies the peer ids of the Raft voters
+     * @param finishAfter the delay before the level is raised. It is zero for a new cluster, where raising the level is
+     *     not an upgrade and is not logged.
      */
     public UpgradeWorker(
             BlockingMetadata metadata,
@@ -122,7 +128,6 @@ public final class UpgradeWorker implements Worker {
                 + " min, or immediately with 'flare settings set feature-level=" + level + "'";
     }
 
-    /** Returns true if the feature level was raised. */
     private boolean raise(int next) {
         try {
             metadata.submit(new Command.RaiseFeatureLevel(next));

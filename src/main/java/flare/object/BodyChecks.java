@@ -22,8 +22,9 @@ import org.apache.pekko.util.ByteString;
  *
  * @param compute the algorithms to compute
  * @param stored the algorithm whose checksum is stored with the object or part
- * @param expected supplies the client's checksums after the last byte, because they may arrive in a trailer. A mismatch
- *     fails the upload with BAD_DIGEST, and an algorithm that was not computed with INVALID_REQUEST.
+ * @param expected supplies the client's checksums. It is called after the last byte, because checksums may arrive in a
+ *     trailer. The upload fails with BAD_DIGEST if a checksum does not match, and with INVALID_REQUEST if its algorithm
+ *     is not in {@code compute}.
  */
 public record BodyChecks(
         Set<ChecksumAlgorithm> compute, Optional<ChecksumAlgorithm> stored, Supplier<List<Expected>> expected) {
@@ -41,7 +42,7 @@ public record BodyChecks(
         }
     }
 
-    /** Returns checks that store a checksum with this algorithm, unless another one is already stored. */
+    /** Returns checks that store a checksum with the given algorithm, or this instance if it already stores one. */
     public BodyChecks orStoring(ChecksumAlgorithm algorithm) {
         if (stored.isPresent()) {
             return this;

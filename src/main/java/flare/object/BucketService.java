@@ -15,12 +15,12 @@ import java.util.Set;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Manages buckets and their configuration. Changes identify a bucket by the id that was authorized (I5). Stages fail
- * with {@link flare.model.FlareException}.
+ * Manages buckets and their configuration. Methods that modify a bucket take the bucket id that the request was
+ * authorized for, not the name (I5). The returned stages fail with {@link flare.model.FlareException}.
  */
 public interface BucketService {
 
-    /** Returns the current state of a bucket, including its documents. */
+    /** Returns the current state of a bucket, including its configuration documents, such as the bucket policy. */
     CompletionStage<Optional<BucketInfo>> find(BucketName name);
 
     /**
@@ -33,8 +33,8 @@ public interface BucketService {
     CompletionStage<BucketPage> list(Set<String> owners, String prefix, String after, int limit);
 
     /**
-     * Creates a bucket together with its initial documents. Fails with BUCKET_ALREADY_OWNED or BUCKET_ALREADY_EXISTS if
-     * the same or another owner has the name, and with INVALID_ARGUMENT if a document is too large.
+     * Creates a bucket together with its initial documents. If the name is taken, fails with BUCKET_ALREADY_OWNED (same
+     * owner) or BUCKET_ALREADY_EXISTS (different owner). Fails with INVALID_ARGUMENT if a document is too large.
      *
      * @param objectLock true to enable versioning and object lock
      */
@@ -56,7 +56,7 @@ public interface BucketService {
 
     CompletionStage<Optional<LifecycleRules>> lifecycle(BucketId bucket);
 
-    /** Returns the rules of a known revision ({@link flare.model.VersionMark#rulesRevision}), usually from a cache. */
+    /** Returns the rules of revision {@code number} ({@link flare.model.VersionMark#rulesRevision}), using a cache. */
     CompletionStage<Optional<LifecycleRules>> lifecycle(BucketRef bucket, long number);
 
     /** Replaces or removes the rules. Fails with NOT_IMPLEMENTED if the cluster's feature level is too low. */

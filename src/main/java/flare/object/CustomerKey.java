@@ -34,7 +34,7 @@ public final class CustomerKey {
         return md5;
     }
 
-    /** Returns the secret. Only for the subpackages of this package. */
+    /** Returns the secret. Only the subpackages of {@code flare.object} may call this method. */
     public SecretKey256 secret() {
         return secret;
     }
@@ -58,7 +58,7 @@ public final class CustomerKey {
         unwrap(encryption.orElseThrow(), supplied);
     }
 
-    /** Like {@link #require}, but for a part, where S3 also reports a wrong key as INVALID_REQUEST. */
+    /** Like {@link #require}, but for a multipart upload. As in S3, a wrong key causes INVALID_REQUEST. */
     public static void requireForPart(Optional<WrappedKey> encryption, Optional<CustomerKey> supplied) {
         try {
             require(encryption, supplied);

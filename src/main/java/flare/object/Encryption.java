@@ -13,7 +13,7 @@ public record Encryption(Optional<CustomerKey> key) {
         return key.isPresent() ? WrappedKey.Mode.SSE_C : WrappedKey.Mode.SSE_S3;
     }
 
-    /** Starts JIT-compiling the cipher, which HTTPS also uses, in the background. */
+    /** Warms up AES-GCM in the background, so that the first encrypted objects and HTTPS requests are fast. */
     public static void warmUp() {
         CipherWarmUp.start();
     }

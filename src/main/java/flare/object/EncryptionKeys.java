@@ -39,7 +39,10 @@ public interface EncryptionKeys {
     /** Reads the key file, asks other processes for missing keys, and returns the resulting state. */
     CompletionStage<State> state();
 
-    /** Rereads the key file if it is in use. Blocks; call it periodically. SSE-S3 writes fail if it lacks their key. */
+    /**
+     * Rereads the key file if the cluster has master keys. SSE-S3 writes fail while their key is missing from the file.
+     * This method blocks, and should be called periodically.
+     */
     void checkFile();
 
     /** Writes the keys that are only in memory back to the key file, or throws {@link flare.model.FlareException}. */
@@ -48,11 +51,12 @@ public interface EncryptionKeys {
     /**
      * Creates a new master key for new objects. Existing objects are unchanged and stay readable.
      *
-     * @param newFileKey true to also rewrap all master keys with a new file key, if the old one was leaked or lost
+     * @param newFileKey true to also create a new file key and rewrap all master keys with it. Use this if the old file
+     *     key was leaked or lost.
      */
     CompletionStage<State> rotate(boolean newFileKey);
 
-    /** Returns a key from this process's key file, for another process of the cluster that lacks it. */
+    /** Returns a key from this process's key file, so that it can be sent to a process that lacks the key. */
     Optional<byte[]> fileKey(String fingerprint);
 
     /** The other processes of the cluster. Stages do not fail if a process is unreachable. */

@@ -22,20 +22,23 @@ import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 
 /**
- * Multipart uploads. Buckets are identified by the id that was authorized (I5). Stages fail with
- * {@link flare.model.FlareException}, with NO_SUCH_UPLOAD if the upload is not in progress.
+ * Operations on multipart uploads. A bucket is identified by the id that the request was authorized for (I5). The
+ * returned stages fail with {@link flare.model.FlareException}. Its fault is NO_SUCH_UPLOAD if the upload is not in
+ * progress.
  */
 public interface MultipartService {
 
     CompletionStage<UploadId> create(CreateRequest request);
 
-    /** Returns an upload that is in progress. */
     CompletionStage<UploadInfo> find(UploadRef upload);
 
     /** Stores a part, replacing any part with the same number. The body is always consumed or canceled. */
     CompletionStage<PartInfo> putPart(PartRequest request, Source<ByteString, ?> body);
 
-    /** Creates a part that shares an object's data, unless it must be encrypted. Fails like a read of the source. */
+    /**
+     * Copies a range of an object into a part. The part shares the source's stored data, unless that data must be
+     * encrypted first. Fails with the same errors as reading the source.
+     */
     CompletionStage<CopiedPart> copyPart(CopyPartRequest request);
 
     /**
@@ -48,7 +51,6 @@ public interface MultipartService {
      */
     CompletionStage<ObjectInfo> complete(CompleteRequest request);
 
-    /** Aborts the upload and deletes its parts. */
     CompletionStage<Void> abort(UploadRef upload);
 
     /** Lists the parts after the given part number, in order. */
@@ -61,7 +63,8 @@ public interface MultipartService {
      *
      * @param algorithm the algorithm of the object's checksum, if any
      * @param encryption the encryption of all parts, or empty for none
-     * @param condition checked now so that the upload fails early; {@link CompleteRequest} has the final condition
+     * @param condition a precondition that is checked only to fail early. The condition in {@link CompleteRequest}
+     *     decides whether the object is written.
      */
     record CreateRequest(
             BucketId bucket,
@@ -73,7 +76,7 @@ public interface MultipartService {
             Optional<Encryption> encryption,
             WriteCondition condition) {}
 
-    /** A request to upload a part, like {@link ObjectService.PutRequest}. An SSE-C upload needs its original key. */
+    /** A request to upload a part. For SSE-C, {@code customerKey} must be the key that created the upload. */
     record PartRequest(
             UploadRef upload,
             int number,
@@ -85,7 +88,7 @@ public interface MultipartService {
     /**
      * A request to copy a part.
      *
-     * @param range called after the source's check; returns the range to copy, or empty for the whole object
+     * @param range returns the range to copy, or empty for the whole object; called after {@code source.check()} passes
      * @param customerKey the SSE-C key that the upload was created with, if any
      */
     record CopyPartRequest(
@@ -107,8 +110,8 @@ public interface MultipartService {
      * @param checksum the object's expected checksum in base64; the {@code -N} suffix of a composite one is optional
      * @param type the expected checksum type
      * @param size the object's expected size
-     * @param customerKey the upload's SSE-C key; required if it has a checksum, which reveals information about the
-     *     data
+     * @param customerKey the upload's SSE-C key. It is required if the upload has a checksum algorithm, because the
+     *     checksum reveals information about the data.
      */
     record CompleteRequest(
             UploadRef upload,
@@ -119,7 +122,6 @@ public interface MultipartService {
             Optional<CustomerKey> customerKey,
             WriteCondition condition) {}
 
-    /** One page of parts. {@code truncated} is true if further parts follow. */
     record PartsPage(UploadInfo upload, List<PartInfo> parts, boolean truncated) {}
 
     /**
@@ -137,9 +139,8 @@ public interface MultipartService {
             Optional<UploadId> uploadMarker,
             int limit) {}
 
-    /** One page of uploads. {@code next} is empty on the last page. */
     record UploadsPage(List<UploadInfo> uploads, List<byte[]> commonPrefixes, Optional<NextUpload> next) {}
 
-    /** The markers for the next page. {@code uploadMarker} is empty after a common prefix. */
+    /** The markers for the next page. {@code uploadMarker} is empty if this page ends with a common prefix. */
     record NextUpload(byte[] keyMarker, Optional<UploadId> uploadMarker) {}
 }

@@ -28,24 +28,25 @@ import org.apache.pekko.NotUsed;
 import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 
-/** Operations on objects, which all APIs use. Stages fail with {@link flare.model.FlareException}. */
+/** Operations on objects, shared by all APIs. The returned stages fail with {@link flare.model.FlareException}. */
 public interface ObjectService {
 
     /** Stores an object and completes once it is durable and committed. The body is always consumed or canceled. */
     CompletionStage<ObjectInfo> put(PutRequest request, Source<ByteString, ?> body);
 
-    /** Stores an object whose body is already in memory. A small body then needs no stream. */
+    /** Stores an object whose body is already in memory. This avoids the cost of a stream for small bodies. */
     default CompletionStage<ObjectInfo> put(PutRequest request, ByteString body) {
         return put(request, body.isEmpty() ? Source.empty() : Source.single(body));
     }
 
-    /** Returns true if uploads are near their limits, so that slow uploads hold up others. */
+    /** Returns true if the number or memory use of uploads is near its limit, so that slow uploads block others. */
     default boolean isUnderPressure() {
         return false;
     }
 
     /**
-     * Opens an object for reading. The caller must run or cancel the returned stream, because it holds a pin.
+     * Opens an object for reading. The caller must run or cancel the returned stream, because the stream holds a pin
+     * that keeps the data from being reclaimed.
      *
      * <p>Fails with NO_SUCH_BUCKET, NO_SUCH_KEY or NO_SUCH_VERSION, or with METHOD_NOT_ALLOWED if the version id refers
      * to a delete marker. {@link flare.model.FlareException#deleteMarker} identifies a marker that caused the failure.
@@ -86,7 +87,7 @@ public interface ObjectService {
         return delete(object, condition, false);
     }
 
-    /** Deletes an object, optionally bypassing governance retention. Fails with ACCESS_DENIED if it stays locked. */
+    /** Deletes an object, optionally bypassing governance retention. Fails with ACCESS_DENIED for a locked version. */
     CompletionStage<Deletion> delete(VersionRef object, WriteCondition condition, boolean bypass);
 
     /** Deletes a key, and completes with true if it existed. */
@@ -95,7 +96,10 @@ public interface ObjectService {
                 .thenApply(Deletion::removed);
     }
 
-    /** Copies a version by sharing its data, unless the data must be encrypted. Fails like a read of the source. */
+    /**
+     * Copies a version. The copy shares the source's stored data, unless that data must be encrypted first. Fails with
+     * the same errors as reading the source.
+     */
     CompletionStage<Copied> copy(CopyRequest request);
 
     /** Replaces all tags of a version. An empty map removes them. Fails like {@link #get}. */
@@ -112,7 +116,7 @@ public interface ObjectService {
      */
     CompletionStage<ObjectInfo> setRetention(VersionRef object, Optional<Retention> retention, boolean bypass);
 
-    /** Sets or removes a legal hold. Fails like {@link #setRetention}. */
+    /** Sets or removes a legal hold. Fails like {@link #get}, or with INVALID_REQUEST if object lock is disabled. */
     CompletionStage<ObjectInfo> setLegalHold(VersionRef object, boolean on);
 
     CompletionStage<VersionListing> listVersions(VersionsRequest request);
@@ -183,7 +187,6 @@ public interface ObjectService {
             this(bucket, key, length, contentMd5, attributes, ObjectExtras.NONE, BodyChecks.NONE, condition);
         }
 
-        /** Returns this request with the wrapped data key to store in the object's metadata. */
         public PutRequest with(WrappedKey wrapped) {
             return new PutRequest(
                     bucket,
@@ -215,10 +218,10 @@ public interface ObjectService {
      *
      * @param attributes derives the new object's attributes from the source's
      * @param tags the new tags, or empty to keep the source's
-     * @param checksum the checksum algorithm, which may require reading the data, or empty to keep the source's
-     *     checksum
-     * @param encryption the requested encryption; if empty, an encrypted source gets SSE-S3 and any other stays
-     *     unencrypted
+     * @param checksum the checksum algorithm, or empty to keep the source's checksum. A new checksum may require
+     *     reading the data.
+     * @param encryption the requested encryption. If empty, the copy uses SSE-S3 if the source is encrypted, and is
+     *     unencrypted otherwise.
      * @param condition the precondition on the destination
      */
     record CopyRequest(
@@ -237,7 +240,6 @@ public interface ObjectService {
     /** The new object, and the source as it was when it was copied. */
     record Copied(ObjectInfo copy, ObjectInfo source) {}
 
-    /** One page of parts. {@code truncated} is true if further parts follow. */
     record PartsPage(ObjectInfo info, List<ObjectPart> parts, boolean truncated) {}
 
     /**
@@ -297,9 +299,9 @@ public interface ObjectService {
             Optional<VersionId> versionMarker,
             int limit) {}
 
-    /** One page of versions and delete markers, by key and newest first. {@code next} is empty on the last page. */
+    /** One page of versions and delete markers, in key order and newest first. The last page has no {@code next}. */
     record VersionListing(List<ObjectInfo> versions, List<byte[]> commonPrefixes, Optional<NextVersion> next) {}
 
-    /** The markers for the next page. {@code versionMarker} is empty after a common prefix. */
+    /** The markers for the next page. {@code versionMarker} is empty if this page ends with a common prefix. */
     record NextVersion(byte[] keyMarker, Optional<VersionId> versionMarker) {}
 }

@@ -64,7 +64,6 @@ public interface RunningChecksum {
         };
     }
 
-    /** Consumes a range of an array. */
     @FunctionalInterface
     interface ArrayConsumer {
         Object accept(byte[] array, int offset, int length);

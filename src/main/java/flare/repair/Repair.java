@@ -77,19 +77,22 @@ import org.jspecify.annotations.Nullable;
 /** Entry point for background work: creates the workers, reports their progress and accepts operator commands. */
 public final class Repair {
 
-    /** Pause between on-demand reclaim rounds. Sessions renew every few seconds, and an empty round is cheap. */
+    /**
+     * Pause between on-demand reclaim rounds. It is short because a round without work is cheap, and more space can
+     * become reclaimable with every session renewal.
+     */
     private static final Duration RECLAIM_PAUSE = Duration.ofMillis(250);
 
-    /** Maximum number of concurrent copy verifications per node. */
     private static final int VERIFICATIONS_PER_NODE = 4;
 
-    /** Steps mostly fail while there is no leader, so retry quickly to keep startup fast. */
+    /** Failed steps are retried quickly, because most failures only mean that no leader has been elected yet. */
     private static final int RETRIES_PER_INTERVAL = 4;
 
     /**
      * The services that the workers use.
      *
-     * @param founded true if this process has just bootstrapped the cluster, so there is no version to downgrade to
+     * @param founded true if this process has just bootstrapped the cluster. The feature level is then raised
+     *     immediately, because a new cluster has no older version to downgrade to.
      */
     public record Dependencies(
             Metadata metadata, DataNodes dataNodes, Placement placement, NodeMap nodeMap, boolean founded) {}
@@ -98,9 +101,9 @@ public final class Repair {
      * Inputs for data node discovery.
      *
      * @param configured the configured addresses and those of this process's own data nodes
-     * @param withCurrentScheme converts a registered address to the scheme that is currently in use
-     * @param identify requests the health of the node at an address, without expecting a specific node
-     * @param nodeMap is notified of nodes that must not receive new copies
+     * @param withCurrentScheme converts a registered address to the URL scheme (HTTP or HTTPS) that is currently in use
+     * @param identify requests the health and identity of whichever node runs at an address
+     * @param nodeMap the actor to notify of nodes that must not receive new copies
      */
     public record NodeSources(
             Supplier<List<URI>> configured,
@@ -173,7 +176,7 @@ public final class Repair {
         return lifecycle;
     }
 
-    /** Creates a check of the chunk records against the disks. If {@code repairs}, it rebuilds missing copies. */
+    /** Creates a check that compares the chunk records with the disks, and optionally repairs missing copies. */
     public DiskFsck diskCheck(boolean repairs) {
         return new DiskFsck(
                 metadata,
@@ -191,7 +194,7 @@ public final class Repair {
         return new CopyVerifier(dependencies.dataNodes(), node -> true, VERIFICATIONS_PER_NODE, settings.callTimeout());
     }
 
-    /** Returns the reports of all workers that have run in this process. Those of an earlier term are STOPPED. */
+    /** Returns the reports of all workers that have run in this process. Workers from an earlier term are STOPPED. */
     public List<Progress> progress() {
         return board.reports();
     }
@@ -262,7 +265,8 @@ public final class Repair {
                 new ReturnWatch(metadata, new ReturnWatch.NodeChecks(usable, unusable), settings.interval(), term),
                 upgrade(settings.finishUpgradeAfter()),
                 new UploadExpiry(metadata, settings, term),
-                // A restore brings back old lifecycle rules, which may have been changed since the backup.
+                // Pause after a metadata restore, because the backup may contain lifecycle rules that were changed
+                // since.
                 pausedAfterRestore(pausable(expiry, Flag.resumedBy(expiry.name(), "lifecycle"))),
                 pausedAfterRestore(new ReclaimWorker(metadata, dependencies.dataNodes(), settings, nanoTime, term)),
                 pausedAfterRestore(sweep(term)),
@@ -292,7 +296,10 @@ public final class Repair {
                 metadata, () -> dependencies.metadata().status().voters(), settings.interval(), finishAfter, nanoTime);
     }
 
-    /** Runs in every API process, because each may have its own data nodes and must know which to distrust. */
+    /**
+     * Creates the node sync worker. It runs in every API process, because each process may have its own data nodes and
+     * needs to know which nodes must not receive copies.
+     */
     private Worker nodeSync() {
         return new NodeSync(
                 metadata,
@@ -328,7 +335,6 @@ public final class Repair {
                 term);
     }
 
-    /** Returns a predicate that tests a node's current view, and is false for an unknown node. */
     private Predicate<NodeId> nodesWhere(Predicate<NodeView> condition) {
         return node -> dependencies.nodeMap().find(node).filter(condition).isPresent();
     }

@@ -17,13 +17,15 @@ import java.util.concurrent.CompletionStage;
 /** Reports on repair, and pauses or resumes it. The pause is stored in the metadata, so it survives leader changes. */
 public final class RepairControl {
 
-    /** Pauses healing, and also rebalancing, which must not move copies while others are missing. */
+    /** Pauses healing and rebalancing. Rebalancing must not move copies while missing copies go unrepaired. */
     static final Flag REPAIR_PAUSE = Flag.resumedBy(HealWorker.NAME, "repair");
 
     /** Pauses all workers that delete data. A metadata restore sets this flag. */
     static final Flag DELETION_PAUSE = new Flag(WorkerCursor.RECLAIM, "paused", Optional.of(WorkerCursor.RESTORED));
 
     /**
+     * The status of repair.
+     *
      * @param lacking chunks with too few or too many copies, plus copies on LOST nodes
      * @param pulling copies that are being created
      * @param freed copies that are waiting to be deleted
@@ -57,12 +59,17 @@ public final class RepairControl {
                 .sum();
     }
 
-    /** Pauses repair after the copies in flight. Copies that are lost during the pause are not replaced. */
+    /** Pauses repair once the copies in flight have finished. Lost copies are not replaced while repair is paused. */
     public CompletionStage<Report> pause() {
         return control(HealWorker.NAME, Command.WorkerAction.PAUSE).thenCompose(done -> report());
     }
 
-    /** @param orphans true to also resume deletion after a restore, and run one orphan sweep without a limit */
+    /**
+     * Resumes repair.
+     *
+     * @param orphans true to also resume the deletion of data after a metadata restore, and to run one orphan sweep
+     *     with no limit on the number of orphans
+     */
     public CompletionStage<Report> resume(boolean orphans) {
         CompletionStage<Command.Done> resumed = control(HealWorker.NAME, Command.WorkerAction.RESUME);
         return (orphans

@@ -36,7 +36,6 @@ public final class BlockingMetadata {
         return await(metadata.read(query), timeout);
     }
 
-    /** Returns true if the pause flag with this name is set. */
     public boolean isPaused(String flag) {
         return read(new Query.GetWorker(flag)).paused();
     }
@@ -50,7 +49,7 @@ public final class BlockingMetadata {
         return await(stage, timeout);
     }
 
-    /** Rethrows the stage's failure. A timeout throws UNAVAILABLE, and the outcome is then unknown. */
+    /** Waits for the stage and rethrows its failure. Throws UNAVAILABLE on timeout, when the outcome is unknown. */
     public <T> T await(CompletionStage<T> stage, Duration maxWait) {
         try {
             return stage.toCompletableFuture().get(maxWait.toMillis(), TimeUnit.MILLISECONDS);

@@ -30,7 +30,7 @@ public final class Coordinator extends AbstractBehavior<Coordinator.Command> {
         NOW
     }
 
-    /** Short, because session expiry and node monitoring wait for it after an election. A poll is cheap. */
+    /** Polls are frequent because they are cheap, and because the workers start only at the poll after an election. */
     private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
 
     /** Factories for the workers that always run, and for those that run during one term as leader. */

@@ -6,7 +6,7 @@ import java.util.Optional;
 /** Wraps a worker so that it idles while a pause flag in the metadata is set. The flag survives leader changes. */
 public final class PausableWorker implements Worker {
 
-    /** A pause flag, which workers may share, and the note and alarm that they report while it is set. */
+    /** A pause flag, with the note and alarm to report while it is set. Several workers may share one flag. */
     public record Flag(String name, String note, Optional<String> alarm) {
 
         /** Returns a flag that an operator clears with {@code flare COMMAND resume}. */

@@ -15,7 +15,6 @@ public interface Worker {
     /** Does one bounded piece of work. If it throws, the failure is reported and the step is retried later. */
     Step step();
 
-    /** Returns the worker's statistics as of the last step. */
     Stats stats();
 
     /** The result of a step, which determines when the next step runs. */
@@ -35,6 +34,8 @@ public interface Worker {
     }
 
     /**
+     * A worker's statistics.
+     *
      * @param done units of work completed since the term began
      * @param left remaining units of work, or -1 if unknown
      * @param note one line on the current activity or the reason for waiting; may be empty

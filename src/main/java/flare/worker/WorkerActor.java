@@ -64,7 +64,7 @@ public final class WorkerActor extends AbstractBehavior<WorkerActor.Command> {
     private long lastDone;
     private long lastNanos;
     private long startedNanos;
-    /** Start time of the first of the current run of consecutive failed steps. */
+    /** The time since which every step has failed, or empty if the last step succeeded. */
     private OptionalLong failingSinceNanos = OptionalLong.empty();
 
     private WorkerActor(

@@ -17,10 +17,11 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 
 /**
- * Caches the id and default encryption of buckets by name. A cached id is used only in queries and commands, which
- * reject it with NO_SUCH_BUCKET if the bucket is gone (I5). The name is then looked up again and the action is retried
- * once. The same happens if the bucket now requires encryption. An action that cannot be retried, because it consumes a
- * request body, must use {@link #current} instead.
+ * Caches the id and default encryption of buckets by name.
+ *
+ * <p>A stale entry is harmless, because metadata queries and commands fail if the bucket id no longer exists (I5) or if
+ * the bucket now requires encryption. This class then looks up the name again and retries the action once. An action
+ * that consumes a request body cannot be retried, and must use {@link #current} instead.
  */
 public final class Buckets {
 
@@ -38,7 +39,10 @@ public final class Buckets {
         return with(bucket, false, target -> action.apply(target.id()));
     }
 
-    /** Like {@link #with}, for writes. Skips the cache for an encrypting bucket, as no error signals a change there. */
+    /**
+     * Like {@link #with}, but for writes. Bypasses the cache if the bucket encrypts by default, because no error would
+     * reveal that default encryption has since been disabled.
+     */
     public <R> CompletionStage<R> withTarget(BucketRef bucket, Function<WriteTarget, CompletionStage<R>> action) {
         return with(bucket, true, action);
     }

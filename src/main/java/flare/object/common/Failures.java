@@ -7,7 +7,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
-/** Converts failures of stages and streams into the {@link FlareException}s that the services promise. */
+/** Converts failures of stages and streams into the {@link FlareException}s that the service interfaces specify. */
 public final class Failures {
 
     private Failures() {}
@@ -23,7 +23,6 @@ public final class Failures {
         return new FlareException(Fault.INTERNAL, cause.toString(), cause);
     }
 
-    /** Returns a stage with the same result, whose failure is always a {@link FlareException}. */
     public static <T> CompletionStage<T> converting(CompletionStage<T> stage) {
         return stage.exceptionallyCompose(failure -> CompletableFuture.failedFuture(convert(failure)));
     }

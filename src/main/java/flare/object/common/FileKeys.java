@@ -33,7 +33,7 @@ final class FileKeys {
     private final KeyFile file;
     private final List<Path> chunks;
     private final Peers peers;
-    /** Fingerprints of the keys that were obtained. Readable while {@link #file} waits for its disk. */
+    /** Fingerprints of the keys in memory. This set can be read even while {@link #file} is blocked on disk I/O. */
     private final Set<String> inMemory = ConcurrentHashMap.newKeySet();
 
     private List<String> lastLogged = List.of();
@@ -69,13 +69,16 @@ final class FileKeys {
                 file.add(key.get());
             }
         } catch (IOException e) {
-            // The key serves reads from memory, and the state reports that it is not stored.
+            // Reads can still use the key from memory, and state() reports that the key is missing from the file.
             LOG.error("Cannot store the encryption key {} in {}: {}", fingerprint, file.path(), IoReason.of(e));
         }
         return key;
     }
 
-    /** Returns the key for a new master key. S3 clients see the error, so only its cause names the file. */
+    /**
+     * Returns the file key with which to wrap a new master key. On failure, the exception's message is sent to S3
+     * clients, so the file path appears only in the exception's cause.
+     */
     SecretKey256 latest() {
         try {
             return file.latest();
@@ -89,7 +92,7 @@ final class FileKeys {
         }
     }
 
-    /** Writes all keys in memory to the file, on an operator's command. */
+    /** Writes all keys that are in memory to the key file. Call this only at an operator's request. */
     void store(SecretKey256 last) {
         try {
             file.restore(last);
@@ -103,7 +106,7 @@ final class FileKeys {
         }
     }
 
-    /** Rejects a write whose object could not be decrypted after a restart. */
+    /** Throws UNAVAILABLE unless the file key is in the key file, because a restart would otherwise lose it. */
     void requireStored(MasterKey key) {
         if (!file.contents().stored().contains(key.fileKey())) {
             throw new FlareException(
@@ -115,7 +118,6 @@ final class FileKeys {
         }
     }
 
-    /** Reads the file, and logs when the set of keys that are only in memory changes. */
     synchronized void check(List<MasterKey> masterKeys) {
         KeyFile.Contents contents = file.check();
         List<String> memoryOnly = memoryOnly(masterKeys);
@@ -134,7 +136,7 @@ final class FileKeys {
         }
     }
 
-    /** Returns the fingerprints of the keys that these master keys need and that a restart would lose. */
+    /** Returns the fingerprints of the required file keys that are only in memory, and that a restart would lose. */
     List<String> memoryOnly(List<MasterKey> masterKeys) {
         return notStored(masterKeys).stream().filter(inMemory::contains).toList();
     }

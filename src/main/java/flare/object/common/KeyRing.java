@@ -35,7 +35,6 @@ import java.util.concurrent.TimeUnit;
  */
 public final class KeyRing implements EncryptionKeys {
 
-    /** The feature level that introduced encryption. */
     private static final int LEVEL = 4;
 
     private static final int MAX_CACHED = 10_000;
@@ -69,7 +68,6 @@ public final class KeyRing implements EncryptionKeys {
         }
     }
 
-    /** Wraps data keys with the master key or the client's key. */
     @FunctionalInterface
     public interface Wrapper {
         WrappedKey wrap(SecretKey256 key);
@@ -81,7 +79,6 @@ public final class KeyRing implements EncryptionKeys {
         SecretKey256 unwrap(WrappedKey key);
     }
 
-    /** A newly generated data key, and its wrapped form for the metadata. */
     public record NewKey(SecretKey256 key, WrappedKey wrapped) {}
 
     public KeyRing(Metadata metadata, EncryptionSource source, Clock clock) {
@@ -91,7 +88,10 @@ public final class KeyRing implements EncryptionKeys {
         this.clock = clock;
     }
 
-    /** Generates a data key. Fails with NOT_IMPLEMENTED below the feature level, or UNAVAILABLE without a file key. */
+    /**
+     * Generates a data key. Fails with NOT_IMPLEMENTED if the cluster's feature level is too low for encryption, and
+     * with UNAVAILABLE if the file key is missing.
+     */
     public CompletionStage<NewKey> newKey(Encryption encryption) {
         return wrapper(encryption).thenApply(wrapper -> {
             SecretKey256 key = SecretKey256.random(random);
@@ -118,7 +118,7 @@ public final class KeyRing implements EncryptionKeys {
                 });
     }
 
-    /** Throws UNAVAILABLE if a restart would lose this key. Used for writes with an existing key, such as parts. */
+    /** Throws UNAVAILABLE if this data key could not be unwrapped after a restart. */
     public void requireDurable(WrappedKey key) {
         ring.known().keys().stream()
                 .filter(master -> master.id().equals(key.masterKey()))
@@ -191,7 +191,6 @@ public final class KeyRing implements EncryptionKeys {
         });
     }
 
-    /** Loads the current master keys, and creates the first one if there is none. */
     private CompletionStage<Ring> loadOrCreate() {
         return refreshIfDue()
                 .thenCompose(found -> found.known().keys().isEmpty()
@@ -202,7 +201,7 @@ public final class KeyRing implements EncryptionKeys {
     private CompletionStage<Ring> refreshIfDue() {
         Ring before = ring;
         if (!before.missing().isEmpty() && System.nanoTime() - before.nanos() < PAUSE_NANOS) {
-            // The other processes were asked very recently.
+            // The other processes were just asked for the missing keys, so do not ask again yet.
             return CompletableFuture.completedStage(before);
         }
         return refresh();
@@ -228,7 +227,10 @@ public final class KeyRing implements EncryptionKeys {
                 id, wrappingKey.fingerprint(), HexFormat.of().formatHex(wrappingKey.wrap(master)), created);
     }
 
-    /** Stores the master keys. If {@code acceptConcurrent} is true, a concurrent update by another process is accepted too. */
+    /**
+     * Stores the master keys. If {@code acceptConcurrent} is true and another process has updated them first, that
+     * process's keys are used instead of failing with CONFLICT.
+     */
     private CompletionStage<Ring> set(List<MasterKey> keys, long revision, boolean acceptConcurrent) {
         return metadata.submit(new Command.SetMasterKeys(keys, revision))
                 .exceptionallyCompose(failure -> acceptConcurrent && Failures.is(Fault.CONFLICT, failure)
@@ -239,7 +241,7 @@ public final class KeyRing implements EncryptionKeys {
                 .thenCompose(found -> peers.announceNewKey().thenApply(announced -> found));
     }
 
-    /** Unwraps the master keys. Keys that were unwrapped before stay usable even if the file has lost its key. */
+    /** Unwraps the master keys. A key that is already unwrapped stays usable even if its file key disappears. */
     private CompletionStage<Ring> unwrapMasterKeys(Query.MasterKeys known) {
         Map<String, SecretKey256> open = new HashMap<>(ring.open());
         CompletionStage<List<String>> missing = CompletableFuture.completedStage(new ArrayList<>());
@@ -287,7 +289,7 @@ public final class KeyRing implements EncryptionKeys {
         return fileKeys.state(found.known().keys());
     }
 
-    /** Uses only what is in memory, so that it also works while the metadata has no leader. */
+    /** Uses only the keys in memory, so that it also works while there is no Raft leader. */
     @Override
     public State restoreFile() {
         Ring now = ring;
@@ -323,7 +325,10 @@ public final class KeyRing implements EncryptionKeys {
                 .thenApply(this::checkState);
     }
 
-    /** Rotation would recreate the file as a side effect, possibly on an empty mount point. */
+    /**
+     * Rejects a rotation while a file key is only in memory, because rotation would recreate the key file, possibly on
+     * an empty mount point.
+     */
     private void rejectIfOnlyInMemory(Ring found) {
         fileKeys.check(found.known().keys());
         if (!fileKeys.memoryOnly(found.known().keys()).isEmpty()) {
@@ -334,7 +339,10 @@ public final class KeyRing implements EncryptionKeys {
         }
     }
 
-    /** Rewraps all master keys with a new file key. A key that cannot be unwrapped is kept for later recovery. */
+    /**
+     * Rewraps all master keys with a new file key. A master key that cannot be unwrapped is left unchanged, in case its
+     * file key is found later.
+     */
     private CompletionStage<Ring> rewrap(Ring found) {
         SecretKey256 wrappingKey = SecretKey256.random(random);
         fileKeys.store(wrappingKey);

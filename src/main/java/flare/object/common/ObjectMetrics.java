@@ -48,12 +48,10 @@ public final class ObjectMetrics {
         commits.record(nanos, TimeUnit.NANOSECONDS);
     }
 
-    /** Counts a copy that failed or was dropped during an upload. */
     public void copyFailed(String reason) {
         meters.counter("flare.copy.failures", "reason", reason).increment();
     }
 
-    /** Counts a read that switched to another copy. */
     public void failedOver(String reason) {
         meters.counter("flare.read.failovers", "reason", reason).increment();
     }
@@ -68,7 +66,6 @@ public final class ObjectMetrics {
         meters.counter("flare.damaged.copies", "outcome", outcome).increment();
     }
 
-    /** Counts a download that the server aborted. */
     public void readAborted(String reason) {
         meters.counter("flare.reads.cut", "reason", reason).increment();
     }

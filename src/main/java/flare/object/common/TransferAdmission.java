@@ -8,8 +8,8 @@ import flare.model.FlareException;
 import java.util.Optional;
 
 /**
- * Admission control for uploads and downloads. Each transfer reserves the most memory that it can hold from the heap
- * budget, which it shares with client connections. Downloads have an additional limit, {@code download-memory}.
+ * Admission control for uploads and downloads. Each transfer reserves its maximum memory use from the heap budget,
+ * which transfers share with client connections. Downloads have an additional limit, {@code download-memory}.
  *
  * <p>A transfer is admitted only if several more of the same size would still fit. Large transfers are therefore
  * rejected first, and slow readers of large objects cannot block reads of small ones. Thread-safe.
@@ -21,17 +21,20 @@ public final class TransferAdmission {
 
     private static final double PRESSURE_THRESHOLD = 0.75;
 
-    /** Estimate for a client that is faster than the disks: buffers in the socket, parser, chunker and disk writer. */
+    /** Estimated peak memory of an upload: the buffers in the socket, HTTP parser, chunker and disk writer. */
     private static final long MAX_UPLOAD_BYTES = 1024 * 1024;
 
     private static final long MIN_UPLOAD_BYTES = 64 * 1024;
 
-    /** Estimate for a slow client: one buffer at the socket, one on its way there, two read ahead, and the stream. */
+    /**
+     * Estimated peak memory of a download: four 256 KiB buffers (at the socket, in transit, and two read ahead), plus
+     * the overhead of the stream.
+     */
     private static final long MAX_DOWNLOAD_BYTES = (4 * 256 + 32) * 1024;
 
     private static final long MIN_DOWNLOAD_BYTES = 128 * 1024;
 
-    /** Divisor for the part of the heap budget that large transfers leave to rejected clients and small requests. */
+    /** Large transfers must leave 1/16 of the heap budget free for small requests and for sending error responses. */
     private static final int CONNECTION_SHARE_DIVISOR = 16;
 
     private final MemoryBudget heap;
@@ -48,14 +51,10 @@ public final class TransferAdmission {
         return heap.tryReserve(bytes, heapHeadroom(bytes)).orElseThrow(this::heapExhausted);
     }
 
-    /**
-     * Reserves memory for a download, or throws SLOW_DOWN.
-     *
-     * @param extraBytes buffers that this download needs in addition to the usual ones
-     */
+    /** Reserves memory for a download, plus {@code extraBytes} for additional buffers, or throws SLOW_DOWN. */
     public Reservation admitDownload(long length, long extraBytes) {
         long bytes = Math.min(MAX_DOWNLOAD_BYTES, MIN_DOWNLOAD_BYTES + length) + extraBytes;
-        // The smallest allowed budget is below the usual headroom, but must still admit one download.
+        // A very small download budget cannot provide the usual headroom, but must still admit one download.
         long headroom = Math.min(headroom(bytes), Math.max(0, downloads.limit() - bytes));
         Reservation reservation = downloads
                 .tryReserve(bytes, headroom)
@@ -67,12 +66,10 @@ public final class TransferAdmission {
         return reservation;
     }
 
-    /** Returns true if large uploads will soon be rejected. */
     public boolean isHeapUnderPressure() {
         return heap.reserved() > PRESSURE_THRESHOLD * (heap.limit() - heapHeadroom(MAX_UPLOAD_BYTES));
     }
 
-    /** Returns true if large downloads will soon be rejected. */
     public boolean areDownloadsUnderPressure() {
         return isHeapUnderPressure()
                 || downloads.reserved() > PRESSURE_THRESHOLD * (downloads.limit() - headroom(MAX_DOWNLOAD_BYTES));

@@ -18,7 +18,6 @@ public final class CipherFlows {
 
     private CipherFlows() {}
 
-    /** Returns a flow that encrypts a stream, starting at the given frame number. */
     public static Flow<ByteString, ByteString, NotUsed> encrypting(FrameCipher cipher, long firstFrame) {
         return Flow.fromGraph(new Conversion("Encrypt", () -> new Encryptor(cipher, firstFrame)));
     }
@@ -36,7 +35,7 @@ public final class CipherFlows {
         return encryptor.update(plain).concat(encryptor.finish());
     }
 
-    /** Decrypts buffered frames. Fails like {@link #decrypting}. */
+    /** Decrypts frames that are already in memory. Throws DATA_DAMAGED if a frame is corrupt or missing. */
     public static ByteString decrypt(Iterable<EncryptedRange> ranges, ByteString frames) {
         Decryptor decryptor = new Decryptor(ranges.iterator());
         ByteString plain = decryptor.update(frames);

@@ -9,7 +9,7 @@ import javax.crypto.spec.SecretKeySpec;
 
 /**
  * Warms up AES-GCM, which HTTPS and encrypted objects use. The JVM uses the CPU's AES instructions only after several
- * thousand calls, regardless of their size. Until then, the cipher is about fifty times slower.
+ * thousand calls, however much data each call processes. Until then, the cipher is about fifty times slower.
  */
 public final class CipherWarmUp {
 

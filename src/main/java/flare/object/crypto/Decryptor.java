@@ -33,7 +33,7 @@ final class Decryptor implements CipherFlows.Converter {
         }
     }
 
-    /** Returns the requested plaintext of all frames that are now complete, possibly none. Throws DATA_DAMAGED. */
+    /** Returns the requested plaintext of all frames that are now complete. Throws DATA_DAMAGED for a bad frame. */
     @Override
     public ByteString update(ByteString ciphertext) {
         pending = pending.isEmpty() ? ciphertext : pending.concat(ciphertext);

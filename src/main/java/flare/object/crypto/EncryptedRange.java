@@ -11,7 +11,6 @@ import flare.model.CiphertextSize;
  */
 public record EncryptedRange(FrameCipher cipher, long plainBytes, ByteRange wanted) {
 
-    /** Returns the ciphertext range of the whole frames that cover the requested range. */
     public ByteRange frames() {
         return CiphertextSize.framesOf(wanted, plainBytes);
     }

@@ -7,8 +7,8 @@ import org.apache.pekko.util.ByteString;
 
 /**
  * Encrypts bytes incrementally, starting at a frame boundary. Each call returns the ciphertext of its input, plus the
- * tags of the frames that end in it. At most a partial cipher block is held back, so a slow body is not delayed
- * further. Not thread-safe.
+ * authentication tags of any frames that the input completes. Less than one cipher block is buffered, so encryption
+ * does not delay a body that arrives slowly. Not thread-safe.
  */
 final class Encryptor implements CipherFlows.Converter {
 
@@ -56,7 +56,6 @@ final class Encryptor implements CipherFlows.Converter {
         }
     }
 
-    /** Completes the last frame, unless it was already full. */
     @Override
     public ByteString finish() {
         if (leftInFrame == 0) {

@@ -15,9 +15,9 @@ import javax.crypto.spec.SecretKeySpec;
  * been moved fails authentication.
  *
  * <p><b>A nonce must never be used twice with one key</b>, because that would reveal plaintext. The key is derived from
- * a salt that is generated for each upload attempt ({@link SecretKey256#frameCipher}), and an attempt encrypts each frame
- * only once. All copies, including replacement copies, receive the same ciphertext. A client's retry and a rebuilt
- * command each start a new attempt.
+ * a salt that is generated for each upload attempt ({@link SecretKey256#frameCipher}), and an attempt encrypts each
+ * frame only once. All copies, including replacement copies, receive the same ciphertext. Every retry of an upload,
+ * whether by the client or by the server, is a new attempt.
  */
 public final class FrameCipher {
 
@@ -48,7 +48,6 @@ public final class FrameCipher {
         }
     }
 
-    /** Initializes the cipher to encrypt one frame. */
     void initEncryption(Cipher cipher, long frame) {
         init(cipher, Cipher.ENCRYPT_MODE, frame);
     }

@@ -19,11 +19,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The file with the keys that decrypt the cluster's master keys. Each line holds one key in hexadecimal, and the last key
- * encrypts new master keys. Thread-safe.
+ * The file with the keys that decrypt the cluster's master keys. Each line holds one key in hexadecimal, and the last
+ * key encrypts new master keys. Thread-safe.
  *
- * <p>A key that this process has seen stays in memory, and every write of the file includes it. A file that has disappeared is only
- * recreated by {@link #restore}: its directory may be an empty mount point.
+ * <p>Every key that this process has seen stays in memory and is included whenever the file is written. If the file
+ * disappears, only {@link #restore} recreates it, because its directory may be the mount point of an unmounted disk.
  */
 public final class KeyFile {
 
@@ -49,7 +49,12 @@ public final class KeyFile {
     private boolean existed;
     private volatile Contents contents = new Contents(Set.of(), Optional.empty());
 
-    /** Creates a key file. The marker, on the data disk, records for later starts that the key file has existed. */
+    /**
+     * Creates an instance without accessing the disk.
+     *
+     * @param marker a file on the data disk that records that the key file once existed, so that its loss is detected
+     *     after a restart
+     */
     public KeyFile(Path path, Optional<Path> marker, SecureRandom random) {
         this.path = path.toAbsolutePath();
         this.marker = marker;
@@ -65,7 +70,6 @@ public final class KeyFile {
         return contents;
     }
 
-    /** Reads the file again. */
     public synchronized Contents check() {
         try {
             load();
@@ -83,7 +87,7 @@ public final class KeyFile {
         return Optional.ofNullable(known.get(fingerprint));
     }
 
-    /** Returns the key for new master keys, and creates it if there is none. It is durable on return. */
+    /** Returns the key that wraps new master keys. If there is none, creates one and stores it durably. */
     public synchronized SecretKey256 latest() throws IOException {
         Optional<SecretKey256> last = load().values().stream().reduce((one, next) -> next);
         if (last.isPresent()) {
@@ -152,7 +156,7 @@ public final class KeyFile {
                 && Arrays.equals(Files.readAllBytes(marker.get()), markerContent());
     }
 
-    /** A full data disk must not make the keys unusable, so a failure is only logged. */
+    /** Writes the marker file. A failure is only logged, because a full data disk must not make the keys unusable. */
     private void mark() {
         try {
             if (marker.isPresent() && !isMarked()) {

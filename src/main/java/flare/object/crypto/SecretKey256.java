@@ -113,9 +113,7 @@ public final class SecretKey256 {
         return new SecretKeySpec(expand(purpose, context), AES);
     }
 
-    /**
-     * Computes one block of HKDF-Expand (RFC 5869, section 2.3). A random secret needs no extract step.
-     */
+    /** Computes one block of HKDF-Expand (RFC 5869, section 2.3). A random secret needs no extract step. */
     private byte[] expand(String purpose, byte[] context) {
         try {
             Mac mac = Mac.getInstance(HMAC);

@@ -53,7 +53,7 @@ public final class ChunkPages {
         return position.slice() == slices.size();
     }
 
-    /** Returns the page at a position that is not the end. It has at least one range. */
+    /** Returns the page at a position, which must not be the end. The page has at least one range. */
     public CompletionStage<Page> page(Position at) {
         Slice slice = slices.get(at.slice());
         long offset = slice.offset() + at.doneBytes();

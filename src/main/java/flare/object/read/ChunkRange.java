@@ -13,7 +13,6 @@ public record ChunkRange(ChunkRecord chunk, ByteRange wanted) {
         }
     }
 
-    /** Returns the rest of the range, starting at an offset in the chunk. */
     ByteRange from(long offset) {
         return new ByteRange(offset, wanted.end() - offset);
     }

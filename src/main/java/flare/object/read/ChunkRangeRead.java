@@ -22,10 +22,13 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The failover state for reading one {@link ChunkRange}: the copies left to try, and the failures so far. Every copy is
- * tried. A copy that was unreachable or interrupted is retried once after the others, and again each time it has
- * delivered data in between. In the middle of a download, the read then looks up newly created copies, and retries busy
- * nodes with backoff. Thread-safe, because hedged requests complete concurrently.
+ * The failover state for reading one {@link ChunkRange}: the copies left to try, and the failures so far.
+ *
+ * <p>Every copy is tried. A copy that was unreachable or interrupted is retried once, after the other copies. It gets
+ * another retry whenever it has delivered data since its last failure. If all copies fail in the middle of a download,
+ * the read looks up newly created copies and retries busy nodes with backoff.
+ *
+ * <p>Thread-safe, because hedged requests complete concurrently.
  */
 final class ChunkRangeRead {
 
@@ -91,7 +94,7 @@ final class ChunkRangeRead {
         requeue(unused.node());
     }
 
-    /** Queues a copy as the last choice, because another copy was faster. */
+    /** Moves a copy to the end of the queue. Called when another copy was faster. */
     synchronized void requeue(NodeId node) {
         untried.addLast(node);
     }
@@ -112,7 +115,7 @@ final class ChunkRangeRead {
         return Optional.ofNullable(untried.poll());
     }
 
-    /** Returns a copy that has not failed yet. Retries are used only when no other request is pending. */
+    /** Takes the next copy that has not failed yet. Failed copies are retried only when no other request is pending. */
     synchronized Optional<NodeId> takeFresh() {
         Optional<NodeId> fresh =
                 untried.stream().filter(node -> !retried.contains(node)).findFirst();
@@ -134,7 +137,7 @@ final class ChunkRangeRead {
         }
     }
 
-    /** Records that a copy delivered valid bytes, which entitles it to another retry. */
+    /** Records that a copy delivered valid bytes, so that it may be retried again after its next failure. */
     synchronized void recordProgress(NodeId node) {
         retried.remove(node);
     }
@@ -157,7 +160,8 @@ final class ChunkRangeRead {
     }
 
     /**
-     * Looks for more copies after all have failed in mid-download. Returns true if it found any. Never fails.
+     * Looks for more copies to try after all known copies have failed in the middle of a download. The stage completes
+     * with true if there are any, and never fails.
      */
     CompletionStage<Boolean> findMore() {
         synchronized (this) {
@@ -206,7 +210,7 @@ final class ChunkRangeRead {
         return failure instanceof CorruptBlockException ? Kind.CORRUPT : Kind.UNREACHABLE;
     }
 
-    /** Records that the whole range was read. A good copy therefore exists, so the bad ones are reported. */
+    /** Records that the whole range was read, and reports any bad copies now that a good copy is known to exist. */
     synchronized void recordCompletion(NodeId last) {
         if (!recordSlow.contains(last)) {
             hedging().recordTransfer(last, false);
@@ -215,7 +219,6 @@ final class ChunkRangeRead {
         suspects.forEach(node -> damage.report(chunk, node));
     }
 
-    /** Returns the error for a range that no copy can serve. */
     synchronized FlareException noCopyError() {
         ChunkRecord chunk = range.chunk();
         return new FlareException(

@@ -24,7 +24,8 @@ import org.jspecify.annotations.Nullable;
  * Removes a damaged copy from its chunk's record, so that healing replaces it. The data node verifies the copy first,
  * because the corruption may have happened in transit. The state machine never removes a chunk's last copy.
  *
- * <p>The number of concurrent checks is limited. Reports above the limit are left to the next read or the scrub.
+ * <p>The number of concurrent checks is limited, and reports beyond the limit are ignored. A later read or the scrub
+ * finds those copies again.
  */
 public final class CopyDropper implements DamageReport {
 

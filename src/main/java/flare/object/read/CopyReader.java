@@ -62,9 +62,7 @@ final class CopyReader {
         }
     }
 
-    /**
-     * Orders the copies for reading: local ones first, then remote ones in rotation, and slow nodes last.
-     */
+    /** Orders the copies for reading: local ones first, then remote ones in rotation, and slow nodes last. */
     List<NodeId> order(ChunkRecord chunk) {
         if (chunk.nodes().size() < 2) {
             return chunk.nodes();
@@ -75,14 +73,14 @@ final class CopyReader {
     }
 
     /**
-     * Returns an evenly distributed but non-sequential rotation. A sequential one would align with round-robin
-     * placement, and an object that is read in write order would come from a single node.
+     * Returns a pseudo-random, evenly distributed rotation distance. A simple counter would move in step with
+     * round-robin placement, so that all chunks of an object could be read from the same node.
      */
     private int nextRotation(int copies) {
         return ((rotation.getAndAdd(GOLDEN_RATIO) >>> Short.SIZE) * copies) >>> Short.SIZE;
     }
 
-    /** Looks up the chunk's current locations, because the list of a long-running read may be hours old. */
+    /** Looks up the chunk's current locations, because a long-running read may have loaded them hours ago. */
     CompletionStage<List<NodeId>> locate(ChunkId chunk) {
         return environment
                 .metadata()

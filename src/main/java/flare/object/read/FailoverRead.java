@@ -183,7 +183,6 @@ final class FailoverRead extends GraphStage<SourceShape<ByteString>> {
             read.findMore().thenAccept(onResult::invoke);
         }
 
-        /** Cancels the current copy, if any, in favor of the hedged one. */
         private void cancelSlowCopy() {
             if (inlet != null) {
                 inlet.cancel();
@@ -213,7 +212,10 @@ final class FailoverRead extends GraphStage<SourceShape<ByteString>> {
             }
         }
 
-        /** Handles the hedge timer. One timer covers many short waits, so it is rearmed if this wait is not yet due. */
+        /**
+         * Handles the hedge timer. The timer is not reset for every buffer, so it may fire before the current wait has
+         * reached the hedge delay. In that case it is scheduled again for the remaining time.
+         */
         private void hedge() {
             OptionalLong delay = read.hedgeDelayNanos();
             if (delay.isEmpty() || hedgeOffset >= 0) {

@@ -30,7 +30,10 @@ final class HedgedOpening {
         return opening.result;
     }
 
-    /** Tries the next copy. The attempt is counted first, so that a concurrent failure does not end the opening. */
+    /**
+     * Tries the next copy. The attempt is counted as running before a copy is chosen. Otherwise, another attempt that
+     * fails at the same time could wrongly report that all copies have failed.
+     */
     private void tryNext() {
         synchronized (this) {
             running++;
@@ -86,7 +89,8 @@ final class HedgedOpening {
     }
 
     private void onOpened(OpenCopy copy) {
-        // Leave this attempt counted, so that a concurrent failure does not report that no copy is left.
+        // Do not decrement the count of running attempts. Otherwise, another attempt that fails at the same time could
+        // wrongly report that all copies have failed.
         synchronized (this) {
             timer.cancel();
         }
@@ -97,7 +101,8 @@ final class HedgedOpening {
 
     private void onFailed(NodeId node, Throwable failure) {
         read.recordFailure(node, failure);
-        // Try a fresh copy even if an overdue attempt is still pending. The new attempt takes over this one's count.
+        // Try a copy that has not failed yet, even if a slow attempt is still pending. The new attempt replaces the
+        // failed one, so the count of running attempts stays the same.
         Optional<NodeId> fresh = result.isDone() ? Optional.empty() : read.takeFresh();
         if (fresh.isPresent()) {
             open(fresh.get());

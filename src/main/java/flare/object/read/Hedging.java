@@ -16,8 +16,9 @@ import org.apache.pekko.actor.Cancellable;
 
 /**
  * The policy for hedged reads (Dean and Barroso, "The Tail at Scale", 2013) and for the order of copies. A second copy
- * is requested when the first has taken longer than nearly all reads from the second node. A node that is always slow
- * therefore cannot raise its own threshold. A token bucket limits the share of hedged reads. Thread-safe.
+ * is requested when the first takes longer than the 95th percentile latency of the second copy's node. Using the second
+ * node's latency keeps a node that is always slow from raising its own threshold. A token bucket limits the share of
+ * hedged reads. Thread-safe.
  */
 final class Hedging {
 
@@ -50,7 +51,6 @@ final class Hedging {
         SILENT
     }
 
-    /** Sorts the nodes by rank. Nodes of equal rank keep their order. */
     List<NodeId> order(List<NodeId> nodes) {
         var ranks = nodes.stream().collect(Collectors.toMap(Function.identity(), this::rank));
         List<NodeId> order = new ArrayList<>(nodes);
@@ -68,7 +68,6 @@ final class Hedging {
         return environment.dataNodes().isLocal(node) ? Rank.LOCAL : Rank.REMOTE;
     }
 
-    /** Adds tokens for one read of a chunk range. */
     void recordRead() {
         if (tokens.get() < MAX_TOKENS) {
             tokens.addAndGet(tokensPerRead);
@@ -80,7 +79,6 @@ final class Hedging {
         return tokensPerRead == 0 ? Long.MAX_VALUE : Math.max(minDelayNanos, latencies.percentileNanos(next));
     }
 
-    /** Takes the tokens for one hedged request. Returns false if there are too few. */
     boolean tryAcquire() {
         boolean granted =
                 tokens.getAndUpdate(now -> now >= TOKENS_PER_HEDGE ? now - TOKENS_PER_HEDGE : now) >= TOKENS_PER_HEDGE;

@@ -27,7 +27,7 @@ final class MinimumRate {
     /**
      * Ends an interval and returns true if the download kept the minimum rate.
      *
-     * @param underPressure other downloads need this one's memory, so credit from earlier intervals does not count
+     * @param underPressure true if other downloads are short of memory. Credit from earlier intervals is then ignored.
      */
     boolean endInterval(boolean underPressure) {
         long surplus = intervalBytes - bytesPerInterval;

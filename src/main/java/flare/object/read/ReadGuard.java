@@ -19,8 +19,8 @@ import org.apache.pekko.stream.stage.TimerGraphStageLogic;
 import org.apache.pekko.util.ByteString;
 
 /**
- * Ties a download's stream to its {@link ReadLease}. It closes the lease when the stream ends, and aborts a download
- * that is too old or too slow, because its pin blocks all reclaim.
+ * Ties a download's stream to its {@link ReadLease}, and closes the lease when the stream ends. It also aborts a
+ * download that takes too long or is too slow, because the download's pin blocks all space reclaim.
  *
  * <p>This is a custom stage because it must see every kind of termination, including an abrupt one.
  */
@@ -106,7 +106,7 @@ final class ReadGuard extends GraphStage<FlowShape<ByteString, ByteString>> {
                 abort(AGE, "The download took longer than the limit of " + Durations.format(settings.maxReadAge()));
                 return;
             }
-            // Do not blame the client while the stream is waiting for data nodes.
+            // Apply the stricter rate check only if the stream is waiting for the client, not for data nodes.
             boolean underPressure = !hasBeenPulled(in) && memoryPressure.getAsBoolean();
             if (!rate.endInterval(underPressure)) {
                 abort(

@@ -68,7 +68,7 @@ final class ReadLease {
         return read;
     }
 
-    /** Transfers a chunk range to the stream that reads it, which then has to discard it. */
+    /** Hands a chunk range over to the stream that reads it. The stream is then responsible for releasing it. */
     ChunkRangeRead take(ChunkRangeRead read) {
         ahead.remove(read);
         return read;

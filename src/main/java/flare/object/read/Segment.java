@@ -10,18 +10,16 @@ import java.util.List;
 import org.apache.pekko.util.ByteString;
 
 /**
- * A contiguous part of an object that is read in one way. The subtype says where the stored bytes are, and {@link
- * #encrypted} says whether they must be decrypted.
+ * A contiguous part of an object whose bytes are all stored in the same way. The subtype says where the bytes are
+ * stored, and {@link #encrypted} says whether they must be decrypted.
  */
 public sealed interface Segment {
 
     /** Returns the plaintext ranges to decrypt from the stored bytes, or an empty list for unencrypted data. */
     List<EncryptedSlice> encrypted();
 
-    /** Bytes that are stored in chunks on data nodes. */
     record Chunks(List<Slice> slices, List<EncryptedSlice> encrypted) implements Segment {
 
-        /** Returns the segment that reads the whole frames covering these ranges. */
         public static Chunks ofEncrypted(List<EncryptedSlice> encrypted) {
             List<Slice> slices = new ArrayList<>();
             for (EncryptedSlice slice : encrypted) {

@@ -37,7 +37,7 @@ import org.apache.pekko.util.ByteString;
  */
 final class SegmentReader {
 
-    /** Ranges of at least this size are decrypted in parallel with reading and sending, which each take about as long. */
+    /** Decryption takes about as long as I/O, so ranges of at least this size are decrypted in parallel with it. */
     private static final int ASYNC_DECRYPT_BYTES = 1024 * 1024;
 
     private static final int BUFFERED_FRAMES = 4;
@@ -75,7 +75,6 @@ final class SegmentReader {
         }
     }
 
-    /** Returns the additional memory that decrypting a range of this length needs. */
     static long decryptionMemory(long length) {
         return length >= ASYNC_DECRYPT_BYTES ? ASYNC_DECRYPT_MEMORY : 0;
     }
@@ -146,7 +145,7 @@ final class SegmentReader {
         });
     }
 
-    /** Unwraps each distinct key once. The ciphers are created lazily, because there may be tens of thousands. */
+    /** Unwraps each distinct key once. Ciphers are created lazily, because an object may have many thousand slices. */
     private CompletionStage<Iterable<EncryptedRange>> unwrapKeys(List<Extent.EncryptedSlice> slices) {
         Set<WrappedKey> wrapped = new HashSet<>();
         slices.forEach(slice -> wrapped.add(slice.key()));

@@ -26,12 +26,11 @@ import java.util.concurrent.CompletionStage;
 /** Implements {@link BucketService} with metadata commands and queries. */
 public final class MetadataBucketService implements BucketService {
 
-    /** Cache size in lifecycle rules, over all buckets. A bucket may have a thousand rules, but most have a few. */
+    /** Maximum number of cached lifecycle rules over all buckets. A bucket may have up to 1,000, but most have few. */
     private static final int MAX_CACHED_RULES = 10_000;
 
     private final ObjectEnvironment environment;
     private final Buckets buckets;
-    /** LRU cache of lifecycle rules by revision. */
     private final Map<Long, LifecycleRules> rules = new LinkedHashMap<>(16, 0.75f, true);
 
     public MetadataBucketService(ObjectEnvironment environment) {

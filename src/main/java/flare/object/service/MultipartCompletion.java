@@ -27,7 +27,8 @@ import java.util.regex.Pattern;
 
 /**
  * Validates the parts that a client lists against the stored parts, and builds the command that completes the upload.
- * The object's ETag is the MD5 of the parts' MD5s plus their count, and its checksum is derived from theirs.
+ * The object's ETag is the MD5 of the parts' MD5s, followed by the number of parts. The object's checksum is derived
+ * from the parts' checksums.
  */
 final class MultipartCompletion {
 
@@ -131,7 +132,6 @@ final class MultipartCompletion {
         return part;
     }
 
-    /** Returns the ETag of an object that consists of these parts. */
     static String etag(List<CompletedPart> parts) {
         MessageDigest md5 = Digests.newMd5();
         boolean allMd5 =
@@ -192,9 +192,9 @@ final class MultipartCompletion {
     }
 
     /**
-     * Verifies the checksum that the client expects. Like S3, ignores it if the upload was created without an
-     * algorithm: verifying it would require reading all the data, and rejecting it would fail correct requests. Each
-     * part was verified when it was uploaded, and is identified here by its ETag.
+     * Verifies the object checksum that the client sent. As in S3, the checksum is ignored if the upload was created
+     * without an algorithm, because verifying it would require reading all the data, and rejecting it would fail valid
+     * requests. This is safe because each part was verified when it was uploaded, and is identified here by its ETag.
      */
     private void verifyExpected(Optional<Checksum> checksum) {
         if (request.checksum().isEmpty() || upload.algorithm().isEmpty()) {

@@ -51,12 +51,11 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ObjectLocator {
 
-    /** Maximum number of chunks per page. */
     public static final int MAX_PAGE = 256;
 
     /** Number of chunks whose copies are verified concurrently. Each check reads a whole copy from disk. */
     private static final int VERIFY_BATCH_CHUNKS = 8;
-    /** Timeout for one check. The object is pinned meanwhile, and a long-lived pin blocks all reclaim. */
+    /** Timeout for verifying one copy. The object is pinned during verification, and a pin blocks all space reclaim. */
     static final Duration CHECK_TIMEOUT = Duration.ofMinutes(1);
 
     private final Metadata metadata;
@@ -78,7 +77,7 @@ public final class ObjectLocator {
      *
      * @param version the version id, or empty for the latest version
      * @param from the object offset at which the page starts
-     * @param limit the number of pieces, from 1 to {@link #MAX_PAGE}
+     * @param limit the maximum number of {@link Piece}s, from 1 to {@link #MAX_PAGE}
      * @param verify true to have the data nodes read and verify their copies
      */
     public record Request(
@@ -114,13 +113,12 @@ public final class ObjectLocator {
         }
     }
 
-    /** A copy that is LOCATED, PENDING or FREED. {@code check} is empty if the copy was not verified. */
+    /** One copy of a chunk, with status LOCATED, PENDING or FREED. {@code check} is empty if it was not verified. */
     public record Copy(NodeInfo node, CopyStatus status, Optional<Check> check) {}
 
     /** The result of verifying a copy. The note gives the reason, and is empty for a good copy. */
     public record Check(Verdict verdict, String note) {}
 
-    /** The state of a copy according to its data node. */
     public enum Verdict {
         /** The whole copy was read, and its length and checksum match the record. */
         SOUND,
@@ -266,7 +264,10 @@ public final class ObjectLocator {
         });
     }
 
-    /** Adds the copies. Queries all nodes, because pending and freed copies are not in the chunk's record. */
+    /**
+     * Adds each chunk's copies to the page. The metadata is queried for every node, because the chunk's record does not
+     * list pending and freed copies.
+     */
     private CompletionStage<Page> withCopies(Page page) {
         List<ChunkId> chunks = page.pieces().stream()
                 .flatMap(piece -> piece.chunk().stream())
@@ -361,7 +362,7 @@ public final class ObjectLocator {
         return check.thenApply(result -> new Copy(copy.node(), copy.status(), Optional.of(result)));
     }
 
-    /** Reports bad copies only if a good one exists. Otherwise the damaged copies are all that is left of the data. */
+    /** Reports bad copies only if a good copy exists. Otherwise the bad copies are all that is left of the data. */
     private void reportBadCopies(ChunkRecord chunk, List<Copy> copies) {
         if (copies.stream().anyMatch(copy -> hasVerdict(copy, Verdict.SOUND))) {
             copies.stream()

@@ -40,9 +40,9 @@ import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 
 /**
- * Copies objects and parts. A copy shares the source's bytes unless they must be encrypted with a new key; they are also read when
- * a checksum has to be computed. The command names the source version that was checked. If another version has replaced it in the
- * meantime, the copy starts again.
+ * Copies objects and parts. A copy shares the source's stored data unless the data must be encrypted with a new key.
+ * Shared data is read only if a checksum has to be computed. The commit command specifies the source version that was
+ * checked. If another version has replaced it in the meantime, the copy starts again.
  */
 final class ServerSideCopy {
 
@@ -79,9 +79,10 @@ final class ServerSideCopy {
     }
 
     /**
-     * Returns true if sharing the data would leak its MD5. A copy that shares data keeps the source's ETag, and
-     * listings show ETags without the customer key. An SSE-C copy therefore shares data only with an SSE-C source whose
-     * ETag is not an MD5. Earlier versions of Flare created SSE-C copies with an MD5.
+     * Returns true if sharing the source's data would leak the MD5 of an SSE-C copy. A copy that shares data keeps the
+     * source's ETag, and anyone who can list the bucket sees ETags without needing the customer key. Sharing is
+     * therefore safe only if the source also uses SSE-C and its ETag is not an MD5. SSE-C copies that were made by
+     * earlier versions of Flare can have an MD5 ETag.
      */
     private static boolean wouldExposeHash(ObjectInfo sourceInfo, Optional<Encryption> encryption) {
         boolean sourceIsSecret = sourceInfo
@@ -93,7 +94,6 @@ final class ServerSideCopy {
                 && !(sourceIsSecret && sourceInfo.etag().contains("-"));
     }
 
-    /** Returns the rewrapped keys for the copy, or empty if the source's keys can be reused. */
     private CompletionStage<Optional<Command.NewKeys>> keys(CopyRequest request, ObjectInfo sourceInfo) {
         return KeyRewrapper.canReuseKeys(sourceInfo, request.encryption())
                 ? CompletableFuture.completedFuture(Optional.empty())
@@ -105,7 +105,6 @@ final class ServerSideCopy {
                         .thenApply(Optional::of);
     }
 
-    /** Copies by reading the data and storing it again, encrypted. */
     private CompletionStage<ObjectInfo> copyData(CopyRequest request, ObjectInfo sourceInfo) {
         ChecksumAlgorithm algorithm = request.checksum()
                 .or(() -> sourceInfo.extras().checksum().map(Checksum::algorithm))
@@ -147,7 +146,8 @@ final class ServerSideCopy {
                         request.key(),
                         Optional.of(request.attributes().apply(sourceInfo.attributes()))
                                 .filter(wanted -> !wanted.equals(sourceInfo.attributes())),
-                        // Use the tags that were authorized, because the source's may change meanwhile.
+                        // Use the tags as they were at authorization, because the source's tags may change before the
+                        // commit.
                         request.tags().or(() -> Optional.of(sourceInfo.extras().tags())),
                         checksum,
                         request.owner(),
@@ -207,7 +207,10 @@ final class ServerSideCopy {
         });
     }
 
-    /** Returns a substitute ETag for an SSE-C part that copies a whole object, so that ListParts leaks no MD5. */
+    /**
+     * Returns a substitute ETag for an SSE-C part that copies a whole object. The part would otherwise keep the
+     * source's ETag, and ListParts could reveal the MD5 of the data.
+     */
     private static Optional<String> opaqueEtag(CopyPartRequest request, ObjectInfo sourceInfo, ByteRange range) {
         return request.customerKey().isPresent() && range.length() == sourceInfo.size()
                 ? Optional.of(String.format("%032x-1", sourceInfo.version()))
@@ -260,7 +263,7 @@ final class ServerSideCopy {
         return new Command.CopySource(source.bucket(), source.key(), source.version(), sourceInfo.version());
     }
 
-    /** Converts the error for a delete marker, which S3 reports as an invalid request if it is a copy source. */
+    /** Converts the error for a source that is a delete marker to INVALID_REQUEST, as S3 does. */
     private static CompletionStage<ObjectInfo> convertSourceError(Throwable failure) {
         return CompletableFuture.failedFuture(
                 Failures.is(Fault.METHOD_NOT_ALLOWED, failure)

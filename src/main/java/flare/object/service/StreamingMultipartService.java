@@ -97,7 +97,7 @@ final class StreamingMultipartService implements MultipartService {
         });
     }
 
-    /** Completes the upload. Between any two steps, other requests may replace parts, complete it or abort it. */
+    /** Completes the upload. Concurrent requests may replace parts, or complete or abort the upload, at any point. */
     private CompletionStage<ObjectInfo> complete(CompleteRequest request, int attempts) {
         return read(new Query.ListParts(request.upload(), 0, PartInfo.MAX_NUMBER))
                 .thenApply(page -> {
@@ -116,7 +116,6 @@ final class StreamingMultipartService implements MultipartService {
                         : CompletableFuture.failedFuture(failure));
     }
 
-    /** Returns the object that an already completed upload produced. */
     private CompletionStage<ObjectInfo> completed(UploadRef upload) {
         return read(new Query.StatUpload(upload))
                 .thenApply(state -> state.completed().orElseThrow());

@@ -1,4 +1,7 @@
-/** Implementations of the object, multipart, bucket and user services, on top of the two paths and the metadata. */
+/**
+ * Implements the object, multipart, bucket and user services on top of the write path, the read path and the metadata
+ * store.
+ */
 @NullMarked
 package flare.object.service;
 

@@ -17,8 +17,9 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Tracks every copy that one upload has started, because each may exist on a data node whatever its outcome. If the
- * blob is abandoned, all of them are reported for deletion. If it is committed, only the unused ones are. Thread-safe.
+ * Tracks every copy that one upload has started, because even a failed copy may have left data on its node. If the blob
+ * is abandoned, all copies are reported for deletion. If the blob is committed, only the copies that the commit does
+ * not include are reported. Thread-safe.
  */
 final class AttemptedCopies {
 
@@ -27,22 +28,23 @@ final class AttemptedCopies {
     private final Map<ChunkId, List<NodeId>> started = new TreeMap<>();
     private final List<CompletableFuture<?>> pendingResponses = new ArrayList<>();
 
-    /** Records a copy. The stage completes, normally or not, when the data node has responded. */
+    /** Records a copy. {@code response} completes when the data node has responded or the request has failed. */
     synchronized void addCopy(ChunkId chunk, NodeId node, CompletionStage<?> response) {
         started.computeIfAbsent(chunk, id -> new ArrayList<>()).add(node);
         pendingResponses.removeIf(CompletableFuture::isDone);
         pendingResponses.add(response.toCompletableFuture());
     }
 
-    /** Records a chunk that is being placed. The stage completes when no further copy of it will be started. */
+    /** Records a chunk that is being written. {@code end} completes when no more copies of it will be started. */
     synchronized void addChunk(CompletionStage<?> end) {
         pendingResponses.removeIf(CompletableFuture::isDone);
         pendingResponses.add(end.toCompletableFuture());
     }
 
     /**
-     * Abandons the blob once every node has responded, so that no copy appears after the report, or when {@code limit}
-     * expires. The orphan sweep finds copies that appear later. No chunk may be started after this call.
+     * Abandons the blob and reports its copies for deletion. It first waits up to {@code limit} for all nodes to
+     * respond, so that no copy is created after the report. The orphan sweep finds any copy that still appears later.
+     * No chunk may be started after this call.
      */
     void abandon(Session session, BlobId blob, Duration limit) {
         afterResponses(limit, () -> session.abandon(blob, startedChunks()));
@@ -99,7 +101,7 @@ final class AttemptedCopies {
         return unused;
     }
 
-    /** Runs a call to the session and ignores that the session has ended. The orphan sweep then handles its blobs. */
+    /** Ignores the error from a session that has ended, because the orphan sweep cleans up that session's blobs. */
     static void ignoreEndedSession(Runnable call) {
         try {
             call.run();

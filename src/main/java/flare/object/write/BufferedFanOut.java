@@ -103,7 +103,7 @@ final class BufferedFanOut implements QuorumWrite.Sender {
         return node.put(plan.chunk(), bytes, environment.materializer());
     }
 
-    /** Does nothing, because the copy was sent in a single call. */
+    /** Does nothing, because the whole chunk has already been passed to the node in a single call. */
     @Override
     public void stop(int copy, Throwable failure) {}
 

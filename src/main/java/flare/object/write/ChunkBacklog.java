@@ -19,7 +19,6 @@ final class ChunkBacklog {
         pieces.addLast(piece);
     }
 
-    /** Returns the index that the next buffer will have. */
     long end() {
         return first + pieces.size();
     }

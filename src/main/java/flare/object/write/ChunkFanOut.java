@@ -41,12 +41,12 @@ import org.jspecify.annotations.Nullable;
  *                         └─► copy on node c ──► receipt ─┘
  * </pre>
  *
- * <p>This is a custom stage because {@code Broadcast} runs at the speed of its slowest output and fails with any one.
+ * <p>{@code Broadcast} is unsuitable because it runs at the speed of its slowest output and fails if any output fails.
  */
 final class ChunkFanOut
         extends AbstractGraphStageWithMaterializedValue<SinkShape<ByteString>, CompletionStage<StoredCopies>> {
 
-    /** Bytes at the start of a chunk that are retained, so that a failed copy can restart on another node. */
+    /** Number of bytes to retain from the start of a chunk, so that a failed copy can restart on another node. */
     private static final int REPLAY_BYTES = 256 * 1024;
 
     private final Inlet<ByteString> in = Inlet.create("ChunkFanOut.in");
@@ -92,7 +92,6 @@ final class ChunkFanOut
         private final List<Copy> copies = new ArrayList<>();
         private final ChunkBacklog backlog = new ChunkBacklog();
         private @Nullable AsyncCallback<Runnable> events;
-        /** Bytes that the slowest copy has not yet consumed. */
         private long unconsumedBytes;
 
         private final Reservation memory = outstanding.reserve(0);
@@ -103,13 +102,12 @@ final class ChunkFanOut
             super(shape);
             this.result = result;
             lagLimit = environment.settings().copyLagLimit().bytes();
-            // The queue is larger than the lag limit, so that a slow copy stays above the limit while it makes
-            // progress.
+            // Make the queue larger than the lag limit. Otherwise, a slow copy would drop below the limit each time it
+            // consumed a buffer, and would never be detected.
             queueLimitBytes = lagLimit + Math.max(lagLimit / 4, REPLAY_BYTES);
             setHandler(in, new ChunkHandler());
         }
 
-        /** The stream and the progress of one copy in flight. */
         private final class Copy {
             private final int number;
             private final SubSourceOutlet<ByteString> outlet;
@@ -139,8 +137,8 @@ final class ChunkFanOut
                     write.addProgress(number, piece.size());
                     outlet.push(piece);
                 }
-                // Complete at the last byte, which frees the node's connection even if the client delays the end of the
-                // body.
+                // End the copy's stream right after the last byte. This frees the connection to the node even if the
+                // client is slow to finish its request.
                 if (hasLastByte() && nextPiece == backlog.end()) {
                     outlet.complete();
                 }
@@ -183,8 +181,8 @@ final class ChunkFanOut
 
                 @Override
                 public void onDownstreamFinish(Throwable cause) {
-                    // The copy's response normally reports the cause. If none arrives in time, the timer drops the
-                    // copy.
+                    // The node's response normally explains the cancellation. If no response arrives in time, the timer
+                    // drops the copy.
                     scheduleOnce(copy, lagTime);
                     advance();
                 }
@@ -204,8 +202,8 @@ final class ChunkFanOut
             copies.forEach(Copy::offer);
             dropConsumed();
             updateReservation();
-            // If the copies have consumed everything, continue regardless of memory pressure. Otherwise the timer
-            // retries.
+            // Ignore memory pressure if nothing is buffered, so that the upload always makes progress. If there is no
+            // memory now, the timer calls this method again.
             boolean hasMemory = unconsumedBytes == 0
                     || (unconsumedBytes < queueLimitBytes
                             && outstanding.bytes() < queueLimitBytes
@@ -227,7 +225,6 @@ final class ChunkFanOut
             memory.resize(unconsumedBytes);
         }
 
-        /** Returns the position of the slowest active copy, or {@code end} if there is none. */
         private long slowest(ToLongFunction<Copy> position, long end) {
             return copies.stream()
                     .filter(Copy::isActive)
@@ -248,7 +245,7 @@ final class ChunkFanOut
                     : Optional.of("the node responded before the chunk was complete");
         }
 
-        /** Returns true once the last byte has arrived. The trailer of a signed body may end the stream much later. */
+        /** Returns true once the last byte has arrived. The stream may end much later, if the body has a trailer. */
         private boolean hasLastByte() {
             return inputEndedNanos.isPresent() || backlog.length() == plan.length();
         }

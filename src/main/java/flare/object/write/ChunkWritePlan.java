@@ -16,7 +16,7 @@ import java.util.concurrent.CompletionStage;
  * The target nodes and the quorum for writing one chunk.
  *
  * @param nodes one node for each copy
- * @param avoid nodes that failed earlier chunks of this upload
+ * @param avoid nodes that failed to store an earlier chunk of this upload
  * @param length the chunk's length in bytes, or -1 if it is unknown
  */
 record ChunkWritePlan(ChunkId chunk, List<NodeId> nodes, Set<NodeId> avoid, int quorum, long length) {
@@ -44,7 +44,10 @@ record ChunkWritePlan(ChunkId chunk, List<NodeId> nodes, Set<NodeId> avoid, int 
                 .thenApply(chosen -> chosen.stream().findFirst());
     }
 
-    /** Returns the exclusions for a replacement. A planned node counts for its zone even before its copy starts. */
+    /**
+     * Returns the nodes that a replacement copy must not use. Planned nodes count as holders even before their copies
+     * start, so that placement takes their zones into account.
+     */
     ExcludedNodes exclusions(Collection<NodeId> started, Collection<NodeId> failed) {
         Set<NodeId> holders = new HashSet<>(nodes);
         holders.addAll(started);

@@ -40,7 +40,6 @@ final class CopyFailures {
         return nodes;
     }
 
-    /** Returns the error for a missed quorum. Its fault says whether full, busy or unreachable nodes caused it. */
     FlareException quorumFailure(ChunkWritePlan plan, int copiesLeft) {
         return new FlareException(
                 fault(plan.quorum() - copiesLeft),

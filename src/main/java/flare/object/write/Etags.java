@@ -8,12 +8,12 @@ import java.nio.ByteBuffer;
 import java.util.HexFormat;
 
 /**
- * Generates ETags. An MD5 ETag has 32 hex digits. All other ETags end in {@code -1}, like S3's ETag of a multipart
- * object with one part, so that clients do not compare them with an MD5.
+ * Generates ETags. An MD5 ETag has 32 hex digits. All other ETags have 32 hex digits followed by {@code -1}, like S3's
+ * ETag of a multipart object with one part, so that clients do not mistake them for an MD5.
  *
  * <p>For a blob, the 32 digits are the blob id, which is unique to the upload. Two uploads of the same bytes therefore
- * get different ETags, which is allowed for a strong validator. For an inline object, the digits are the first 128 bits
- * of the content's SHA-256.
+ * get different ETags, which HTTP allows. For an inline object, the digits are the first 128 bits of the content's
+ * SHA-256.
  */
 final class Etags {
 

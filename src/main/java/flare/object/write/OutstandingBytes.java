@@ -6,8 +6,9 @@ import flare.model.ByteSize;
 import java.time.Duration;
 
 /**
- * The bytes that one upload buffers, over all its chunks in flight, until its slowest copy has consumed them. They count
- * against a budget that all uploads share. The copy writers enforce the limits through backpressure.
+ * Accounts for the bytes that one upload has buffered because its slowest copies have not yet consumed them. These
+ * bytes count against a memory budget that all uploads share. This class only counts; {@link ChunkFanOut} enforces the
+ * limits through backpressure.
  */
 final class OutstandingBytes {
 
@@ -29,12 +30,11 @@ final class OutstandingBytes {
         return thisUpload.reserved();
     }
 
-    /** Returns true if all uploads together have exhausted the shared budget. */
     boolean isFull() {
         return allUploads.available() <= 0;
     }
 
-    /** Returns true if the shared budget was seen full within the window. A single sample fluctuates too much. */
+    /** Returns true if the shared budget was full at any check within the window, which smooths out fluctuations. */
     boolean wasFullRecently(long nowNanos, Duration window) {
         if (isFull()) {
             lastFullNanos = nowNanos;

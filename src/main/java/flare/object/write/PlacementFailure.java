@@ -14,7 +14,7 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Determines why placement returned too few nodes: either disks are full, in which case a retry does not help, or nodes
- * are down. It queries the nodes, so it runs only when a write fails for this reason.
+ * are down. This requires a request to every node, so it is done only after placement has failed.
  */
 final class PlacementFailure {
 
@@ -22,7 +22,10 @@ final class PlacementFailure {
 
     private PlacementFailure() {}
 
-    /** Always fails: with INSUFFICIENT_STORAGE if full nodes would have completed the quorum, else with UNAVAILABLE. */
+    /**
+     * Returns a stage that always fails. The fault is INSUFFICIENT_STORAGE if the quorum could be reached by also using
+     * the full nodes, and UNAVAILABLE otherwise.
+     */
     static <T> CompletionStage<T> explain(ObjectEnvironment environment, int quorum, int found) {
         return environment
                 .metadata()

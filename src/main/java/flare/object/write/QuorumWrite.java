@@ -20,14 +20,13 @@ import org.jspecify.annotations.Nullable;
 /**
  * Coordinates the copies of one chunk. It starts a copy on each planned node, and drops a copy that fails, has the
  * wrong checksum or is too slow ({@link StragglerPolicy}). A dropped copy restarts on another node if the start of the
- * chunk is still buffered. The write succeeds when all remaining copies are durable, and fails as soon as the quorum is
- * out of reach.
+ * chunk is still buffered. The write succeeds when all remaining copies are durable, and fails as soon as the quorum
+ * can no longer be reached.
  *
- * <p>A {@link Sender} transfers the bytes. Not thread-safe: the sender serializes all calls in both directions.
+ * <p>A {@link Sender} transfers the bytes. This class is not thread-safe, so the sender must call it serially.
  */
 final class QuorumWrite {
 
-    /** Maximum number of nodes to try in addition to the planned ones. */
     private static final int MAX_REPLACEMENTS = 2;
 
     private static final int CHECKS_PER_LAG_TIME = 8;
@@ -61,13 +60,10 @@ final class QuorumWrite {
         this.failures = new CopyFailures(metrics);
     }
 
-    /** Holds the chunk's bytes and transfers them to data nodes. */
     interface Sender {
 
-        /** Starts sending the chunk to a node. */
         CompletionStage<CopyReceipt> send(int copy, DataNode node);
 
-        /** Stops sending to a copy that has been dropped. */
         void stop(int copy, Throwable failure);
 
         /** Returns true if a new copy could still start from the first byte. */
@@ -87,7 +83,6 @@ final class QuorumWrite {
         void onFailed(FlareException failure);
     }
 
-    /** Returns the interval at which {@link #dropLate} must be called. */
     static Duration checkInterval(Duration lagTime) {
         Duration tick = lagTime.dividedBy(CHECKS_PER_LAG_TIME);
         return tick.compareTo(MAX_CHECK_INTERVAL) < 0 ? tick : MAX_CHECK_INTERVAL;
@@ -197,7 +192,7 @@ final class QuorumWrite {
         return matching;
     }
 
-    /** Drops the copies that are too slow, given how many bytes a copy may be behind the others. */
+    /** Drops the copies that are too slow. A copy may be up to {@code lagLimitBytes} behind the quorum. */
     void dropLate(long lagLimitBytes) {
         stragglers.setLagLimit(lagLimitBytes);
         for (int late : stragglers.findStragglers(environment.nanos().getAsLong(), this::isUnresponsive)) {

@@ -14,7 +14,6 @@ import java.util.Optional;
  */
 record StoredCopies(long length, int crc32c, List<NodeId> nodes, List<NodeId> failed) {
 
-    /** Describes how a node's receipt differs from the bytes sent. Empty if they match. */
     static Optional<String> findMismatch(RunningCrc sent, CopyReceipt receipt) {
         if (receipt.length() == sent.length() && receipt.crc32c() == sent.value()) {
             return Optional.empty();

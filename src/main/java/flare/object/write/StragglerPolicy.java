@@ -11,11 +11,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * Tracks the progress of a chunk's copies and decides which are too slow. It does no I/O and reads no clock.
  *
- * <p>A running copy is dropped in three cases. First, it has continuously been more than the lag limit behind the
- * quorum for the lag time. Second, the quorum was acknowledged at least the lag time ago. Third, it has made no
- * progress for the lag time, and either its node is unresponsive or a quorum has moved ahead. Lack of progress alone is
- * not enough, because all copies stall when the client stalls. If the quorum needs every copy, only the case of an
- * unresponsive node applies.
+ * <p>A running copy is dropped in three cases. First, it has stayed more than {@code lagLimitBytes} behind the quorum
+ * for {@code lagNanos}. Second, a quorum of copies has been durable for {@code lagNanos}. Third, it has made no
+ * progress for {@code lagNanos}, and either its node is unresponsive or a quorum is ahead of it. Lack of progress alone
+ * is not enough, because all copies stall when the client stalls. If the quorum needs every copy, a copy is dropped
+ * only if its node is unresponsive.
  */
 final class StragglerPolicy {
 
@@ -53,7 +53,10 @@ final class StragglerPolicy {
             this.startNanos = startNanos;
         }
 
-        /** Returns the time to the acknowledgment from the last byte, or from its start for a later replacement. */
+        /**
+         * Returns the time from the chunk's last byte to the node's acknowledgment. A replacement copy that started
+         * after the last byte is measured from its own start.
+         */
         long latencyNanos(long lastByteNanos) {
             return durableNanos - lastByteNanos - Math.max(0, startNanos - lastByteNanos);
         }
@@ -67,12 +70,10 @@ final class StragglerPolicy {
         }
     }
 
-    /** Sets how many bytes a copy may be behind the quorum. */
     void setLagLimit(long bytes) {
         lagLimitBytes = bytes;
     }
 
-    /** Adds a copy and returns its number, starting at 0. */
     int addCopy(long nowNanos) {
         copies.add(new CopyProgress(nowNanos));
         return copies.size() - 1;
@@ -147,11 +148,11 @@ final class StragglerPolicy {
     }
 
     /**
-     * Returns for each durable copy, by number, whether it was slow. A sole copy is never slow, which lets a lagging
-     * node recover when only one copy is configured.
+     * Returns a map from the number of each durable copy to whether the copy was slow. A chunk's only copy is never
+     * slow, so that a node marked as slow can recover in a single-copy cluster.
      *
-     * @param lastByteNanos the time at which the chunk ended; before that, all copies may have been waiting for the
-     *     client
+     * @param lastByteNanos the time at which the chunk ended. Earlier time is ignored, because the copies may have been
+     *     waiting for the client.
      */
     Map<Integer, Boolean> slowCopies(long lastByteNanos) {
         long fastest = copies.stream()

@@ -51,12 +51,12 @@ import org.jspecify.annotations.Nullable;
  * <p>A body of up to {@link #SMALL_BYTES} skips the chunker. It goes into the command itself if it fits inline, and
  * otherwise {@link BufferedFanOut} writes it as one chunk. Both copy writers use {@link QuorumWrite}.
  *
- * <p>The upload leases a blob id for its first chunk. It settles the blob when the commit has succeeded, abandons it
- * when the commit can never succeed, and does neither while the outcome is unknown (I7).
+ * <p>The upload leases a blob id for its first chunk. It settles the blob (ends the lease) when the commit succeeds,
+ * and abandons the blob when the commit can never succeed. It does neither while the outcome is unknown (I7).
  */
 final class Upload {
 
-    /** Bodies up to this size are buffered whole. Restarting a failed copy needs a buffer of this size anyway. */
+    /** Bodies up to this size are buffered in full. Streaming would retain as much, to restart a failed copy. */
     static final int SMALL_BYTES = 256 * 1024;
 
     private final ObjectEnvironment environment;
@@ -73,7 +73,7 @@ final class Upload {
 
     private volatile @Nullable BlobId blob;
     private volatile ByteString inline = ByteString.emptyByteString();
-    /** True if the commit command was submitted and is not known to have been rejected. */
+    /** True if the commit command was submitted and may have been applied. */
     private volatile boolean outcomeUnknown;
 
     Upload(ObjectEnvironment environment, ObjectMetrics metrics, OutstandingBytes outstanding, UploadSpec spec) {
@@ -200,7 +200,7 @@ final class Upload {
         return whole.isPresent() && whole.get().size() <= settings.inlineLimit().bytes();
     }
 
-    /** Leases the blob on first use. Needs no lock, because the body's stream calls it for one chunk at a time. */
+    /** Returns the blob id, and leases it on first use. No lock is needed, because chunks are started one at a time. */
     private BlobId leasedBlob() {
         BlobId leased = blob;
         if (leased == null) {
@@ -261,7 +261,6 @@ final class Upload {
         return stored;
     }
 
-    /** The description of the stored body that goes into the commit command. */
     record Description(long size, String etag, Optional<Checksum> checksum, NewContent content) {}
 
     /**
@@ -285,9 +284,9 @@ final class Upload {
     }
 
     /**
-     * Removes copies on nodes that have left the cluster during the upload, because the state machine would reject
-     * them. Fails if a chunk has fewer copies than the quorum, not counting LOST nodes, because healing covers only
-     * committed chunks.
+     * Removes the copies on nodes that have left the cluster during the upload, because the state machine would reject
+     * them. Fails if a chunk is left with fewer copies than the quorum; copies on LOST nodes do not count. Healing
+     * cannot restore these copies, because it only handles committed chunks.
      */
     private Stored withoutRemovedNodes(Stored written) {
         return new Stored(
@@ -318,7 +317,10 @@ final class Upload {
         return result.whenComplete((info, failure) -> outcomeUnknown = !isRejection(failure));
     }
 
-    /** Returns true if the command was definitely rejected. UNAVAILABLE means only that the session has ended. */
+    /**
+     * Returns true if the command was definitely rejected. UNAVAILABLE is not a rejection: it means that the session
+     * has ended, and the command may have been applied before that.
+     */
     private static boolean isRejection(@Nullable Throwable failure) {
         return failure != null
                 && FlareException.unwrap(failure) instanceof FlareException error
@@ -339,7 +341,6 @@ final class Upload {
                         stored.body().length()));
     }
 
-    /** Settles or abandons the blob after the command has completed or could not be submitted. */
     private void finishBlob(Stored stored, @Nullable Throwable failure) {
         BlobId leased = blob;
         if (leased == null) {
@@ -352,7 +353,7 @@ final class Upload {
             abandon();
         } else if (Failures.is(Fault.UNAVAILABLE, failure)) {
             // The session has ended, so the blob can no longer be committed. It may have been committed already, so it
-            // must not be abandoned. The orphan sweep decides.
+            // must not be abandoned. The orphan sweep deletes its copies if it was not committed.
             settle(leased);
         }
         // Any other failure is a bug and leaves the outcome unknown, so the blob stays in flight.
@@ -372,7 +373,7 @@ final class Upload {
         return leased == null ? Etags.ofContent(content) : Etags.ofBlob(leased);
     }
 
-    /** Gives up the blob. Call this only if it can never be committed. */
+    /** Abandons the blob, so that its copies are deleted. Call this only if the blob can never be committed. */
     void abandon() {
         BlobId leased = blob;
         if (leased != null) {

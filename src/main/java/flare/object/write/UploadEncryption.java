@@ -12,7 +12,7 @@ import org.apache.pekko.NotUsed;
 import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 
-/** The encryption step of one upload attempt. Without a key it is the identity, and adds no stream stage or copy. */
+/** The encryption step of one upload attempt. Without a key, it passes the data through at no extra cost. */
 sealed interface UploadEncryption {
 
     static UploadEncryption begin(UploadSpec spec) {
@@ -72,7 +72,6 @@ sealed interface UploadEncryption {
             this.cipher = key.frameCipher(salt);
         }
 
-        /** Returns the plaintext size of a chunk of whole frames. A frame never spans two chunks. */
         static int plainBytes(int chunkBytes) {
             return chunkBytes / CiphertextSize.FRAME_BYTES * CiphertextSize.PLAIN_FRAME_BYTES;
         }

@@ -86,8 +86,10 @@ public final class WritePath {
     }
 
     /**
-     * Resolves the bucket and stores the object in it. An upload stays bound to the bucket id that it started with, because a bucket that
-     * is deleted and recreated in the meantime is a different bucket (I5). A buffered body can be retried if a cached id is stale. A stream cannot, so it bypasses the cache.
+     * Resolves the bucket and stores the object in it. An upload stays bound to the bucket id that it started with,
+     * because a bucket that is deleted and recreated in the meantime is a different bucket (I5). A buffered body may
+     * use a cached bucket id, because the upload can be retried if the id is stale. A streamed body cannot be retried,
+     * so it bypasses the cache.
      */
     private CompletionStage<ObjectInfo> put(PutRequest request, Body body) {
         UploadSpec spec = new UploadSpec(request.length(), request.contentMd5(), request.checks());
@@ -108,7 +110,6 @@ public final class WritePath {
                         : upload(spec, body, stored -> command(bucket, request, stored)));
     }
 
-    /** Stores the object with a newly generated data key. */
     private CompletionStage<ObjectInfo> putEncrypted(BucketId bucket, PutRequest request, Body body) {
         return keys.newKey(request.encryption().orElse(Encryption.SSE_S3)).thenCompose(key -> {
             // The chunk checksums cover the ciphertext, so the object's checksum must be computed separately.
@@ -134,7 +135,6 @@ public final class WritePath {
                 request.condition());
     }
 
-    /** Stores one part of a multipart upload that is in progress. */
     public CompletionStage<PartInfo> putPart(MultipartService.PartRequest request, Source<ByteString, ?> source) {
         UploadSpec spec = new UploadSpec(request.length(), request.contentMd5(), request.checks());
         Body body = new Body.Streamed(source, environment.materializer());
@@ -166,7 +166,6 @@ public final class WritePath {
                                         stored.content()))));
     }
 
-    /** Adds the data key that the multipart upload was created with, if it is encrypted. */
     private CompletionStage<UploadSpec> withUploadKey(
             UploadSpec spec, Optional<WrappedKey> key, Optional<CustomerKey> customerKey) {
         if (key.isEmpty() && customerKey.isEmpty()) {
@@ -191,7 +190,7 @@ public final class WritePath {
             body.discard();
             return CompletableFuture.failedFuture(e);
         }
-        // Starting inside a stage turns an exception from the supplier into a failure, so that the cleanup still runs.
+        // Call the supplier inside a stage, so that the cleanup below also runs if the supplier throws.
         return CompletableFuture.completedFuture(upload)
                 .thenCompose(Supplier::get)
                 .whenComplete((result, failure) -> body.discard())
@@ -202,7 +201,6 @@ public final class WritePath {
                 .exceptionallyCompose(failure -> CompletableFuture.failedFuture(Failures.convert(failure)));
     }
 
-    /** Counts the upload as in flight and reserves its memory, or throws SLOW_DOWN. */
     private Reservation admit(UploadSpec spec) {
         int maxUploads = environment.settings().maxUploads();
         try {

@@ -89,8 +89,8 @@ public final class DiskFsck {
     }
 
     /**
-     * Checks the next page of chunks or, in the last step, finds the objects that use lost chunks. Returns false if the
-     * check had already finished. Blocks. Throws UNAVAILABLE if the metadata stays unavailable for long.
+     * Checks the next page of chunks. The last step instead finds the objects that use lost chunks. Returns false if
+     * the check had already finished. This method blocks, and throws UNAVAILABLE after a long metadata outage.
      */
     public boolean step() {
         if (ended) {
@@ -149,7 +149,6 @@ public final class DiskFsck {
         begun = true;
     }
 
-    /** The observed state of a chunk's copies. */
     private static final class SeenChunk {
         private final ChunkRecord chunk;
         private int seen;
@@ -208,7 +207,7 @@ public final class DiskFsck {
         }
     }
 
-    /** Rechecks copies missing from the node's inventory, which may have been written or moved since it was read. */
+    /** Rechecks copies that the node's inventory lacks. They may have been written or moved since it was listed. */
     private void recheckMissing(NodeId node, Map<ChunkId, SeenChunk> unseen) {
         Map<ChunkId, Verdict> verdicts = verify(
                 node,
@@ -356,7 +355,7 @@ public final class DiskFsck {
         return withRetry(() -> metadata.read(query));
     }
 
-    /** Retries through a leader change, so that hours of progress are not lost. */
+    /** Retries while the metadata is unavailable, so that a leader change does not abort a check that takes hours. */
     private static <R> R withRetry(Supplier<R> work) {
         for (int tries = 1; ; tries++) {
             try {

@@ -18,7 +18,6 @@ import java.util.function.Consumer;
  */
 public final class DiskRepair {
 
-    /** Number of chunks that are verified concurrently. */
     static final int BATCH_SIZE = 8;
 
     private final BadCopyHandler badCopies;

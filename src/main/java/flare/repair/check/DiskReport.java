@@ -12,9 +12,9 @@ import java.util.List;
  * @param onDisks copies found on the disks
  * @param inFlight copies on the disks whose upload has not finished yet
  * @param missing recorded copies that are missing or corrupt
- * @param repaired missing copies that were handed to healing
- * @param lost chunks with no recorded copy left
- * @param doubtful chunks with no copy found, but with a node that could not be checked
+ * @param repaired missing copies that were removed from their records, so that healing replaces them
+ * @param lost chunks whose recorded copies are all missing or corrupt
+ * @param doubtful chunks for which no copy was found, but at least one node could not be checked
  * @param orphans copies on the disks that nothing refers to
  * @param unlocated copies of live chunks on nodes that the chunk's record does not list
  * @param foreign copies from unknown sessions

@@ -27,7 +27,6 @@ final class InventoryWalk {
     private boolean ended;
     private Optional<String> failure = Optional.empty();
 
-    /** @param node empty if the node cannot be contacted */
     InventoryWalk(BlockingMetadata metadata, Query.NodeUsage usage, Optional<DataNode> node, int batch) {
         this.metadata = metadata;
         this.usage = usage;
@@ -45,7 +44,6 @@ final class InventoryWalk {
         return usage.node().id();
     }
 
-    /** Returns the reason why the rest of the inventory could not be read. */
     Optional<String> failure() {
         return failure;
     }

@@ -14,7 +14,6 @@ import java.util.concurrent.CompletionStage;
 /** Collects the lost chunks that {@link DiskFsck} finds, and looks up the objects that use them. */
 public final class LostChunks {
 
-    /** Maximum number of lost chunks whose objects are looked up. */
     private static final int MAX_CHUNKS = 100_000;
 
     private static final int MAX_REFERENTS = 1_000;
@@ -36,7 +35,10 @@ public final class LostChunks {
         }
     }
 
-    /** Blocks. A failure is recorded instead of thrown, so that the results of a long check are not lost. */
+    /**
+     * Finds the objects that use the lost chunks, and blocks until done. A failure is recorded instead of thrown, so
+     * that the other results of a long check are not lost.
+     */
     void findReferents(BlockingMetadata metadata, ReferentSearch search) {
         if (chunks.isEmpty()) {
             return;
@@ -52,7 +54,6 @@ public final class LostChunks {
         return referents;
     }
 
-    /** Returns the reason why the search failed, if it did. */
     Optional<String> failure() {
         return failure;
     }

@@ -30,21 +30,20 @@ import org.jspecify.annotations.Nullable;
 /**
  * Finds orphans, which are copies that nothing refers to or can ever refer to again, and marks them FREED so that
  * reclaim deletes them (I14). Each page of a node's inventory is read first and then classified by a linearizable
- * query.
+ * query. Unrecorded copies of live chunks are passed to {@link UnlocatedCopies}.
  *
- * <p>A pass first counts the orphans on all nodes, and then scans the affected nodes again to free them. This detects
- * an excessive number before any is freed, without keeping them in memory. An orphan stays an orphan, and the state
- * machine checks each one again. Copies left behind on a node that was LOST are expected and don't count toward the
- * limit. Unrecorded copies of live chunks go to {@link UnlocatedCopies}.
+ * <p>A pass first counts the orphans on all nodes, and then scans the affected nodes again to free them. It can
+ * therefore detect an excessive number of orphans before it frees any, without keeping their ids in memory. The delay
+ * between the phases is safe, because an orphan never becomes live again and the state machine rechecks each one.
  *
- * <p>A chunk from an unknown session, or too many orphans in one pass, indicates a foreign disk or lost metadata. The
- * sweep then stops until an operator resumes it.
+ * <p>A chunk from an unknown session, or too many orphans in one pass, indicates a disk from another cluster or lost
+ * metadata. The sweep then stops until an operator resumes it. Orphans on a node that was LOST for a time are expected,
+ * and do not count toward the limit.
  */
 public final class OrphanSweep implements Worker {
 
     public static final String NAME = "orphan-sweep";
 
-    /** The results of one pass over all nodes. */
     record Findings(long checked, long orphans, long inFlight, List<String> skippedNodes) {
 
         private String summary() {
@@ -53,14 +52,13 @@ public final class OrphanSweep implements Worker {
         }
     }
 
-    /** Attempts per inventory page. On a large node the first page takes minutes, longer than the call timeout. */
+    /** Maximum number of timeouts per inventory page. A large node can take minutes to produce the first page. */
     static final int MAX_TIMEOUTS = 40;
 
-    /** Scan progress on one node. */
     private static final class Visit {
         final Query.NodeUsage usage;
         Optional<ChunkId> after = Optional.empty();
-        /** Number of orphans still expected because the node was LOST for a time. */
+        /** Number of further orphans to expect on this node, because its copies were dropped while it was LOST. */
         long expected;
         /** Number of consecutive timeouts. */
         int unanswered;
@@ -137,7 +135,6 @@ public final class OrphanSweep implements Worker {
         return sweepPage(node);
     }
 
-    /** Returns the results of the last complete pass, if any. */
     Optional<Findings> lastPass() {
         return lastPass;
     }
@@ -150,7 +147,6 @@ public final class OrphanSweep implements Worker {
         return alarm;
     }
 
-    /** Makes the next pass start without delay. */
     public void passNow() {
         nextPassNanos = nanoTime.getAsLong();
     }
@@ -251,7 +247,6 @@ public final class OrphanSweep implements Worker {
         return new Step.Busy(bytes);
     }
 
-    /** The candidates on one inventory page. */
     private record Found(List<ChunkId> orphans, List<ChunkId> unlocated) {}
 
     private Found orphans(Visit visit, List<ChunkId> page) {
@@ -276,8 +271,9 @@ public final class OrphanSweep implements Worker {
     }
 
     /**
-     * Adopts or frees unrecorded copies and returns the bytes read. Works in small batches, because a copy is redundant
-     * only while the other copies are good, and verifying a whole page can take minutes.
+     * Adds unrecorded copies to their chunks' records or frees them, and returns the bytes read. A copy may be freed
+     * only if the chunk's other copies were just verified. This method therefore works in small batches, because
+     * verifying a whole page can take minutes.
      */
     private long resolveUnlocated(Visit visit, List<ChunkId> copies) {
         Set<NodeId> silent = new HashSet<>();
@@ -356,7 +352,6 @@ public final class OrphanSweep implements Worker {
         lastPass = Optional.of(new Findings(checked, orphans, inFlight, List.copyOf(skipped)));
     }
 
-    /** Returns the number of unrecorded copies that were added to their chunks' records. */
     long adopted() {
         return adopted;
     }

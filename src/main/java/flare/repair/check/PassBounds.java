@@ -7,15 +7,15 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Identifies blobs that were created after a point in time: those of newer sessions, and those at or above the write
- * mark of a session that was live then. Skipping them lets a scan finish even if clients write faster than it reads.
+ * Identifies blobs that were created after a point in time. A blob is new if its session was opened later, or if its
+ * counter is at or above the write mark that its session had at that time. Skipping new blobs lets a scan finish even
+ * if clients write faster than the scan reads.
  */
 final class PassBounds {
 
     private final Map<Long, Long> writeMarks = new HashMap<>();
     private final long newestSession;
 
-    /** @param live the sessions that were live at that time */
     PassBounds(List<Query.SessionInfo> live) {
         live.forEach(session -> writeMarks.put(session.id(), session.writeMark()));
         // A session's id is the log index at which it was opened. Without live sessions, no blob counts as new.

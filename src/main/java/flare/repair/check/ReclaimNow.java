@@ -20,13 +20,13 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * On-demand reclaim. Alternates between reclaim and the orphan sweep until a round finds nothing and the nodes' trash
- * is empty, or until the timeout. Pauses between rounds, because read marks advance and aborted uploads are reported
- * only when sessions renew. Observes the same rate limit as the background workers.
+ * Reclaims space on demand. Alternates between the reclaim worker and the orphan sweep until a round finds nothing and
+ * the nodes' trash is empty, or until the timeout. It pauses between rounds, because sessions advance their read marks
+ * and report aborted uploads only when they renew. It observes the same rate limit as the background workers.
  */
 public final class ReclaimNow {
 
-    /** @param pace the rate limit; its retry backoff is used as the pause between rounds */
+    /** The clock and the rate limit. The retry backoff of {@code pace} is used as the pause between rounds. */
     public record Timing(LongSupplier nanoTime, Consumer<Duration> sleep, WorkerActor.Pace pace) {
 
         boolean isOver(long end) {
@@ -56,7 +56,7 @@ public final class ReclaimNow {
         while (true) {
             List<String> remains = runRound(end);
             boolean stopped = sweep.alarm().isPresent();
-            // Don't start a round that would time out immediately, because its report would replace this one.
+            // Do not start a round just before the deadline, because its incomplete report would replace this one.
             if (remains.isEmpty() || stopped || timing.isOver(end - pause.toNanos())) {
                 return new ReclaimReport(reclaim.stats().done(), orphans, remains);
             }
@@ -64,7 +64,6 @@ public final class ReclaimNow {
         }
     }
 
-    /** Runs one round and returns descriptions of the remaining work. */
     private List<String> runRound(long end) {
         drainReclaim(end);
         List<String> remains = new ArrayList<>(sweepOnce(end));
@@ -76,7 +75,10 @@ public final class ReclaimNow {
         return remains;
     }
 
-    /** The trash protects against mistakes, but an operator who reclaims on demand wants that space too. */
+    /**
+     * Empties the trash of all nodes, and returns the failures. The trash normally protects against mistakes, but an
+     * operator who reclaims on demand wants that space back too.
+     */
     private List<String> emptyTrash() {
         List<String> remains = new ArrayList<>();
         for (Query.NodeUsage usage : metadata.read(new Query.ListNodes())) {
@@ -125,7 +127,6 @@ public final class ReclaimNow {
         return remains;
     }
 
-    /** Runs one sweep step, and applies the rate limit if the step verified unrecorded copies. */
     private Step sweepStep(long end) {
         long started = timing.nanoTime.getAsLong();
         Step step = sweep.step();
@@ -169,7 +170,6 @@ public final class ReclaimNow {
                 + reclaim.stats().note();
     }
 
-    /** The production implementation of {@link Timing#sleep}. */
     public static void sleep(Duration pause) {
         try {
             Thread.sleep(pause.toMillis());

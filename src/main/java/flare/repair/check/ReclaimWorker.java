@@ -31,9 +31,10 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.LongSupplier;
 
 /**
- * Reclaims the space of unreferenced data. The copies of dead blobs become FREED. A FREED copy is deleted once every
- * live session's read mark has passed its index (I13), and its row is cleared once the node confirms the deletion
- * (I12). The rows of a node that is down or has a failed disk are kept.
+ * Reclaims the space of unreferenced data. It first marks the copies of dead blobs as FREED. It deletes a FREED copy
+ * once every live session's read mark has passed the log index at which the copy was freed (I13). The FREED row is
+ * cleared only when the node confirms the deletion (I12), so the rows of a node that is down or has a failed disk are
+ * kept.
  */
 public class ReclaimWorker implements Worker {
 
@@ -42,8 +43,8 @@ public class ReclaimWorker implements Worker {
     private static final Duration UNREACHABLE_BACKOFF = Duration.ofSeconds(15);
 
     /**
-     * Deletions are batched for the interval divided by this, because each step has to skip all recently cleared rows
-     * and costs one or two log entries.
+     * Number of scans per repair interval while there are copies to delete. Pausing between scans batches the
+     * deletions, which matters because each scan skips over all recently cleared rows and adds one or two log entries.
      */
     private static final int BATCHES_PER_INTERVAL = 10;
 
@@ -57,14 +58,15 @@ public class ReclaimWorker implements Worker {
     private final long term;
     /** The position in each node's FREED rows. A node without an entry starts from the beginning. */
     private final Map<NodeId, ChunkId> cursors = new HashMap<>();
-    /** Nodes that the current scan has finished. Without this set, the scan would never end and pause. */
+    /** Nodes that the current scan has finished. The scan ends, and the worker pauses, when all nodes are finished. */
     private final Set<NodeId> walked = new HashSet<>();
     /**
-     * Consecutive failures of nodes that confirmed none of their last deletions. Such a node is asked to delete a
-     * single copy, and a different one each time, because that copy may be the cause.
+     * Number of consecutive failed attempts for each node that confirmed no deletion in its last attempt. Such a node
+     * is first asked to delete a single copy. A different copy is chosen each time, in case one copy causes the
+     * failures.
      */
     private final Map<NodeId, Integer> consecutiveFailures = new HashMap<>();
-    /** End of the backoff for each node that timed out. */
+
     private final Map<NodeId, Long> backoffUntilNanos = new HashMap<>();
 
     /** Number of rows per node that the current scan has seen but not cleared. */
@@ -121,7 +123,6 @@ public class ReclaimWorker implements Worker {
                 : new Step.Idle(settings.interval());
     }
 
-    /** Returns the log index below which FREED copies may be deleted. */
     protected long freeableBelow(Query.Sessions sessions) {
         return sessions.lowestReadMark();
     }
@@ -146,7 +147,6 @@ public class ReclaimWorker implements Worker {
         return changed;
     }
 
-    /** One page of a node's FREED rows, and the progress of their deletion. */
     private static final class Deletion {
         final NodeInfo node;
         final List<Command.FreedCopy> rows;
@@ -174,8 +174,9 @@ public class ReclaimWorker implements Worker {
             int before = deleted.size();
             for (int i = 0; i < calls.size(); i++) {
                 try {
-                    // Either result means that the freed copy is gone. The node may hold a newer copy that restored
-                    // metadata doesn't know; the sweep handles that copy once the row is cleared.
+                    // Both true and false mean that the freed copy is gone. After a metadata restore, the node may hold
+                    // a newer copy that the metadata does not list. The orphan sweep handles that copy once the row is
+                    // cleared.
                     var unused = calls.get(i).join();
                     deleted.add(due.get(i));
                 } catch (CompletionException | CancellationException e) {
@@ -202,7 +203,8 @@ public class ReclaimWorker implements Worker {
         List<Command.FreedCopy> due =
                 rows.stream().filter(row -> row.index() < below).toList();
         if (node.state() == NodeState.LOST) {
-            // A LOST node cannot confirm. If it returns, its files have no rows, and the sweep finds them as orphans.
+            // A LOST node cannot confirm deletions, so clear its rows now. If it returns, the orphan sweep finds the
+            // files.
             deletion.deleted.addAll(due);
         } else if (isHung(node.id())) {
             deletion.errors.add("node " + node.id() + " did not respond recently");
@@ -238,7 +240,7 @@ public class ReclaimWorker implements Worker {
                     return deleteOn(one, limit.toNanos());
                 })
                 .toList();
-        // The last calls may start just before the list of rows expires.
+        // Wait longer than the limit, because the last calls may start just before it and then take as long again.
         chains.forEach(chain -> metadata.await(chain, limit.multipliedBy(3)));
         for (Deletion one : deletions) {
             if (one.unconfirmed) {
@@ -252,8 +254,8 @@ public class ReclaimWorker implements Worker {
     }
 
     /**
-     * Deletes a few copies at a time, and stops when the list of rows is stale. If this process was paused, a new
-     * leader may have adopted one of the copies in the meantime.
+     * Deletes copies on one node, a few at a time. Stops if the rows were listed too long ago, because this process may
+     * have been paused while a new leader added one of the copies back to its chunk's record.
      */
     private CompletionStage<Void> deleteOn(Deletion one, long limitNanos) {
         Optional<DataNode> node = dataNodes.find(one.node.id());
@@ -302,7 +304,8 @@ public class ReclaimWorker implements Worker {
         waiting.merge(node, left, (before, now) -> one.firstPage ? now : before + now);
         boolean lastPage = one.rows.size() < settings.batch();
         if (isBehind) {
-            // Resume this slow node in the next step. Rescan the finished nodes too, so that they don't wait for it.
+            // Continue with this slow node in the next step. Also rescan the finished nodes, so that their new
+            // deletions are not delayed.
             if (seen > 0) {
                 cursors.put(node, one.rows.get(seen - 1).chunk());
             }

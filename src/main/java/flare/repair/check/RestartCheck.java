@@ -22,9 +22,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Checks after each restart of a data node that the node still has its recorded copies. A disk restored from an image
- * of its current incarnation starts normally but lacks everything written since, which would otherwise go unnoticed
- * until a read or a scrub. Copies written by uploads that were in flight at the time are left to scrub.
+ * Checks after each restart of a data node that the node still has its recorded copies. A disk that is restored from an
+ * image taken since the node's last start passes the incarnation check, but lacks everything written after the image
+ * was taken. Without this check, the loss would go unnoticed until a read or a scrub. Copies from uploads that were
+ * still in flight during the check are covered only by the scrub.
  */
 public final class RestartCheck implements Worker {
 
@@ -32,10 +33,13 @@ public final class RestartCheck implements Worker {
 
     private static final Logger LOG = LoggerFactory.getLogger(RestartCheck.class);
 
-    /** Initial backoff, in intervals, before an incomplete check is repeated. A check reads all chunk records. */
+    /**
+     * Initial backoff before an incomplete check is repeated, as a multiple of the repair interval. It is long because
+     * a check reads all chunk records.
+     */
     static final int RETRY_INTERVALS = 150;
 
-    /** An incomplete check, which is repeated at poll number {@code until} after a backoff of {@code polls}. */
+    /** The backoff of an incomplete check. It lasts {@code polls} polls and ends at poll number {@code until}. */
     private record Wait(String start, long until, long polls) {}
 
     private record Called(DataNode node, CompletionStage<NodeHealth> health) {}
@@ -58,7 +62,6 @@ public final class RestartCheck implements Worker {
     private @Nullable RestartScan walk;
     private long done;
 
-    /** @param batch chunks per page */
     public RestartCheck(
             BlockingMetadata metadata,
             DataNodes dataNodes,
@@ -98,7 +101,7 @@ public final class RestartCheck implements Worker {
         return new Step.Busy(0);
     }
 
-    /** Returns the nodes whose current process has not been checked completely and is not in backoff. */
+    /** Returns the nodes that have restarted since their last complete check, except those that are in backoff. */
     private Map<NodeId, Visit> findRestarted() {
         polls++;
         Map<NodeId, Called> called = new TreeMap<>();

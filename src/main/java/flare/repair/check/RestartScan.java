@@ -25,15 +25,16 @@ import java.util.TreeSet;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** One scan that compares all chunk records with the inventories of restarted nodes and verifies any gaps. */
+/**
+ * One scan that compares all chunk records with the inventories of restarted nodes. Recorded copies that an inventory
+ * lacks are then verified individually.
+ */
 final class RestartScan {
 
     private static final Logger LOG = LoggerFactory.getLogger(RestartScan.class);
 
-    /** Number of chunks that are verified per step. */
     private static final int BATCH_SIZE = 8;
 
-    /** The state of the check for one node. */
     static final class Visit {
 
         private final DataNode node;
@@ -45,7 +46,6 @@ final class RestartScan {
 
         private Optional<ChunkId> readTo = Optional.empty();
         private final Deque<ChunkRecord> unseen = new ArrayDeque<>();
-        /** Number of consecutive timeouts. */
         private int timeouts;
 
         private boolean abandoned;
@@ -56,10 +56,10 @@ final class RestartScan {
         /** Number of chunks with a missing or corrupt copy on any node. */
         long bad;
 
-        /** Number of those chunks that have no good copy. Each chunk is counted for only one node. */
+        /** Number of chunks in {@link #bad} that have no good copy. Each chunk is counted for only one node. */
         long damaged;
 
-        /** True if a node did not respond for some copy, so more chunks may be damaged. */
+        /** True if some copy could not be checked, so that {@link #damaged} may be too low. */
         boolean doubtful;
 
         Visit(DataNode node, String start) {
@@ -84,7 +84,6 @@ final class RestartScan {
     private boolean atEnd;
     private List<ChunkRecord> page = List.of();
 
-    /** @param batch chunks per page */
     RestartScan(BlockingMetadata metadata, BadCopyHandler badCopies, Map<NodeId, Visit> visits, int batch) {
         this.metadata = metadata;
         this.badCopies = badCopies;
@@ -182,7 +181,7 @@ final class RestartScan {
             visit.doubtful |= found.unanswered() > 0;
             visit.incomplete |= found.isIncomplete();
         }
-        // A LOST node's missing copies were skipped above, so check them again in case the node returns.
+        // The check above skips LOST nodes. Mark the visit incomplete, so that it is repeated if the node returns.
         visit.incomplete |= lost.contains(id);
         some.forEach(chunk -> visit.unseen.remove());
         return bytes;

@@ -19,7 +19,7 @@ import java.time.Clock;
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;
 
-/** Entry point for scrubbing: creates the worker, and reports on or controls it from any API process. */
+/** Entry point for scrubbing. It creates the worker, and lets any API process report on the scrub or control it. */
 public final class Scrub {
 
     private final Metadata metadata;
@@ -65,7 +65,6 @@ public final class Scrub {
                 .orElse(false);
     }
 
-    /** Returns the last saved progress. */
     public CompletionStage<ScrubReport> report() {
         return metadata.read(new Query.GetWorker(ScrubWorker.NAME))
                 .thenCombine(

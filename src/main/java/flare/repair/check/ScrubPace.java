@@ -12,7 +12,7 @@ final class ScrubPace {
     static final double PLANNED_SHARE = 0.8;
     /** Fraction of the period after which an incomplete pass is repeated. */
     static final double RETRY_SHARE = 0.125;
-    /** Maximum speedup of a delayed pass over the even rate, so that catching up does not overload the disks. */
+    /** Maximum rate of a delayed pass, as a multiple of the normal rate, so that it does not overload the disks. */
     static final int MAX_CATCH_UP = 4;
     /** Timestamps further in the future than this came from a wrong clock and are ignored. */
     private static final long MAX_AHEAD_MILLIS = Duration.ofHours(1).toMillis();
@@ -51,7 +51,10 @@ final class ScrubPace {
         return Math.max(settings.floor().bytes(), (long) Math.ceil(Math.max(evenly, needed)));
     }
 
-    /** Returns the deadline of the pass. After a fast pass it is earlier, so that no copy exceeds the period. */
+    /**
+     * Returns the deadline of the current pass. If the previous pass finished early, the deadline is earlier too, so
+     * that no copy goes unverified for longer than the period.
+     */
     private long dueMillis(ScrubState state, long nowMillis) {
         long planned = state.pass().startedMillis() + plannedMillis();
         ScrubPass last = state.last();
@@ -74,7 +77,6 @@ final class ScrubPace {
         return settings.enabled() && (nowMillis >= nextMillis(state) || isAhead(state.last(), nowMillis));
     }
 
-    /** Returns true if the current pass should have finished by now. */
     boolean isLate(ScrubState state, long nowMillis) {
         return nowMillis - state.pass().startedMillis() > plannedMillis();
     }

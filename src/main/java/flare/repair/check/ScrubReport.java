@@ -29,7 +29,6 @@ public record ScrubReport(
 
     public enum State {
         RUNNING,
-        /** Waiting for the next scheduled pass. */
         WAITING,
         /** A pass was requested but has not started yet. */
         ORDERED,

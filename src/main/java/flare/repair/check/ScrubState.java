@@ -13,7 +13,7 @@ import java.util.TreeMap;
  *
  * @param running true while a pass is running
  * @param manual true if an operator started that pass
- * @param lastStart the last start command for which a pass was started
+ * @param lastStart identifies the last start command that has been acted on
  * @param after the last chunk that the pass checked; empty at the start
  * @param pass the most recently started pass
  * @param last the last completed pass
@@ -23,7 +23,7 @@ record ScrubState(
 
     private static final String LAST = "last-";
 
-    /** Starts a pass. The damaged count of an interrupted pass is kept until the new pass completes. */
+    /** Starts a pass. If this interrupts a pass, its count of damaged chunks is kept until the new pass completes. */
     ScrubState begin(long nowMillis, long newStart) {
         ScrubPass known = running && pass.damaged() > last.damaged() ? last.withDamaged(pass.damaged()) : last;
         return new ScrubState(

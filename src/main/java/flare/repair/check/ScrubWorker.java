@@ -38,7 +38,7 @@ final class ScrubWorker implements Worker {
     private static final Duration SAVE_EVERY = Duration.ofSeconds(10);
     private static final int MAX_EXAMPLES = 5;
 
-    /** @param millis the wall clock, needed because a pass can outlive this process and its monotonic clock */
+    /** The monotonic clock and the wall clock. The wall clock is needed because a pass can outlive this process. */
     record Clocks(LongSupplier nanoTime, LongSupplier millis) {}
 
     private final BlockingMetadata metadata;
@@ -123,7 +123,7 @@ final class ScrubWorker implements Worker {
         }
     }
 
-    /** Checks about one second's worth of bytes, so that a pause takes effect quickly. */
+    /** Verifies as much data as the rate allows in about one second, so that pausing the scrub takes effect quickly. */
     private Step checkSome(ScrubState before) {
         ScrubState now = before;
         long beganNanos = clocks.nanoTime().getAsLong();
@@ -192,7 +192,7 @@ final class ScrubWorker implements Worker {
         return new Held(bytes, copies, lost);
     }
 
-    /** Returns the next chunks whose copies total about {@code bytes}, and at least one unless none is left. */
+    /** Returns the next chunks whose copies total about {@code bytes}, or an empty list at the end of the pass. */
     private List<ChunkRecord> nextChunks(ScrubState now, long bytes) {
         if (page.isEmpty()) {
             List<ChunkRecord> read = metadata.read(new Query.ScanChunks(now.after(), pace.batch()));
@@ -209,7 +209,7 @@ final class ScrubWorker implements Worker {
         return taken;
     }
 
-    /** If the pass is late, filters out chunks written since it started. Otherwise it might never finish. */
+    /** Skips newly written chunks if the pass is late, because the pass might otherwise never finish. */
     private List<ChunkRecord> unlessNew(ScrubState now, List<ChunkRecord> chunks, long nowMillis) {
         if (bounds.isEmpty()) {
             bounds = Optional.of(

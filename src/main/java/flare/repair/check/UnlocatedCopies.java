@@ -16,9 +16,11 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Handles copies of live chunks on nodes that the chunk's record does not list. They appear after a metadata restore,
- * when a LOST node returns, or when a write completes after its quorum. Such a copy may be the last good one, so it is
- * redundant only if the wanted number of other copies have just been fully verified (as in I15). Otherwise it is
- * verified and added to the record. A copy that is bad or unreadable is left alone.
+ * when a LOST node returns, or when a slow copy completes after its upload was committed without it.
+ *
+ * <p>Such a copy may be the last good one. It therefore counts as redundant only if the wanted number of other copies
+ * have just been fully verified (as in I15). Otherwise it is verified and adopted, that is, added to the record. A copy
+ * that is bad or unreadable is left alone.
  */
 public final class UnlocatedCopies {
 

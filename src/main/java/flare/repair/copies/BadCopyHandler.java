@@ -35,10 +35,8 @@ public final class BadCopyHandler {
         this.removal = new CopyRemoval(metadata);
     }
 
-    /** The verification result for one chunk. */
     public record Result(ChunkId chunk, ScrubPass found) {}
 
-    /** Returns the LOST nodes, whose copies are treated as gone. */
     public Set<NodeId> lostNodes() {
         return metadata.read(new Query.ListNodes()).stream()
                 .map(Query.NodeUsage::node)
@@ -47,7 +45,7 @@ public final class BadCopyHandler {
                 .collect(Collectors.toSet());
     }
 
-    /** Verifies the chunks' copies and drops bad ones. Skips {@code lost} nodes, whose copies healing replaces. */
+    /** Verifies the chunks' copies and drops bad ones. Copies on {@code lost} nodes are left to healing. */
     public List<Result> check(List<ChunkRecord> chunks, Set<NodeId> lost) {
         long checkedAt = metadata.appliedIndex();
         List<ChunkRecord> reachable =
@@ -114,7 +112,10 @@ public final class BadCopyHandler {
                 unanswered);
     }
 
-    /** Drops a bad copy. If the chunk has gained a copy since the check, verifies this one again first. */
+    /**
+     * Drops a bad copy. If the chunk has gained a copy since the check, the bad copy is first verified again, because
+     * it may have been rewritten.
+     */
     private boolean dropIfStillBad(ChunkRecord chunk, NodeId node, long checkedAt) {
         if (removal.dropBad(chunk.id(), node, checkedAt)) {
             return true;
@@ -127,7 +128,6 @@ public final class BadCopyHandler {
         return now == Verdict.GOOD || (now.isKnown() && removal.dropBad(chunk.id(), node, again));
     }
 
-    /** Returns true if the chunk's current record lists a copy on the node. */
     public boolean isLocated(ChunkId chunk, NodeId node) {
         return metadata.read(new Query.ExplainCopies(node, List.of(chunk))).equals(List.of(CopyStatus.LOCATED));
     }

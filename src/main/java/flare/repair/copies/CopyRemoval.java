@@ -67,9 +67,9 @@ public final class CopyRemoval {
     }
 
     /**
-     * Clears a FREED row that prevents the node from receiving a new copy, and returns true if it did. This is only
-     * done while the deletion is blocked, possibly for hours, by a pause or by reads in flight. Otherwise the row
-     * disappears soon anyway, and a deletion in flight could remove the new copy.
+     * Clears a FREED row that prevents the node from receiving a new copy of the chunk, and returns true if it did. The
+     * row is cleared only if its deletion is blocked because reclaim is paused or reads are in flight, which can last
+     * for hours. Otherwise the row disappears soon anyway, and a deletion in flight could remove the new copy.
      */
     public boolean clearBlockedDeletion(ChunkId chunk, NodeId node) {
         Optional<Command.FreedCopy> row =

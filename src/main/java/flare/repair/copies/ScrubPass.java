@@ -55,7 +55,7 @@ public record ScrubPass(
                 unanswered + found.unanswered);
     }
 
-    /** Returns true if some copies were left unresolved, in which case the next pass starts early. */
+    /** Returns true if some copies could not be checked or repaired. The next pass then starts early. */
     public boolean isIncomplete() {
         return unanswered > 0 || kept > 0;
     }

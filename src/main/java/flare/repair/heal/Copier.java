@@ -38,8 +38,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Creates one additional copy for each chunk in a batch. A PENDING row is committed before the pull starts. The target
- * tries one source after another until it gets the recorded bytes. On success the location is committed; otherwise the
+ * Creates one additional copy for each chunk in a batch.
+ *
+ * <p>Each copy is first planned by committing a PENDING row. The target node then pulls the chunk, trying one source
+ * after another until the data matches the chunk's record. On success the new location is committed, and otherwise the
  * PENDING row becomes FREED (I12, I15). A source that reports its own copy as missing or corrupt is dropped from the
  * record, but only after another source has supplied a good copy.
  */
@@ -64,7 +66,10 @@ public final class Copier {
             return target.isPresent();
         }
 
-        /** Returns the node's copy if the new copy can replace it, which requires that no other source failed. */
+        /**
+         * Returns the old copy on {@code node} if it may now be removed. This requires that the new copy was created,
+         * and that no source other than {@code node} failed.
+         */
         Optional<RedundantCopy> replacedCopy(NodeId node) {
             return target.filter(made -> failed.stream().allMatch(node::equals))
                     .map(made -> RedundantCopy.replaced(chunk, node, made));
@@ -85,7 +90,7 @@ public final class Copier {
 
     private record Committing(PlannedPull plan, Pulled pulled, CompletionStage<Command.Done> commit) {}
 
-    /** @param receipt empty if the node is unknown */
+    /** A request to verify one copy. {@code receipt} is empty if the node is unknown. */
     private record Verification(ChunkRecord chunk, NodeId node, Optional<CompletionStage<CopyReceipt>> receipt) {}
 
     private final BlockingMetadata metadata;
@@ -135,9 +140,9 @@ public final class Copier {
     }
 
     /**
-     * Batches the plans into one log entry and the commits into another, so that a slow log is waited for three times
-     * per batch instead of three times per chunk. If a plan's outcome is unknown, the pulls that have started are
-     * finished before that failure is thrown.
+     * Plans, pulls and commits the copies. All plans share one log entry and all commits share another, so that the
+     * Raft latency is paid per batch instead of per chunk. If the outcome of a plan is unknown, this method finishes
+     * the pulls that have started and then throws that plan's failure.
      */
     private List<Result> copyAll(
             List<Planned> planned, Function<Planned, Optional<PlannedPull>> elsewhere, Map<NodeId, NodeInfo> nodes) {
@@ -207,7 +212,8 @@ public final class Copier {
                 return plan;
             }
         }
-        // The only obstacle may be a FREED copy, whose deletion can be blocked for hours or until an operator acts.
+        // A node may have been rejected only because it has a FREED copy of this chunk. Its deletion can be blocked for
+        // hours or until an operator acts, so try to clear that row.
         return excluded.stream()
                 .filter(node -> removal.clearBlockedDeletion(rejected.chunk.id(), node))
                 .findFirst()
@@ -217,7 +223,7 @@ public final class Copier {
 
     private Optional<Target> target(ChunkRecord chunk, Set<NodeId> rejected, Map<NodeId, NodeInfo> nodes) {
         Set<NodeId> staying = new HashSet<>(chunk.nodes());
-        // Copies on leaving nodes will be dropped, so the new copy may be placed in the same zone.
+        // Copies on LOST or DRAINING nodes will be dropped, so the new copy may share a zone with them.
         staying.removeIf(node -> Evacuation.isLeaving(nodes.get(node)));
         Set<NodeId> avoided = new HashSet<>(chunk.nodes());
         avoided.addAll(rejected);
@@ -284,14 +290,14 @@ public final class Copier {
     }
 
     private Result unrecorded(PlannedPull plan, List<NodeId> failed, RuntimeException cause) {
-        // Leave an unresponsive target to a later step, or every chunk in this step would wait for a timeout.
+        // If the target is unresponsive, resolve its PENDING row in a later step. Otherwise every chunk in this step
+        // would wait for a timeout.
         return pullTargets.isAvailable(plan.target())
                         && settle(plan.chunk(), plan.target(), plan.generation()) == Settled.RECORDED
                 ? onCopied(plan, failed)
                 : Result.failure(plan.chunk(), String.valueOf(cause.getMessage()));
     }
 
-    /** The outcome of resolving a PENDING row. */
     enum Settled {
         RECORDED,
         ABANDONED,
@@ -300,8 +306,8 @@ public final class Copier {
     }
 
     /**
-     * Resolves a PENDING row whose copy was not committed. The target is checked first because it may hold a good copy,
-     * from a pull that finished late or from before the node was LOST or the metadata was restored. That copy may be
+     * Resolves a PENDING row whose copy was not committed. The target is checked first, because it may hold a good
+     * copy: a pull may have finished late, or the copy may predate a node loss or a metadata restore. That copy may be
      * the last one, and abandoning the plan would delete it.
      */
     Settled settle(ChunkRecord chunk, NodeId target, long generation) {
@@ -323,7 +329,7 @@ public final class Copier {
         return abandon(chunk.id(), target, generation);
     }
 
-    /** Abandons the plan, so that reclaim deletes whatever the target has of the chunk. */
+    /** Abandons the planned copy, so that reclaim deletes any data that the target has stored for the chunk. */
     Settled abandon(ChunkId chunk, NodeId target, long generation) {
         try {
             metadata.submit(new Command.AbandonCopy(chunk, target, generation));
@@ -394,7 +400,6 @@ public final class Copier {
         }
     }
 
-    /** Removes the copies from their records and returns those that were removed. */
     List<RedundantCopy> drop(List<RedundantCopy> spares) {
         return removal.drop(spares, term);
     }

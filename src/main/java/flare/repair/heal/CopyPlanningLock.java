@@ -6,7 +6,7 @@ import java.util.Optional;
 
 /**
  * Prevents healing and rebalancing from planning copies concurrently. Each step finishes the pulls that it started, so
- * any PENDING row that healing finds has no owner. Healing has priority over rebalancing.
+ * healing can assume that no pull is running for a PENDING row that it finds. Healing has priority over rebalancing.
  */
 public final class CopyPlanningLock {
 

@@ -21,16 +21,17 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Moves copies off LOST and DRAINING nodes by scanning all chunks while any such node has copies. An urgent scan
- * handles chunks with only one copy outside LOST nodes, and a full scan follows. A newly LOST node restarts the scan.
+ * Moves copies off LOST and DRAINING nodes ("leaving" nodes). It scans all chunks repeatedly for as long as such a node
+ * has copies. An urgent scan first handles the chunks that have only one copy outside LOST nodes, and a full scan
+ * follows. The scan restarts when another node becomes LOST.
  *
  * <p>The old copy is dropped only after the new one is verified and committed (I15), because a LOST node that returns
  * may hold the last good copy. For the same reason, a copy on a LOST node stays recorded if no node can accept a
- * replacement: a dropped copy would be deleted when the node returns.
+ * replacement. If the copy were dropped, it would be deleted when the node returns.
  */
 final class Evacuation {
 
-    /** Minimum backoff, in intervals, after a scan that could not move some copies. */
+    /** Minimum backoff after a scan that could not move some copies, as a multiple of the repair interval. */
     private static final int BLOCKED_INTERVALS = 5;
 
     private final BlockingMetadata metadata;
@@ -54,7 +55,6 @@ final class Evacuation {
         this.backoff = new WalkBackoff<>(settings.interval().multipliedBy(BLOCKED_INTERVALS), nanoTime);
     }
 
-    /** The state of the nodes that a scan is based on. */
     private record NodeSnapshot(Map<NodeId, NodeInfo> nodes, HealTargets targets) {}
 
     /** The bytes moved and the copies dropped in one step, and whether the scan has more to do. */
@@ -62,7 +62,12 @@ final class Evacuation {
         static final Moved NOTHING = new Moved(0, 0, false);
     }
 
-    /** @param trimming true if healing is removing excess copies, which drops copies on leaving nodes first */
+    /**
+     * Scans the next page of chunks, and moves their copies off LOST and DRAINING nodes.
+     *
+     * @param trimming true if healing may be removing excess copies. Healing removes the copies on LOST and DRAINING
+     *     nodes first, so chunks that have enough other copies are skipped here.
+     */
     Moved step(List<Query.NodeUsage> usages, HealTargets targets, boolean trimming) {
         Map<NodeId, NodeInfo> nodes = HealWorker.nodes(usages);
         Set<NodeId> lostBefore = lost;
@@ -78,7 +83,7 @@ final class Evacuation {
             beginWalk(true);
         }
         NodeSnapshot snapshot = new NodeSnapshot(nodes, targets);
-        // Only a node that has become available can unblock a copy, so other health changes don't end the backoff.
+        // End the backoff early only if a node has become available. Other health changes cannot unblock a copy.
         boolean isBack = unreachableSources.stream().anyMatch(targets.sources()::contains);
         if (!isBack
                 && backoff.isActive(begun -> begun.nodes.equals(nodes) && !targets.hasNewNodesSince(begun.targets))) {
@@ -115,7 +120,7 @@ final class Evacuation {
                 .orElse(Integer.MAX_VALUE);
     }
 
-    /** @param enough a chunk with this many copies on remaining nodes needs no new copy */
+    /** Processes one page. Skips chunks with at least {@code enough} copies on nodes that are staying. */
     private Moved scanPage(NodeSnapshot snapshot, int enough) {
         Map<NodeId, NodeInfo> nodes = snapshot.nodes;
         List<ChunkRecord> page = metadata.read(new Query.ScanChunks(after, settings.batch()));
@@ -176,7 +181,6 @@ final class Evacuation {
         return !urgentOnly || (others <= 1 && others < copies);
     }
 
-    /** Returns the reason if the chunk clearly cannot be moved now, so that no attempt is made. */
     private Optional<String> findObstacle(ChunkRecord chunk, NodeSnapshot snapshot) {
         List<NodeId> others = notLost(chunk, snapshot.nodes);
         if (others.isEmpty()) {
@@ -210,7 +214,7 @@ final class Evacuation {
         return new Moved(bytes, changed, more);
     }
 
-    /** Returns one leaving node with a copy, preferring LOST nodes. A later scan handles any others. */
+    /** Returns one LOST node with a copy of the chunk, or else a DRAINING one. Later scans handle the rest. */
     private static Optional<NodeId> leavingNode(ChunkRecord chunk, Map<NodeId, NodeInfo> nodes) {
         return Stream.of(NodeState.LOST, NodeState.DRAINING)
                 .flatMap(state -> on(state, chunk, nodes).stream())

@@ -18,9 +18,9 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
- * Removes excess copies, but only after the wanted number of other copies have just been verified (I15). Excess copies
- * appear when a coordinator dies between creating a copy and dropping the old one, or when a LOST node returns after
- * its copy was replaced.
+ * Removes excess copies, but only right after verifying that the wanted number of other copies are good (I15). Excess
+ * copies appear when a coordinator dies between creating a copy and dropping the old one, or when a LOST node returns
+ * after its copy was replaced.
  */
 final class ExcessCopies {
 
@@ -34,7 +34,6 @@ final class ExcessCopies {
         return item.chunk().nodes().size() > item.wanted();
     }
 
-    /** Returns the message for a chunk whose excess copies must be kept. */
     static String tooFewGood(ChunkRecord chunk) {
         return "chunk " + chunk.id() + " has excess copies, but too few of its copies are verified to be good";
     }
@@ -73,8 +72,8 @@ final class ExcessCopies {
     }
 
     /**
-     * Selects the copies to drop: bad copies first, then copies on leaving nodes, then those chosen by the plan (which
-     * keeps the rest spread across zones). Returns empty if too few good copies would remain.
+     * Selects the copies to drop: first bad copies, then copies on nodes that are not ACTIVE, and then copies chosen by
+     * the rebalance plan, which keeps the rest spread across zones. Returns empty if too few good copies would remain.
      */
     private static Optional<List<NodeId>> selectForRemoval(
             RepairItem item, Set<NodeId> good, Set<NodeId> leaving, RebalancePlan plan) {

@@ -9,8 +9,8 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Tracks targets that failed twice in a row to pull a chunk, so that another target is tried. A target that cannot
- * reach the chunk's sources looks healthy to the leader and would otherwise be chosen every time.
+ * Tracks target nodes that failed twice in a row to pull a chunk, so that another node is tried. A node that cannot
+ * reach the chunk's sources still looks healthy to the leader, and would otherwise be chosen every time.
  */
 final class FailedTargets {
 

@@ -15,22 +15,25 @@ import java.util.Optional;
 import java.util.function.LongSupplier;
 
 /**
- * Queue of the chunks that have too few or too many copies, fewest copies first. A pass reads them page by page and
- * tries each at most once, so that unhealable chunks cannot block the others. After healing for long enough, the pass
- * returns to the head of the queue, where more urgent chunks may have arrived. After a pass the queue backs off, so
- * that scanning unhealable chunks stays a small part of the work.
+ * Queue of the chunks that have too few or too many copies, ordered so that chunks with the fewest copies come first.
+ *
+ * <p>A pass reads the queue page by page and tries each chunk at most once, so that unhealable chunks cannot block the
+ * others. A long pass periodically returns to the head of the queue, because more urgent chunks may have arrived there.
+ * The queue backs off between passes, so that little time is spent scanning unhealable chunks.
  */
 final class HealQueue {
 
-    /** Limit on recently failed chunks to skip. Beyond it, the whole next pass is delayed instead. */
+    /** Maximum number of failed chunks to remember and skip. If more fail, the whole next pass is delayed instead. */
     private static final int MAX_DEFERRED = 5_000;
 
     private static final int DEFER_INTERVALS = 5;
 
-    /** Maximum number of rows scanned in one step while none of them can be healed. */
     private static final int MAX_ROWS = 10_000;
 
-    /** Healing time before returning to the head, and the backoff, as a multiple of the time wasted. */
+    /**
+     * Limits the time wasted on unhealable chunks. A pass heals for this multiple of the wasted time before it returns
+     * to the head of the queue. The backoff after a pass is this multiple of the time spent on empty scans.
+     */
     private static final int WASTED_TIME_FACTOR = 4;
 
     private final BlockingMetadata metadata;
@@ -54,7 +57,6 @@ final class HealQueue {
         final HealTargets begunWith;
         Optional<RepairItem> after = Optional.empty();
         long handedOutNanos;
-        /** Number of chunks in the last batch that have been tried. */
         int tried;
 
         int failed;
@@ -72,7 +74,7 @@ final class HealQueue {
         }
     }
 
-    /** Returns the next batch, in which all chunks have either too few or too many copies. May be empty. */
+    /** Returns the next batch, which may be empty. A batch never mixes chunks with too few and too many copies. */
     List<RepairItem> next(HealTargets targets) {
         long now = nanoTime.getAsLong();
         deferredUntilNanos.values().removeIf(until -> now - until >= 0);
@@ -213,7 +215,8 @@ final class HealQueue {
         if (!pass.skipped) {
             obstacle = "";
             if (pass.healed) {
-                // Start another pass, because a chunk that gained a good copy and lost a bad one is behind the cursor.
+                // Start another pass. A chunk that gained a good copy but lost a bad one still needs healing, and the
+                // cursor has already passed it.
                 pass = new Pass(targets);
                 return;
             }

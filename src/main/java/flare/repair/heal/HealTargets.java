@@ -11,8 +11,8 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
- * A snapshot of the nodes available for healing. It identifies unhealable chunks without an attempt, which would cost
- * time and log entries.
+ * A snapshot of the nodes available for healing. It is used to skip chunks that cannot be healed now, because a failed
+ * attempt costs time and log entries.
  *
  * @param sources nodes that respond, even if their disk has failed
  * @param targets nodes that can accept copies
@@ -26,7 +26,6 @@ public record HealTargets(Set<NodeId> sources, Set<NodeId> targets) {
         targets = Set.copyOf(targets);
     }
 
-    /** This process's view of the nodes. */
     public record NodeChecks(Predicate<NodeId> responding, Predicate<NodeId> usable) {
 
         HealTargets of(Collection<NodeId> nodes) {
@@ -54,7 +53,6 @@ public record HealTargets(Set<NodeId> sources, Set<NodeId> targets) {
                 : Optional.empty();
     }
 
-    /** Returns true if a source or target has become available since the earlier snapshot. */
     boolean hasNewNodesSince(HealTargets before) {
         return !before.sources.containsAll(sources) || !before.targets.containsAll(targets);
     }

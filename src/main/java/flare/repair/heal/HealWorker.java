@@ -25,9 +25,12 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Restores the wanted number of copies of each chunk, fewest copies first, and evacuates leaving nodes. No other worker
- * plans copies concurrently, and each step finishes the pulls that it started. A PENDING row found between steps is
- * therefore a leftover, from a dead coordinator, a late commit or an unreachable target, and is resolved first.
+ * Restores the wanted number of copies of each chunk, starting with the chunks that have the fewest. It also moves
+ * copies off LOST and DRAINING nodes ({@link Evacuation}).
+ *
+ * <p>No other worker plans copies concurrently, and each step finishes the pulls that it started. A PENDING row that
+ * exists between steps was therefore left by a dead coordinator, a late commit or an unreachable target. Such rows are
+ * resolved before any other work.
  */
 public final class HealWorker implements Worker {
 
@@ -36,10 +39,10 @@ public final class HealWorker implements Worker {
     /** Maximum poll interval. It is short because fast healing reduces the risk of data loss and polls are cheap. */
     private static final Duration MAX_POLL_INTERVAL = Duration.ofMillis(300);
 
-    /** Urgent evacuation (chunks with one remaining copy) gets this many times as much time as the heal queue. */
+    /** During urgent evacuation (chunks with one copy left), the ratio of evacuation time to heal queue time. */
     private static final int URGENT_SHARE = 4;
 
-    /** Cap on the time that one task owes the other, because one may have been the only one busy for days. */
+    /** Limit on {@link #aheadNanos}, so that a task that ran alone for days is not then starved for days. */
     private static final long MAX_AHEAD_NANOS = Duration.ofMinutes(1).toNanos();
 
     private final BlockingMetadata metadata;
@@ -110,8 +113,9 @@ public final class HealWorker implements Worker {
     }
 
     /**
-     * Alternates between evacuation and the heal queue, because either can be busy for days while the other has urgent
-     * chunks. Shares time instead of steps, because a step can take from milliseconds to a minute.
+     * Returns true if evacuation should run before the heal queue in this step. The two take turns, because either can
+     * be busy for days while the other has urgent chunks. They share elapsed time rather than steps, because a step can
+     * take anywhere from milliseconds to a minute.
      */
     private boolean isTurnToEvacuate() {
         long now = nanoTime.getAsLong();
@@ -122,7 +126,6 @@ public final class HealWorker implements Worker {
         return aheadNanos < 0;
     }
 
-    /** Runs one step of the heal queue. Returns empty if there is nothing to do. */
     private Optional<Step> heal(List<Query.NodeUsage> usages, HealTargets targets) {
         evacuated = false;
         List<Query.RepairItem> due = queue.next(targets);
@@ -133,7 +136,6 @@ public final class HealWorker implements Worker {
                 new Step.Busy(ExcessCopies.hasExcess(due.get(0)) ? trim(due, usages) : copy(due, nodes(usages))));
     }
 
-    /** Runs one step of evacuation. Returns empty if there is nothing to do. */
     private Optional<Step> evacuate(List<Query.NodeUsage> usages, HealTargets targets) {
         evacuated = true;
         Evacuation.Moved moved = evacuation.step(usages, targets, !queue.isAtEnd());
@@ -190,12 +192,15 @@ public final class HealWorker implements Worker {
                 : Copier.Settled.PENDING;
     }
 
-    /** Returns true if more than a third of the nodes are LOST with copies, which stops healing. */
+    /** Returns true if more than a third of the nodes are LOST and still have copies. Healing then stops. */
     static boolean exceedsLostLimit(long lost, long members) {
         return 3 * lost > members;
     }
 
-    /** Losing this many nodes at once is more likely a mistake or a network failure than dead disks. */
+    /**
+     * Raises an alarm and returns true if too many nodes are LOST. Losing this many at once is more likely caused by a
+     * mistake or a network failure than by dead disks.
+     */
     private boolean tooManyLost(List<Query.NodeUsage> usages) {
         long lost = usages.stream()
                 .filter(usage -> usage.node().state() == NodeState.LOST && usage.copies() > 0)
@@ -261,7 +266,7 @@ public final class HealWorker implements Worker {
         return nodes;
     }
 
-    /** Returns the number of copies that were moved off leaving nodes in this term. */
+    /** Returns the number of copies that were moved off LOST and DRAINING nodes in this term. */
     public long evacuatedCopies() {
         return evacuatedCopies;
     }

@@ -14,13 +14,13 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Applies a changed copies setting to all chunk records, after which healing adds or removes copies. The scan restarts
- * after each change, and when a process has written with the old setting. A new coordinator resumes from the saved
- * cursor. Updating a chunk twice is harmless.
+ * Applies a change of the {@code copies} setting to all chunk records. Healing then adds or removes copies. The scan
+ * restarts whenever the setting changes, or a process commits data that was written with the old setting. A new
+ * coordinator resumes from the saved cursor. Updating a chunk twice is harmless.
  */
 public final class PolicyWorker implements Worker {
 
-    /** Cursor keys that hold the start request of the running scan and of the last completed scan. */
+    /** Cursor keys that record which start request the running scan and the last completed scan belong to. */
     private static final String WALKING = "walking";
 
     private static final String WALKED = "walked";

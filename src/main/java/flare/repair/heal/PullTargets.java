@@ -14,14 +14,14 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Fails pulls whose target hangs, because they block all healing. Pulls to a target that becomes unhealthy fail
- * immediately. A healthy target that lets a pull time out gets no pulls for a while.
+ * Keeps hung target nodes from blocking all healing. A pull fails as soon as its target becomes unhealthy. If a pull
+ * times out although its target looks healthy, that target gets no pulls for a while.
  */
 final class PullTargets {
 
     private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
 
-    /** Backoff in timeouts, so that a hung node that looks healthy wastes at most a fifth of the time. */
+    /** Backoff as a multiple of the pull timeout, so that a hung node wastes at most a fifth of the healing time. */
     private static final int BACKOFF_TIMEOUTS = 4;
 
     private final Predicate<NodeId> healthy;
@@ -33,7 +33,6 @@ final class PullTargets {
         this.timeout = timeout;
     }
 
-    /** Returns true if a pull to the node timed out recently. */
     boolean isHung(NodeId target) {
         return hung.contains(target);
     }
@@ -59,7 +58,10 @@ final class PullTargets {
         });
     }
 
-    /** Detects a timeout here or in the call to the target. A hung source is reported by the target instead. */
+    /**
+     * Returns true if the failure is a timeout, which means that the target hangs. If a source hangs, the target
+     * responds with an error instead.
+     */
     private static boolean isTimeout(@Nullable Throwable failure) {
         return failure != null && (failure instanceof TimeoutException || isTimeout(failure.getCause()));
     }

@@ -27,16 +27,16 @@ final class Pulls {
     /** A copy whose PENDING row is committed, so that it may be pulled. */
     record PlannedPull(ChunkRecord chunk, NodeId target, DataNode node, long generation) {}
 
-    /** @param failed sources that failed before one succeeded */
     record Pulled(List<NodeId> failed) {}
 
     record Started(PlannedPull plan, CompletionStage<Pulled> pull) {}
 
     private final PullTargets targets;
+    /** Returns a chunk's sources, best first. Called when the pull starts. */
     private final Function<ChunkRecord, List<NodeId>> sources;
+
     private final RepairSettings settings;
 
-    /** @param sources returns a chunk's sources, best first; called when the pull starts */
     Pulls(PullTargets targets, Function<ChunkRecord, List<NodeId>> sources, RepairSettings settings) {
         this.targets = targets;
         this.sources = sources;
@@ -45,7 +45,8 @@ final class Pulls {
 
     /**
      * Schedules a pull within the configured parallelism. Pulls are spaced out because a steady flow disturbs clients
-     * less than bursts do. The spacing uses twice the repair rate, so that the step finishes in time.
+     * less than bursts do. They are started at twice the repair rate, so that the spacing does not slow repair below
+     * that rate.
      *
      * @param before the earlier pulls of this step
      * @param nodes the node map, for the sources' ids and addresses

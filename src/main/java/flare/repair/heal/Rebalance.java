@@ -23,12 +23,12 @@ import java.util.function.Predicate;
 /** Reports on rebalancing, and starts or cancels it. */
 public final class Rebalance {
 
-    /** Cursor keys that hold the request ({@link #latestRequest}) of the last started and the last completed scan. */
+    /** Cursor keys for the request numbers ({@link #latestRequest}) of the last started and the last completed scan. */
     static final String WALKED = "walked";
 
     static final String BALANCED = "balanced";
 
-    /** Cursor key for the number of node returns that the last completed scan covered. */
+    /** Cursor key for the {@link ReturnWatch} count as it was when the last completed scan started. */
     static final String RETURNS = "returns";
 
     private final Metadata metadata;
@@ -56,7 +56,7 @@ public final class Rebalance {
         return control(Command.WorkerAction.START);
     }
 
-    /** Stops rebalancing after the copies in flight. Nothing more is moved until {@link #start} is called. */
+    /** Stops rebalancing once the copies in flight have finished. Nothing more is moved until {@link #start}. */
     public CompletionStage<RebalanceReport> cancel() {
         return control(Command.WorkerAction.PAUSE);
     }
@@ -66,12 +66,12 @@ public final class Rebalance {
                 .thenCompose(done -> report());
     }
 
-    /** Returns the number of the latest request, which grows with each start or node change and is never 0. */
+    /** Returns the rebalance request number, which starts at 1 and grows with each manual start or node change. */
     static long latestRequest(Query.WorkerState stored) {
         return stored.started() + 1;
     }
 
-    /** @param returns the number of times that a node has become usable again */
+    /** Returns true if the last completed scan is up to date. {@code returns} is the {@link ReturnWatch} count. */
     public static boolean isBalanced(Query.WorkerState stored, long returns) {
         return stored.cursor().number(BALANCED) == latestRequest(stored)
                 && stored.cursor().number(RETURNS) == returns;
@@ -95,7 +95,7 @@ public final class Rebalance {
         return cluster.flatMap(state -> Strategy.spelled(state.settings().placementStrategy()));
     }
 
-    /** @param usable true for nodes that can accept copies now */
+    /** Creates a plan for the ACTIVE nodes. {@code usable} tests whether a node can accept copies now. */
     static RebalancePlan plan(Strategy strategy, List<Query.NodeUsage> usages, Predicate<NodeId> usable) {
         return new RebalancePlan(
                 strategy,

@@ -9,7 +9,7 @@ public record RebalanceReport(State state, List<NodeFill> nodes) {
     public enum State {
         /** Every copy is on a node where the placement strategy wants it. */
         BALANCED,
-        /** Copies are being moved, or will be after healing, because of a node change or a request. */
+        /** A node change or an operator triggered a rebalance. It is running, or waiting for healing to finish. */
         MOVING,
         /** Canceled until an operator starts it again. */
         CALLED_OFF

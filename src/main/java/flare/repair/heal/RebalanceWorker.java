@@ -34,17 +34,17 @@ import java.util.stream.Collectors;
  */
 public final class RebalanceWorker implements Worker {
 
-    /** Minimum backoff, in intervals, after a scan that could not move some copies. */
+    /** Minimum backoff after a scan that could not move some copies, as a multiple of the repair interval. */
     private static final int BLOCKED_INTERVALS = 15;
 
-    /** Number of intervals without evacuation progress after which rebalancing stops waiting for it. */
+    /** Rebalancing stops waiting for evacuation if evacuation makes no progress for this many repair intervals. */
     private static final int STUCK_INTERVALS = 60;
 
     /**
      * Inputs from the node map and from healing.
      *
      * @param usable true for nodes that can accept copies now
-     * @param evacuated number of copies that healing has moved off leaving nodes in this term
+     * @param evacuated number of copies that healing has moved off LOST and DRAINING nodes in this term
      */
     public record Conditions(Predicate<NodeId> usable, LongSupplier evacuated) {}
 
@@ -61,7 +61,10 @@ public final class RebalanceWorker implements Worker {
     private long stuckSinceNanos;
     private long walkedFor;
     private long returns;
-    /** Limits scans triggered by returning nodes, because a nearly full node can flap every few seconds. */
+    /**
+     * The earliest time at which a node that becomes usable again may trigger another scan. A nearly full node can
+     * switch between usable and unusable every few seconds.
+     */
     private long nextReturnNanos;
 
     private Optional<ChunkId> after = Optional.empty();
@@ -134,7 +137,8 @@ public final class RebalanceWorker implements Worker {
             return new Step.Idle(settings.interval());
         }
         if (after.isEmpty()) {
-            // Nodes that return during this scan are left to the next one, or flapping nodes would make it endless.
+            // Leave nodes that return during this scan to the next scan, so that a flapping node cannot keep this one
+            // from finishing.
             returns = returnsNow;
             backoff.startWalk(usableNodes);
         }
@@ -147,8 +151,9 @@ public final class RebalanceWorker implements Worker {
     }
 
     /**
-     * Returns true if no node is leaving or evacuation has made no progress for a while. A chunk's last copy stays on
-     * an unreadable node until its object is deleted, and rebalancing must not wait for that.
+     * Returns true if rebalancing need not wait for evacuation, because no copies need evacuating or evacuation has
+     * made no progress for a while. Evacuation can be stuck indefinitely: if a chunk's last copy is on an unreadable
+     * node, it stays there until its object is deleted.
      */
     private boolean areStuck(List<Query.NodeUsage> leaving, List<Query.NodeUsage> all) {
         long now = nanoTime.getAsLong();
@@ -248,7 +253,7 @@ public final class RebalanceWorker implements Worker {
                 bytes += result.chunk().length();
             }
             if (old.isEmpty()) {
-                // If a copy was created anyway, the chunk has one too many, and healing decides which to drop.
+                // If the new copy was created, the chunk now has an excess copy, and healing decides which one to drop.
                 blocked = result.succeeded()
                         ? "chunk " + result.chunk().id() + " could not be read on nodes " + result.failed()
                         : result.reason();
@@ -265,7 +270,7 @@ public final class RebalanceWorker implements Worker {
         try {
             return copier.copyTo(targets, nodes);
         } catch (FlareException e) {
-            // The scan continues after these chunks, and must not report the cluster as balanced.
+            // Record the failure, because the scan moves past these chunks and must not report the cluster as balanced.
             blocked = String.valueOf(e.getMessage());
             throw e;
         }

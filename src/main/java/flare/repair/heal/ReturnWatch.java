@@ -17,8 +17,9 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
- * Counts the times that a node becomes usable again. Chunks written while it was unusable may have two copies in one
- * zone or on one machine. No command records this, so the count triggers another scan by {@link RebalanceWorker}.
+ * Counts the times that a node becomes usable again. Chunks that were written while the node was unusable may have two
+ * copies in one zone or on one machine. A node's return changes nothing else in the metadata, so
+ * {@link RebalanceWorker} uses this count to start another scan.
  */
 public final class ReturnWatch implements Worker {
 

@@ -4,8 +4,8 @@ import flare.config.RepairSettings;
 import flare.model.ChunkRecord;
 
 /**
- * Limits how much one step moves. The limit is large enough to amortize the Raft round trips, which a step's chunks
- * share, and small enough that clients don't notice bursts.
+ * Limits how much data one step moves. The limit is large enough to spread the cost of the Raft round trips over many
+ * chunks, and small enough that clients do not notice bursts.
  */
 final class StepBudget {
 

@@ -7,8 +7,8 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
- * Backoff between full chunk scans after a scan left work undone. Scans are expensive, so after a scan without progress
- * the backoff is several times the scan's duration. A relevant node change ends the backoff early.
+ * Delays the next full chunk scan when a scan could not finish its work. Scans are expensive, so if a scan made no
+ * progress, the backoff is several times the scan's duration. A relevant node change ends the backoff early.
  *
  * @param <N> the node state that the scan depends on
  */
@@ -27,14 +27,12 @@ final class WalkBackoff<N> {
         this.nanoTime = nanoTime;
     }
 
-    /** Records the start of a scan and clears any remaining backoff. */
     void startWalk(N nodes) {
         begunWith = Optional.of(nodes);
         workedNanos = 0;
         untilNanos = nanoTime.getAsLong();
     }
 
-    /** Runs part of the scan and adds its duration to the scan's total. */
     <T> T timed(Supplier<T> part) {
         long began = nanoTime.getAsLong();
         T done = part.get();
@@ -42,7 +40,6 @@ final class WalkBackoff<N> {
         return done;
     }
 
-    /** Starts the backoff after a scan that left work undone. */
     void begin(boolean noProgress) {
         long nanos = noProgress ? DURATION_FACTOR * workedNanos : 0;
         untilNanos = nanoTime.getAsLong() + Math.max(nanos, minimum.toNanos());
@@ -53,7 +50,11 @@ final class WalkBackoff<N> {
         return isActive(nodes::equals);
     }
 
-    /** @param asGood tests whether the state at the start of the scan was at least as good as the current one */
+    /**
+     * Returns true if the backoff is still running and the nodes have not improved since the scan started.
+     *
+     * @param asGood tests whether the node state at the start of the scan was at least as good as the current state
+     */
     boolean isActive(Predicate<N> asGood) {
         return nanoTime.getAsLong() - untilNanos < 0 && begunWith.filter(asGood).isPresent();
     }

@@ -10,11 +10,12 @@ import java.util.stream.Collectors;
 
 /**
  * Chooses the zone for a data node that is added without one. The default is one zone per machine, because a machine's
- * disks fail together. The zone is named after the host, unless the machine already has nodes: a new disk joins their
- * zone.
+ * disks fail together. If the machine already has nodes, the new node joins their zone. Otherwise the zone is named
+ * after the host.
  *
- * <p>If several machines have no zone, as in clusters created by older versions, a new machine gets none either. In a
- * zone of its own it would have to store a copy of every chunk, however small its disks are.
+ * <p>If several existing machines have no zone, as in clusters created by older versions, a new machine gets no zone
+ * either. It would otherwise be the only other zone, and would have to store a copy of every chunk, however small its
+ * disks are.
  */
 final class DefaultZone {
 

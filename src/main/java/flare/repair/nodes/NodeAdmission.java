@@ -31,8 +31,9 @@ public final class NodeAdmission {
     }
 
     /**
-     * Fails with UNAVAILABLE if no node with the cluster secret responds, and with CONFLICT if the node belongs to
-     * another cluster or is already registered. An empty zone selects the {@link DefaultZone}.
+     * Adds the node at the URL. Fails with UNAVAILABLE if no node with this cluster's secret responds there, and with
+     * CONFLICT if the node belongs to another cluster or is already registered. An empty zone selects the
+     * {@link DefaultZone}.
      */
     public CompletionStage<NodeId> admit(URI url, String zone, double weight) {
         CompletableFuture<Optional<ClusterState>> cluster =

@@ -22,7 +22,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Polls the metadata for the registered nodes and the placement strategy, and passes them to this process's node map
- * and placement actor. While the metadata is unavailable, both keep their last values and probing continues.
+ * and placement actor. While the metadata is unavailable, these actors keep their last values, and health probes
+ * continue.
  */
 public final class NodeMapFeed extends AbstractBehavior<NodeMapFeed.Command> {
 
@@ -37,7 +38,6 @@ public final class NodeMapFeed extends AbstractBehavior<NodeMapFeed.Command> {
 
     private record Cluster(Optional<ClusterState> cluster) implements Command {}
 
-    /** The recipients of updates. */
     public record Targets(
             ActorRef<NodeMapActor.Command> nodeMap,
             ActorRef<PlacementActor.Command> placement,

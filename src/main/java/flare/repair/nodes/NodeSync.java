@@ -37,14 +37,15 @@ import org.jspecify.annotations.Nullable;
  * Keeps the node map in sync with the data nodes. Adds configured nodes that are new (but never a REMOVED node), and
  * records restarts and address changes. A node is identified by its UUID, not by its address.
  *
- * <p>Two kinds of node get no new copies. A restored disk, detected by a restart that does not increase the
- * incarnation, is excluded until an operator sets it ACTIVE. A node whose UUID is used by two processes is excluded
- * until one of them stops. One process with two addresses (such as localhost and 127.0.0.1) is one node, which keeps
- * its registered address or else gets the first one.
+ * <p>Two kinds of node get no new copies. A node whose disk was restored from an image is excluded until an operator
+ * sets it ACTIVE. Such a node is detected because it restarts without a higher incarnation number. A node whose UUID is
+ * used by two processes is excluded until one of them stops.
+ *
+ * <p>A process that responds at two addresses, such as localhost and 127.0.0.1, counts as one node. It keeps its
+ * registered address, and a new node is registered with the first address.
  */
 public final class NodeSync implements Worker {
 
-    /** Default weight of a new node. */
     private static final double DEFAULT_WEIGHT = 1.0;
 
     /** Receives the nodes that must not get new copies, with the reasons. Each call replaces the previous set. */
@@ -107,7 +108,7 @@ public final class NodeSync implements Worker {
         return new Step.Idle(interval);
     }
 
-    /** Reports loopback addresses in a multi-machine cluster, where nodes cannot pull copies from them. */
+    /** Reports nodes with a loopback address in a multi-machine cluster, because other machines cannot reach them. */
     private void noteUnreachable(Collection<NodeInfo> nodes) {
         List<NodeInfo> members =
                 nodes.stream().filter(node -> node.state() != NodeState.REMOVED).toList();
@@ -152,7 +153,7 @@ public final class NodeSync implements Worker {
         return responsesByNode;
     }
 
-    /** Converts a synchronous failure, such as an invalid port, so that the other nodes are still probed. */
+    /** Probes an address. Returns any exception as a failed stage, so that the other nodes are still probed. */
     private CompletionStage<NodeHealth> call(URI url) {
         try {
             return identify.apply(url);
@@ -235,14 +236,17 @@ public final class NodeSync implements Worker {
                 notes.add("cannot update the record of node " + node.id() + ": " + e.getMessage());
             }
         } else if (!response.url().equals(node.url())) {
-            // A node that moves is restarted. The same incarnation at another address is only an alias.
+            // Moving a node requires a restart, so a different address with the same incarnation is only an alias.
             notes.add("node " + node.id() + " responds at " + response.url() + " but not at its registered address "
                     + node.url() + "; restart it to register the new address");
         }
         starts.put(node.id(), new Start(response.process(), response.incarnation(), restored));
     }
 
-    /** Compares with the last start seen here, because another process may already have recorded this start. */
+    /**
+     * Returns true if the node started from a restored disk. Compares with the last start that this process saw rather
+     * than with the metadata, because another process may already have recorded the current start.
+     */
     private boolean isRestored(NodeInfo node, Response response) {
         Start before = starts.get(node.id());
         return before != null
@@ -264,11 +268,13 @@ public final class NodeSync implements Worker {
                 .findFirst()
                 .orElse(node.state());
         if (state == NodeState.ACTIVE) {
-            // Later restarts will raise the incarnation past the record, but DRAINING lasts until an operator acts.
+            // Record the problem as DRAINING, which lasts until an operator acts. The incarnation check alone would
+            // stop detecting it after a few more restarts.
             metadata.submit(new Command.SetNodeState(node.id(), NodeState.DRAINING));
             changes++;
         } else if (state == NodeState.LOST && !heldBack.contains(node.id())) {
-            // Mark it as an operator would, or a few restarts would reactivate it with copies that it doesn't have.
+            // Mark the node LOST as if an operator had, which disables automatic reactivation. Otherwise, after a few
+            // restarts, it would become ACTIVE with recorded copies that it does not have.
             metadata.submit(new Command.MarkLost(node.id(), OptionalLong.empty()));
             heldBack.add(node.id());
             changes++;

@@ -38,7 +38,7 @@ public final class NodeWatch implements Worker {
 
     private static final Logger LOG = LoggerFactory.getLogger(NodeWatch.class);
 
-    /** A gap between checks of more than the timeout divided by this means that this process was paused. */
+    /** This process is assumed to have been paused if the gap between two checks exceeds a third of the timeout. */
     private static final int PAUSE_DIVISOR = 3;
 
     private static final int POLLS_PER_TIMEOUT = 10;
@@ -74,7 +74,7 @@ public final class NodeWatch implements Worker {
     private Map<NodeId, Long> failedSinceNanos = new TreeMap<>();
     /** LOST nodes that respond again. */
     private Map<NodeId, Responding> responding = new HashMap<>();
-    /** The reasons why responding LOST nodes were not reactivated. */
+
     private final Map<NodeId, String> reactivationErrors = new TreeMap<>();
 
     private final List<String> rejections = new ArrayList<>();
@@ -132,7 +132,10 @@ public final class NodeWatch implements Worker {
         return nodes.stream().filter(node -> node.state() == state).toList();
     }
 
-    /** A draining node is out of service only while it has copies. After that, another node may be drained. */
+    /**
+     * Returns true if the node counts toward the limit on nodes that are out of service. A DRAINING node counts only
+     * while it is unhealthy and still has copies.
+     */
     private boolean isOutOfService(Query.NodeUsage usage) {
         NodeInfo node = usage.node();
         return node.state() == NodeState.LOST
@@ -209,7 +212,6 @@ public final class NodeWatch implements Worker {
         return drained;
     }
 
-    /** Submits a command that takes a node out of service. Returns true if it was applied. */
     private boolean takeOutOfService(Command<Command.Done> command, String rejectionPrefix) {
         if (3 * (outOfService + 1) > members) {
             rejections.add(rejectionPrefix + (outOfService + 1) + " of " + members
@@ -242,7 +244,8 @@ public final class NodeWatch implements Worker {
                     : before;
             if (now - since.sinceNanos > returnAfterNanos) {
                 reactivate(node);
-                // If the command is rejected, wait a full period before retrying, because each try is a log entry.
+                // If the command was rejected, wait a full period before retrying, because each attempt adds a log
+                // entry.
                 since = new Responding(node.incarnation(), now);
             }
             latest.put(node.id(), since);
