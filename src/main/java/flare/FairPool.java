@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class FairPool extends ExecutorServiceConfigurator {
 
-    /** On average, one external task runs after this many local ones, so work in flight keeps priority. */
+    /** Each task is followed by an external task with a probability of one in this many, so local work has priority. */
     private static final int EXTERNAL_TASK_INTERVAL = 4;
 
     private final int parallelism;
@@ -75,7 +75,10 @@ public final class FairPool extends ExecutorServiceConfigurator {
             return true;
         }
 
-        /** Reports failures itself, because nothing joins these tasks. A fatal error terminates the actor system. */
+        /**
+         * Runs the work and passes any failure to the thread's uncaught exception handler, because nothing joins these
+         * tasks. The handler terminates the actor system if the error is fatal.
+         */
         private void run() {
             try {
                 work.run();

@@ -44,9 +44,9 @@ public final class Flare implements AutoCloseable {
      * Starts the configured roles and returns once their ports are open. An API node first waits for a Raft leader,
      * without a timeout. {@code /health/ready} reports when enough data nodes are reachable.
      *
-     * <p>Throws {@link StartFailedException} with the reason, such as a port in use or a directory of another node. An
-     * interrupt also causes that exception, and the interrupt flag stays set. On any exception, everything that was
-     * started is closed.
+     * <p>Throws {@link StartFailedException} with the reason, for example if a port is in use or a directory belongs to
+     * another node. An interrupt also causes that exception, and the interrupt flag stays set. On any exception,
+     * everything that was started is closed.
      */
     public static Flare start(Settings settings) {
         ShutdownStack shutdown = new ShutdownStack();

@@ -38,7 +38,7 @@ public interface BackgroundWork {
     /** Starts rebalancing, or cancels it until it is started again. */
     CompletionStage<RebalanceStatus> setRebalance(boolean enabled);
 
-    /** Resumes repair and a stopped orphan sweep, whose next run may delete any number of orphans. */
+    /** Resumes repair and a stopped orphan sweep. The next sweep ignores the safety limit on the number of orphans. */
     CompletionStage<RepairStatus> resumeWithOrphanSweep();
 
     CompletionStage<ScrubStatus> startScrub();

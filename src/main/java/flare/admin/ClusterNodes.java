@@ -26,9 +26,10 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lists and changes the data nodes, combining their records with this process's probes. Unless it is forced, a change
- * that is probably a mistake is rejected here and not in the state machine, because a command must have the same
- * outcome in all versions.
+ * Lists and changes the data nodes. A node's status combines its metadata record with this process's probe results.
+ *
+ * <p>This class rejects changes that are probably mistakes, unless they are forced. These checks are not in the state
+ * machine, because a command must have the same outcome in all versions of Flare.
  */
 public final class ClusterNodes {
 
@@ -66,7 +67,7 @@ public final class ClusterNodes {
         });
     }
 
-    /** Fails with NO_SUCH_NODE. */
+    /** Returns the node's status, or fails with NO_SUCH_NODE. */
     public CompletionStage<NodeStatus> find(NodeId node) {
         return list().thenApply(nodes -> nodes.stream()
                 .filter(status -> status.id() == node.value())
@@ -75,8 +76,8 @@ public final class ClusterNodes {
     }
 
     /**
-     * Fails with CONFLICT if the node's copies forbid the change or, unless forced, if the change would needlessly lose
-     * copies or stop writes.
+     * Changes a node's state. Fails with CONFLICT if the copies on the node do not allow the new state. Unless
+     * {@code forced} is set, it also fails if the change would needlessly lose copies or stop writes.
      */
     public CompletionStage<NodeStatus> setState(NodeId node, NodeState state, boolean forced) {
         Command<Command.Done> command = state == NodeState.LOST && !forced
@@ -135,13 +136,16 @@ public final class ClusterNodes {
             throw new FlareException(
                     Fault.CONFLICT,
                     "Cannot remove node " + leaving.id() + ": " + lost + " of the remaining " + left
-                            + " nodes would be lost and still have copies, and repair stops above one third. Wait "
-                            + "until their copies are recreated, add a node, or run 'flare node drain ID' for the "
-                            + "nodes that will not return");
+                            + " nodes would be lost nodes with copies assigned to them. Repair stops if more than a "
+                            + "third of the nodes are in that state. Wait until their copies are recreated, add a "
+                            + "node, or run 'flare node drain ID' for the nodes that will not return");
         }
     }
 
-    /** Guards against a mistyped node id, because the node may hold the last copies of some chunks. */
+    /**
+     * Rejects marking a readable node as lost. The id was probably mistyped, and the node may hold the last copies of
+     * some chunks.
+     */
     private void rejectIfReadable(Query.NodeUsage usage) {
         NodeInfo node = usage.node();
         NodeHealth found = healthByNode().get(node.id());
@@ -154,7 +158,7 @@ public final class ClusterNodes {
         }
     }
 
-    /** Allows draining a node that is already unusable, for example after a disk failure. */
+    /** Rejects a drain that would leave too few nodes for writes. An unusable node can always be drained. */
     private void rejectIfNeededForWrites(NodeInfo node, int wantedCopies) {
         int needed = Quorum.of(wantedCopies, writeQuorum);
         Set<NodeId> usable = health.get().stream()

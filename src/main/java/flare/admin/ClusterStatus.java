@@ -133,7 +133,7 @@ public final class ClusterStatus implements ProcessStatus {
                 .toList();
     }
 
-    /** Counts the copies on lost nodes, whose chunks enter the repair queue only when healing reaches them. */
+    /** Counts the copies on lost nodes. Their chunks are not in the repair queue until healing has found them. */
     private static long copiesOnLost(List<NodeStatus> nodes) {
         return nodes.stream()
                 .filter(node -> node.state().equals("lost"))

@@ -4,7 +4,7 @@ import flare.admin.json.NodeStatus;
 import java.util.List;
 import java.util.Optional;
 
-/** Detects that one disk failure would lose data. Several data nodes on one disk only look redundant. */
+/** Detects that a single disk failure would lose data, for example because all data nodes share one disk. */
 public final class DiskLossRisk {
 
     private static final String ADVICE =
@@ -17,7 +17,7 @@ public final class DiskLossRisk {
         return warning.endsWith(ADVICE);
     }
 
-    /** Returns the warning, or nothing if there are several copies and they are not known to share one disk. */
+    /** Returns a warning if only one copy is configured, or if all copies are known to be on the same disk. */
     static Optional<String> warning(int wantedCopies, List<NodeStatus> nodes) {
         List<NodeStatus> present = nodes.stream()
                 .filter(node -> node.state().equals("active") || node.state().equals("draining"))

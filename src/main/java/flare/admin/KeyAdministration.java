@@ -47,7 +47,7 @@ public final class KeyAdministration {
         return keys.state().thenApply(KeyAdministration::toJson);
     }
 
-    /** Returns the risks in the last known state, each with its remedy. */
+    /** Returns warnings about the last known state of the keys, each with its remedy. */
     List<String> warnings() {
         return EncryptionKeyCheck.of(keys.known()).stream()
                 .filter(finding -> finding.wayOut() != null)

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 /** A process without metadata, which can report only on itself: a data-only process or a starting API process. */
 public final class LocalProcess implements ProcessStatus {
-    /** Reports no leader and no session, so that alerts on those metrics fire while a process is stuck starting. */
+    /** The Raft status during startup. It shows no leader and no session, so that alerts fire if the startup hangs. */
     private static final Status.Raft NO_PEER_YET = new Status.Raft("", null, 0, false, 0, 0, false, 0, null);
 
     private final Supplier<CompletionStage<List<String>>> notReadyReasons;

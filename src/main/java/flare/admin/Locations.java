@@ -37,7 +37,7 @@ public final class Locations {
         return locator.apply(question).thenApply(page -> of(question.bucket(), page, unreadable));
     }
 
-    /** @param unreadable the reason for each unreadable node; omitted for a lost node, whose state is the reason */
+    /** @param unreadable the reason why each unreadable node cannot be read; not shown for lost nodes */
     public static LocatedObject of(BucketName bucket, ObjectLocator.Page page, Map<NodeId, String> unreadable) {
         return new LocatedObject(
                 bucket.value(),

@@ -42,7 +42,10 @@ public final class MetadataAdministration {
                 .thenApply(report -> new FsckResult(report.index(), report.rows(), report.problems(), report.first()));
     }
 
-    /** Changes nothing unless the time is ahead. Fails with CONFLICT if the other members' clocks keep it ahead. */
+    /**
+     * Sets the metadata's time back to this server's clock if it is ahead of that clock. Fails with CONFLICT if the
+     * time stays ahead because the other voters' clocks are ahead too.
+     */
     public CompletionStage<TimeReset> resetTime() {
         return reader.read(new Query.GetTime()).thenCompose(before -> {
             if (!isAhead(before)) {

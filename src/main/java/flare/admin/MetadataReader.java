@@ -12,7 +12,7 @@ import java.util.concurrent.TimeoutException;
 
 /** Reads the metadata with a timeout, so that health checks and the status respond even if the metadata does not. */
 public record MetadataReader(Metadata metadata, Duration timeout) {
-    /** Fails with UNAVAILABLE on timeout. Only a copy of the stage times out, as the query keeps running. */
+    /** Runs a query, and fails with UNAVAILABLE on timeout. The timeout does not cancel the query. */
     <R> CompletableFuture<R> read(Query<R> query) {
         return metadata.read(query)
                 .toCompletableFuture()

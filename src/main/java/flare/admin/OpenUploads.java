@@ -79,7 +79,10 @@ public final class OpenUploads {
         });
     }
 
-    /** Throws INVALID_ARGUMENT without an id or an age, so that all uploads cannot be aborted by accident. */
+    /**
+     * Aborts the matching uploads. Throws INVALID_ARGUMENT if the filter has neither an id nor an age, which prevents
+     * aborting all uploads by accident.
+     */
     public CompletionStage<AbortedUploads> abort(UploadFilter filter) {
         if (filter.id().isEmpty() && filter.olderThan().isEmpty()) {
             throw new FlareException(

@@ -71,7 +71,10 @@ public final class PeerCalls {
         return request.getHeader(NodeToken.HEADER).isPresent();
     }
 
-    /** Returns a 401 with this process's clock, against which tokens expire, or empty if the call is authorized. */
+    /**
+     * Checks the request's node token. Returns empty if the call is authorized, and a 401 response otherwise. The
+     * response includes this process's time, so that the caller can compensate for clock skew.
+     */
     public Optional<HttpResponse> authorize(HttpRequest request) {
         String method = request.method().value();
         String target = request.getHeader(GuardHeaders.RAW_TARGET)
@@ -103,10 +106,10 @@ public final class PeerCalls {
     }
 
     /**
-     * Returns the JSON of another process's response. Fails with {@link IOException} if it is unreachable or returns an
-     * error.
+     * Calls another process and returns the JSON response body. Fails with {@link IOException} if the process is
+     * unreachable or returns an error.
      *
-     * @param process the id in the other process's session
+     * @param process the id of the target process, as recorded in its session
      */
     public CompletionStage<byte[]> call(URI admin, UUID process, String method, String path, Duration timeout) {
         return send(admin, process, method, path, timeout, 0)

@@ -15,7 +15,6 @@ public final class RaftAdministration {
         this.metadata = metadata;
     }
 
-    /** Queries every member for its current state. */
     public CompletionStage<List<RaftPeerStatus>> list() {
         return metadata.peers()
                 .list()

@@ -26,7 +26,10 @@ public final class SettingsAdministration {
                                 () -> new FlareException(Fault.UNAVAILABLE, "The cluster is not initialized yet")));
     }
 
-    /** Fails with CONFLICT for more copies than there are active nodes. Stored data is adjusted in the background. */
+    /**
+     * Changes the settings; stored data is adjusted in the background. Fails with CONFLICT if the number of copies
+     * would exceed the number of active nodes.
+     */
     public CompletionStage<Status.Cluster> change(Command.SetClusterSettings change) {
         return CommitLimit.submitAdmin(reader.metadata(), change).thenApply(SettingsAdministration::toJson);
     }

@@ -26,7 +26,7 @@ import java.util.stream.Collectors;
 /** Sets bucket quotas, and reports space usage together with the reasons why space has not been reclaimed yet. */
 public final class SpaceAdministration {
 
-    /** The number of freed copies sampled per node. The remaining copies wait for the same reason. */
+    /** The number of freed copies that are examined per node to find out why they have not been deleted yet. */
     private static final int FREED_SAMPLE_SIZE = 1_000;
 
     private final MetadataReader metadata;
@@ -37,7 +37,7 @@ public final class SpaceAdministration {
         this.dataNodes = dataNodes;
     }
 
-    /** Fails with NO_SUCH_BUCKET. */
+    /** Sets a bucket's quota, or fails with NO_SUCH_BUCKET. */
     public CompletionStage<BucketQuota> setQuota(BucketName bucket, Quota quota) {
         return metadata.read(new Query.FindBucket(bucket))
                 .thenApply(id -> id.orElseThrow(
@@ -124,8 +124,8 @@ public final class SpaceAdministration {
         }
         if (space.heldBytes() > 0) {
             waiting.add(format(space.heldBytes())
-                    + " or more belong to no object, but share blobs with ranges that were copied as parts: "
-                    + "the space is freed when the last such copy is deleted");
+                    + " or more belong to no object, but are in blobs that other objects or parts still use "
+                    + "in part (after UploadPartCopy): the space is freed when all of those are deleted");
         }
         if (space.uploadBytes() > 0) {
             waiting.add(format(space.uploadBytes()) + " are in parts of open uploads: see 'flare uploads list'");

@@ -31,7 +31,7 @@ public final class UserAdministration {
     private final S3Settings root;
     private final RandomKeys random = new RandomKeys();
 
-    /** @param root the settings of the root account, whose id and access key no user may have */
+    /** @param root the settings of the root account, whose id and access key are reserved */
     public UserAdministration(UserService users, S3Settings root) {
         this.users = users;
         this.root = root;

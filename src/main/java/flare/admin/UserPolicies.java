@@ -15,7 +15,7 @@ final class UserPolicies {
 
     private UserPolicies() {}
 
-    /** @param warnings one for each action or resource that the policy allows without effect */
+    /** @param warnings one warning for each action or resource in the policy that has no effect */
     record Checked(byte[] document, List<String> warnings) {}
 
     /**

@@ -46,8 +46,8 @@ final class Volumes {
     }
 
     /**
-     * Returns the largest number of bytes that fits if each byte has {@code copies} copies on different nodes. A disk
-     * therefore holds at most one copy of a byte for each of its nodes.
+     * Returns the largest amount of user data that fits on the disks if each byte needs {@code copies} copies on
+     * different nodes. A disk with n data nodes can therefore hold at most n copies of the same byte.
      */
     long usableBytes(int copies, ToLongFunction<Volume> capacity) {
         long fits = 0;

@@ -7,11 +7,11 @@ final class BackupLayout {
     static final String STATE = "state/";
     static final String DIGESTS = "digests";
 
-    /** The state has roughly one file per 64 MiB. */
+    /** The maximum number of state files. The metadata has roughly one file per 64 MiB. */
     static final int MAX_FILES = 100_000;
 
     static final int MAX_HEADER_BYTES = 16 * 1024;
-    /** Allows one line per file. */
+    /** The maximum size of the digest list, which has one line per file. */
     static final int MAX_DIGESTS_BYTES = MAX_FILES * 200;
 
     static final int END_BYTES = 2 * TarHeader.BLOCK_BYTES;

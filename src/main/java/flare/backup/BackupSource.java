@@ -104,7 +104,7 @@ public final class BackupSource implements Closeable {
         return Optional.of(end.toByteArray());
     }
 
-    /** The files may be deleted once this returns, so a concurrent second call waits for the first. */
+    /** Closes the source. A concurrent call waits for the first one, because callers may delete the files afterward. */
     @Override
     public synchronized void close() throws IOException {
         if (closed.compareAndSet(false, true)) {

@@ -79,7 +79,6 @@ record TarHeader(String name, long size) {
         }
     }
 
-    /** Returns the number of zero bytes that pad the file's last block. */
     int padding() {
         return (int) (-size & (BLOCK_BYTES - 1));
     }

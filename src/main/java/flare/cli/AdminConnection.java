@@ -72,8 +72,8 @@ final class AdminConnection {
     private Duration requestTimeout = REQUEST_TIMEOUT;
 
     /**
-     * Returns a connection to the leader, which runs the cluster's background work, or this connection if the leader is
-     * unknown or unreachable. Fails if following the leader would expose the token.
+     * Returns a connection to the leader, which runs the cluster's background work. Returns this connection if the
+     * leader is unknown or unreachable. Fails if connecting to the leader would send the token unencrypted.
      */
     AdminConnection toLeader() {
         Status.Raft raft = fetch("/admin/status", Status.class).raft();
@@ -90,8 +90,8 @@ final class AdminConnection {
     }
 
     /**
-     * Returns a connection with a short timeout to another server of the cluster. Returns empty if the token has so far
-     * only traveled over TLS or loopback and would now be sent in plain text.
+     * Returns a connection with a short timeout to another server of the cluster. Returns empty if this connection
+     * protects the token (with TLS or loopback) and the new connection would not.
      */
     Optional<AdminConnection> to(String url) {
         boolean isTokenSafe = isPrivate(admin) && token != null && !token.isEmpty();
@@ -149,7 +149,10 @@ final class AdminConnection {
         return show(post(path), type, printer);
     }
 
-    /** Like {@link #post}, for slow operations. They send status 200 early, so the body may still be an error. */
+    /**
+     * Like {@link #post}, but for slow operations. The server sends status 200 before such an operation has finished,
+     * so this method also checks the body for an error.
+     */
     <T> T postAndWait(String path, Class<T> type, Printer<T> printer) {
         byte[] body = post(path);
         String error = read(body, ErrorBody.class).error();

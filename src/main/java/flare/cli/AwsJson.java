@@ -11,9 +11,9 @@ import java.util.Set;
 import java.util.regex.Pattern;
 
 /**
- * Converts the AWS CLI's JSON form of a bucket setting to S3's XML. The server validates the XML. This class rejects the mistakes
- * that XML cannot express: null, an empty string, an empty object and an empty list would all become an empty or missing element,
- * and in a lifecycle filter that means all objects.
+ * Converts the AWS CLI's JSON form of a bucket setting to S3's XML. The server validates the XML, so this class only
+ * rejects mistakes that the conversion would hide. For example, null or an empty list would become an empty or missing
+ * XML element, and a lifecycle filter with such an element would match all objects.
  */
 final class AwsJson {
 
@@ -35,7 +35,7 @@ final class AwsJson {
     private static final Set<String> LISTS =
             Set.of("Rules", "Tags", "CORSRules", "AllowedOrigins", "AllowedMethods", "AllowedHeaders", "ExposeHeaders");
 
-    /** Lists that may be empty, as parent and element. */
+    /** The lists that may be empty, each in the form {@code Parent.Element}. */
     private static final Set<String> OPTIONAL_LISTS = Set.of(
             "And.Tag",
             "Rule.Transition",

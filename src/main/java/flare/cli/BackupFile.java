@@ -65,7 +65,10 @@ final class BackupFile implements Closeable {
         DurableFiles.sync(Objects.requireNonNull(file.getParent()));
     }
 
-    /** Prefers a hard link, which never overwrites. Falls back to a move on file systems without hard links. */
+    /**
+     * Gives the file its final name by creating a hard link, which never overwrites an existing file. Falls back to a
+     * move on file systems without hard links.
+     */
     private void publish() throws IOException {
         try {
             Files.createLink(file, partial);

@@ -58,8 +58,8 @@ enum BucketSetting {
     }
 
     /**
-     * Builds the S3 document. Throws {@link IllegalArgumentException} for an invalid value; for the content of a file,
-     * the exception has a message with the reason.
+     * Builds the S3 document. Throws {@link IllegalArgumentException} for an invalid value. The exception has a message
+     * only if the value came from a file.
      */
     String document(String value) {
         return switch (this) {
@@ -207,7 +207,9 @@ enum BucketSetting {
                 .orElse(otherwise);
     }
 
-    /** Returns the text of all such elements. A regex suffices: the server writes no comments or CDATA. */
+    /**
+     * Returns the text of all elements with this name. A regex is enough, as the server writes no comments or CDATA.
+     */
     private static List<String> elements(String document, String element) {
         Pattern pattern = Pattern.compile("<" + element + ">(.*?)</" + element + ">", Pattern.DOTALL);
         return pattern.matcher(document)

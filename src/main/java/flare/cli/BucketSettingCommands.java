@@ -134,7 +134,6 @@ final class BucketSettingCommands {
         }
     }
 
-    /** Returns the footer of the help for {@code set}. */
     private static String[] values() {
         return Arrays.stream(BucketSetting.values())
                 .map(each -> String.format("  %-20s %s", each.cliName(), each.allowed()))

@@ -6,7 +6,7 @@ import java.nio.charset.Charset;
 import java.nio.charset.CharsetDecoder;
 import java.nio.charset.StandardCharsets;
 
-/** Decodes a JSON or XML file as editors and shells save it. Windows PowerShell, for example, redirects output as UTF-16. */
+/** Decodes a JSON or XML file in any Unicode encoding. Windows PowerShell, for example, writes files as UTF-16. */
 final class DocumentFile {
 
     private static final String BYTE_ORDER_MARK = "\uFEFF";
@@ -14,8 +14,8 @@ final class DocumentFile {
     private DocumentFile() {}
 
     /**
-     * Accepts UTF-8, UTF-16 and UTF-32, with or without a byte order mark. Throws {@link IllegalArgumentException} for other
-     * encodings: guessing one could change a prefix or a resource name.
+     * Accepts UTF-8, UTF-16 and UTF-32, with or without a byte order mark. Throws {@link IllegalArgumentException} for
+     * other encodings, because a wrong guess could silently change a prefix or a resource name.
      */
     static String decode(byte[] bytes) {
         CharsetDecoder decoder = detect(bytes).newDecoder();

@@ -97,8 +97,8 @@ final class MetadataCommand extends CommandGroup {
         if (!server.json() && hasEncrypted(server)) {
             out.println("keys      Encrypted objects also need an API node's encryption-key file, which is not "
                     + "in the backup.");
-            out.println("          Keep a copy of it in a safe place, separate from the backup. Without it they"
-                    + " are lost.");
+            out.println("          Store a copy of that file safely, apart from the backup. Encrypted objects "
+                    + "are lost without it.");
             out.flush();
         }
     }
@@ -156,8 +156,9 @@ final class MetadataCommand extends CommandGroup {
             mixinStandardHelpOptions = true,
             description = {
                 "Restore the metadata from a backup after all Raft peers were lost.",
-                "Creates the metadata directory of a new first peer, without contacting a server. Other "
-                        + "peers join it once it is running. Never start any of the old peers again.",
+                "Creates the metadata directory for the first peer of a new Raft group, without contacting "
+                        + "a server. Other peers can join once this peer is running. Never start any of the old peers"
+                        + " again.",
                 "With --repair, also fixes the inconsistencies that 'flare fsck' reports."
             })
     void restore(
@@ -176,16 +177,16 @@ final class MetadataCommand extends CommandGroup {
                     String peer,
             @Option(
                             names = "--repair",
-                            description = "Rebuild counts, queues and indexes from the primary rows. Problems "
+                            description = "Rebuild counts, queues and indexes from the primary records. Problems "
                                     + "that cannot be fixed are reported, and reads of the affected data "
-                                    + "fail. Reference counts that are too high are kept, so those blobs keep"
-                                    + " their space.")
+                                    + "fail. Reference counts that are too high are not lowered, so the space"
+                                    + " of those blobs is not freed.")
                     boolean repair,
             @Option(
                             names = "--lower-counts",
-                            description = "With --repair, also lower reference counts that are too high, unless a"
-                                    + " version has no content. Unreferenced blobs are deleted once deletion "
-                                    + "is resumed.")
+                            description = "With --repair, also lower reference counts that are too high. This is "
+                                    + "skipped if the content of any object version is missing. Blobs that "
+                                    + "become unreferenced are deleted after 'flare repair resume --orphans'.")
                     boolean lowerCounts,
             @Parameters(paramLabel = "FILE", description = "Backup file.") Path file) {
         CommandSpec command = subcommand("import");

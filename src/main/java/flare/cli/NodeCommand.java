@@ -149,17 +149,16 @@ final class NodeCommand extends CommandGroup {
     @Command(
             name = "lost",
             mixinStandardHelpOptions = true,
-            description = "Mark a node as lost and heal its copies from other nodes. Fails if the node is "
-                    + "reachable and has copies (unless its disk failed), or if more than a third of the "
-                    + "nodes would be lost.")
+            description = "Mark a node as lost and recreate its copies from the other nodes. Fails if the node's "
+                    + "copies are still readable, or if more than a third of the nodes would be lost.")
     void lost(
             @Mixin AdminConnection server,
             @Parameters(paramLabel = "ID", description = NUMBER) int id,
             @Option(
                             names = "--force",
                             description = "Mark the node as lost even if it has good copies or too many nodes "
-                                    + "would be lost. Repair still waits until at most a third of the nodes "
-                                    + "are lost.")
+                                    + "would be lost. Repair does not run while more than a third of the "
+                                    + "nodes are lost.")
                     boolean force) {
         setState(server, id, NodeState.LOST, force);
     }

@@ -31,7 +31,10 @@ final class ObjectCommand extends CommandGroup {
     /** The number of chunks per request with {@code --verify}, which reads every copy before responding. */
     private static final int VERIFIED_PAGE = 16;
 
-    /** The timeout for a verified page. The server allows a minute per copy and checks half a page at a time. */
+    /**
+     * The timeout for one page with {@code --verify}. The server verifies a page in two batches, and each batch may
+     * take up to a minute.
+     */
     private static final Duration VERIFY_TIMEOUT = Duration.ofMinutes(3);
 
     @Command(

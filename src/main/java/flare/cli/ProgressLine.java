@@ -17,7 +17,7 @@ final class ProgressLine implements LongConsumer, AutoCloseable {
 
     private static final long PERIOD_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
     private static final int BAR_WIDTH = 20;
-    /** The remaining time is not estimated before this, because early rates are unreliable. */
+    /** The time that must pass before an estimate is shown, because early rates are unreliable. */
     private static final double MIN_ESTIMATED_SECONDS = 2;
 
     private final PrintWriter out;
@@ -114,7 +114,7 @@ final class ProgressLine implements LongConsumer, AutoCloseable {
         return this;
     }
 
-    /** Erases the line. */
+    /** Stops the timer and erases the line. */
     @Override
     public synchronized void close() {
         if (ticker != null) {

@@ -10,7 +10,7 @@ import java.util.function.ToLongFunction;
 final class ProgressPoller {
 
     private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
-    /** The limit of consecutive failed polls. It allows time for a leader election. */
+    /** The maximum number of consecutive failed polls. It is high enough to outlast a leader election. */
     private static final int MAX_FAILURES = 60;
     /** Work that makes no progress for this long is considered stuck. */
     private static final Duration STALL_TIMEOUT = Duration.ofHours(1);

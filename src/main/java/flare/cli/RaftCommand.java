@@ -27,11 +27,11 @@ final class RaftCommand extends CommandGroup {
 
     private static final String PEERS = "Peer ids, as shown by 'flare raft status'. The random suffix may be omitted.";
     private static final String EVEN =
-            "Allow an even number of voters, which tolerates no more failures than one voter fewer.";
+            "Allow an even number of voters. This adds no fault tolerance: 4 voters tolerate one failure, as 3 do.";
 
     private static final String STOPS =
-            "A removed peer's process stops, including its data nodes. To keep using those, restart it with"
-                    + " flare.roles = [data].";
+            "Removing a peer stops its process, including any data nodes that the process runs. To keep "
+                    + "using these data nodes, restart the process with flare.roles = [data].";
 
     @Command(name = "status", mixinStandardHelpOptions = true, description = "Show the current state of each peer.")
     void status(@Mixin AdminConnection server) {
@@ -42,7 +42,7 @@ final class RaftCommand extends CommandGroup {
             name = "add",
             mixinStandardHelpOptions = true,
             description = "Promote listeners to voters. A listener is an API node that was started with "
-                    + "flare.raft.join = true; it must have caught up.")
+                    + "flare.raft.join = true. It must have caught up with the Raft log.")
     void add(
             @Mixin AdminConnection server,
             @Parameters(paramLabel = "PEER", arity = "1..*", description = PEERS) List<String> peers,

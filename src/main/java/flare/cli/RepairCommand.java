@@ -43,8 +43,9 @@ final class RepairCommand extends CommandGroup {
             @Mixin AdminConnection server,
             @Option(
                             names = "--orphans",
-                            description = "Also resume deletion after a restore, and let a stopped orphan sweep "
-                                    + "delete any number of orphans once.")
+                            description = "Also resume deleting data, which is suspended after a restore or when "
+                                    + "a sweep finds too many orphans. The next sweep then deletes all "
+                                    + "orphans that it finds.")
                     boolean orphans) {
         server.post(PATH + "/resume" + (orphans ? "?orphans=true" : ""), RepairStatus.class, RepairCommand::print);
     }

@@ -11,8 +11,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A response body with an idle timeout, needed because the HTTP client's timeout ends when the headers arrive. Only
- * time spent waiting in a read counts.
+ * A response body that fails if a read waits too long for data. The HTTP client's own timeout only covers the time
+ * until the headers arrive.
  */
 final class ResponseStream extends FilterInputStream {
 

@@ -35,7 +35,7 @@ final class ScrubCommand extends CommandGroup {
     @Command(
             name = "start",
             mixinStandardHelpOptions = true,
-            description = "Start a new pass now. This restarts a running pass and ends a pause.")
+            description = "Start a new pass now, even if a pass is running or scrubbing is paused.")
     int start(
             @Mixin AdminConnection server,
             @Option(

@@ -14,7 +14,7 @@ import picocli.CommandLine.Parameters;
         mixinStandardHelpOptions = true,
         description = {
             "Show or change cluster-wide settings.",
-            "Configuration files only provide the initial values at the cluster's first start."
+            "The values in configuration files apply only when the cluster is created."
         },
         footerHeading = "%nExamples:%n",
         footer = {

@@ -69,7 +69,9 @@ final class StatusCommand implements Callable<Integer> {
         return work.unknown.isEmpty() ? 0 : ExitCode.UNREACHABLE;
     }
 
-    /** Older servers report only {@code problem}. Newer servers include it in {@code obstacles}. */
+    /**
+     * Returns the server's problems. Older servers send only {@code problem}; newer ones list it in {@code obstacles}.
+     */
     private static List<String> problems(Status status) {
         List<String> obstacles = status.obstacles() == null ? List.of() : status.obstacles();
         return obstacles.isEmpty() && status.problem() != null ? List.of(status.problem()) : obstacles;

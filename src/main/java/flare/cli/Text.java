@@ -26,7 +26,6 @@ final class Text {
         }
     }
 
-    /** Prints a record or a list of records as JSON. */
     static void json(PrintWriter out, Object value) {
         try {
             AdminJson.write(out, value);
@@ -80,7 +79,6 @@ final class Text {
         return String.join("; ", notes);
     }
 
-    /** Prints a table whose columns are as wide as their widest cell. */
     static void table(PrintWriter out, List<String> header, List<List<String>> rows) {
         List<List<String>> lines = new ArrayList<>();
         lines.add(header);

@@ -188,7 +188,7 @@ final class UserCommand extends CommandGroup {
         return USERS + "/" + segment(user);
     }
 
-    /** Encodes a path segment. Valid names need no encoding; invalid ones must reach the server to be rejected. */
+    /** Encodes a path segment, so that even an invalid name reaches the server and gets a proper error message. */
     static String segment(String text) {
         return URLEncoder.encode(text, StandardCharsets.UTF_8).replace("+", "%20");
     }

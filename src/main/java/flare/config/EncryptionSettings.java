@@ -18,8 +18,8 @@ public record EncryptionSettings(Optional<Path> keyFile, boolean newBuckets) {
     }
 
     /**
-     * Returns the file that records the location of a key file outside the data directory. With it a start can distinguish a disk
-     * that is not mounted from a process that never had the key.
+     * Returns the marker file that records the location of a key file outside the data directory. The marker lets the
+     * startup tell whether the key's disk is not mounted or this process never had the key.
      */
     public Optional<Path> markerIn(Path dataDir) {
         return keyFile.map(elsewhere -> dataDir.resolve(FILE + ".location"));

@@ -4,7 +4,7 @@ import java.net.InetAddress;
 import java.net.URI;
 import java.net.UnknownHostException;
 
-/** Checks that span several settings: which ports may be exposed, and what the processes of a cluster must share. */
+/** Checks that span several settings, such as whether a port may be exposed and whether a cluster secret is needed. */
 final class Exposure {
 
     private Exposure() {}
@@ -36,7 +36,10 @@ final class Exposure {
         }
     }
 
-    /** A data-only process is exempt, because it may have a secret in its directory from running standalone. */
+    /**
+     * Returns true if a cluster secret must be configured. A data-only process is exempt, because its directory may
+     * contain a secret that was generated when it ran as a standalone server.
+     */
     private static boolean needsSecret(NodeSettings node, RaftSettings raft) {
         return !node.isData()
                 || !node.dataNodes().isEmpty()

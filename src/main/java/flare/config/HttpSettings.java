@@ -56,7 +56,10 @@ public record HttpSettings(
         trustedProxies = List.copyOf(trustedProxies);
     }
 
-    /** A path prefix is not allowed: signatures cover the path, so it would invalidate every presigned URL. */
+    /**
+     * Returns true if the URL has only a scheme, host and port. A path prefix would invalidate every presigned URL,
+     * because signatures cover the path.
+     */
     private static boolean isOrigin(URI url) {
         boolean http = "http".equals(url.getScheme()) || "https".equals(url.getScheme());
         return http

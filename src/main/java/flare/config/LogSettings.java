@@ -1,6 +1,5 @@
 package flare.config;
 
-/** Logging settings. */
 public record LogSettings(Format format, Level level) {
 
     public enum Format {

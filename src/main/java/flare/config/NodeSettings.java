@@ -72,7 +72,6 @@ public record NodeSettings(
         return roles.contains(Role.DATA);
     }
 
-    /** Omits the secret. */
     @Override
     public String toString() {
         return "NodeSettings[roles=" + roles + ", dataDir=" + dataDir + ", bind=" + bind + ", dataNodes=" + dataNodes

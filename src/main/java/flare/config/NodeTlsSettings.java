@@ -33,7 +33,6 @@ public record NodeTlsSettings(
         return ca.isPresent();
     }
 
-    /** Returns the URL scheme of the data ports. */
     public String scheme() {
         return isOn() ? "https" : "http";
     }

@@ -91,7 +91,7 @@ public record ObjectSettings(
         return downloadMemory.bytes() > 0 ? downloadMemory : new ByteSize(Math.max(MIN_DOWNLOAD_MEMORY.bytes(), share));
     }
 
-    /** Assumes that the garbage collector can use three quarters of the heap for long-lived objects. */
+    /** Returns the heap available to clients, assuming that long-lived objects may fill three quarters of the heap. */
     private static long heapForClients() {
         return Runtime.getRuntime().maxMemory() / 4 * 3 - SERVER_HEAP.bytes();
     }

@@ -71,7 +71,7 @@ public record RaftSettings(
         }
     }
 
-    /** Returns true if this process bootstraps a group by itself when its directory is empty. Others may join later. */
+    /** Returns true if this process bootstraps a single-peer Raft group when its directory is empty. */
     public boolean bootstrapsAlone() {
         return peers.size() <= 1 && !join;
     }

@@ -94,7 +94,6 @@ public record S3Settings(
         return rootAccessKey.isPresent();
     }
 
-    /** Omits the secret key. */
     @Override
     public String toString() {
         return "S3Settings[region=" + region + ", clockSkew=" + clockSkew + ", presignedV2=" + presignedV2 + ", domain="

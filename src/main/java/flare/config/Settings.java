@@ -34,7 +34,10 @@ public record Settings(
     static final String ROOT = "flare";
     private static final String ENVIRONMENT = "application.conf";
 
-    /** Twice the timeout of one Raft proposal. A write that times out earlier could still take effect afterward. */
+    /**
+     * The minimum commit timeout, which is twice the timeout of one Raft proposal. With a shorter timeout, a write
+     * could take effect after the client saw that it failed.
+     */
     private static final Duration MIN_COMMIT_TIMEOUT = Duration.ofSeconds(6);
 
     public Settings {
@@ -63,7 +66,10 @@ public record Settings(
         }
     }
 
-    /** Adds the environment explicitly, because {@code -Dconfig.file} replaces application.conf, which maps it. */
+    /**
+     * Layers all configuration sources. The environment variables are added explicitly, because they are mapped in
+     * application.conf, and {@code -Dconfig.file} replaces that file.
+     */
     private static Config stack(Config top) {
         try {
             ConfigFactory.invalidateCaches();
@@ -77,7 +83,7 @@ public record Settings(
         }
     }
 
-    /** Returns the unresolved settings that environment variables give. */
+    /** Returns the settings that are mapped from environment variables, not yet resolved. */
     static Config environment() {
         return ConfigFactory.parseResources(Settings.class.getClassLoader(), ENVIRONMENT);
     }

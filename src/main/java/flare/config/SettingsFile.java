@@ -27,7 +27,7 @@ public final class SettingsFile {
 
     private static final String PREFIX = Settings.ROOT + ".";
 
-    /** Credentials and TLS settings: a server that ignores one of them is less protected than its operator believes. */
+    /** Credentials and TLS settings. Misplacing one is an error, because the server would silently be less secure. */
     private static final Set<String> PROTECTIVE = Set.of(
             "s3.root-access-key",
             "s3.root-secret-key",
@@ -43,7 +43,7 @@ public final class SettingsFile {
 
     private static final Pattern SUBSTITUTION = Pattern.compile("\\$\\{\\??([^}]+)}");
     private static final Pattern LONE_CR = Pattern.compile("\r[ \t]*[^\\s]");
-    /** HOCON ends a comment at a line feed only. */
+    /** Matches a setting that follows a comment and a lone CR. HOCON ends a comment only at a line feed. */
     private static final Pattern SETTING_IN_COMMENT = Pattern.compile("(#|//)[^\n]*\r[ \t]*[^\\s#/]");
 
     private SettingsFile() {}
@@ -120,7 +120,7 @@ public final class SettingsFile {
         return warnings;
     }
 
-    /** Returns the paths that substitutions refer to. They have an effect wherever they are defined. */
+    /** Returns the paths that substitutions refer to. Such paths are variables and may be outside the flare block. */
     private static List<String> variables(Config written) {
         String text = written.root().render(ConfigRenderOptions.concise())
                 + Settings.environment().root().render(ConfigRenderOptions.concise());
@@ -153,7 +153,10 @@ public final class SettingsFile {
         return leaves;
     }
 
-    /** A block that is merged with a substitution has no keys until it is resolved. */
+    /**
+     * Returns true if the block has keys that can be listed. If the block is merged with a substitution, its keys are
+     * unknown until it is resolved.
+     */
     private static boolean isListable(ConfigObject block) {
         try {
             return !block.isEmpty();

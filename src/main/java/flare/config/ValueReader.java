@@ -46,7 +46,6 @@ final class ValueReader {
         return kind(type).reader.read(block, key);
     }
 
-    /** Describes the values that the type allows. */
     static String allowed(Type type) {
         return raw(type) == Optional.class ? allowed(argument(type)) : kind(type).allowed;
     }

@@ -9,7 +9,7 @@ import java.time.Duration;
  */
 public record WarmUpSettings(When when, Duration limit) {
 
-    /** Warm-up requests are signed only once, and a signature is valid for 15 minutes. */
+    /** The limit must stay below the 15 minutes for which a signature is valid, as requests are signed only once. */
     private static final Duration MAX_LIMIT = Duration.ofMinutes(5);
 
     public enum When {

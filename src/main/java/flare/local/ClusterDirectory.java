@@ -93,7 +93,7 @@ final class ClusterDirectory {
         return root.resolve("run").resolve(node.name() + ".ready");
     }
 
-    /** Returns the identity file from an API node's first start. Its log and votes are unusable without it. */
+    /** Returns the file that an API node creates at its first start. Without it, the node's Raft state is unusable. */
     Path identity(LocalNode node) {
         return data(node).resolve("meta").resolve("identity");
     }
@@ -117,7 +117,10 @@ final class ClusterDirectory {
         }
     }
 
-    /** Writes all files that the nodes need. The plan is last, so that an interrupted first start begins again. */
+    /**
+     * Writes all files that the nodes need. The plan is written last, so that the directory does not count as a cluster
+     * if the first start is interrupted.
+     */
     void write(ClusterPlan plan) {
         try {
             for (String name : List.of("conf", "log", "run")) {

@@ -86,7 +86,6 @@ public record ClusterPlan(
         forgotten = forgotten == null ? Set.of() : Set.copyOf(forgotten); // absent in older plans
     }
 
-    /** Creates a plan without TLS and without forgotten nodes. */
     public ClusterPlan(
             int api,
             int data,
@@ -127,12 +126,10 @@ public record ClusterPlan(
         return URI.create(scheme + "://" + node.host() + ":" + node.port());
     }
 
-    /** Returns the default number of voters for the given number of API nodes. */
     public static int defaultPeers(int api) {
         return api < 3 ? 1 : 3;
     }
 
-    /** Returns all nodes that have not been forgotten. */
     public List<LocalNode> nodes() {
         return planned().stream()
                 .filter(node -> !forgotten.contains(node.name()))
@@ -166,7 +163,6 @@ public record ClusterPlan(
         return nodes;
     }
 
-    /** Finds a node by name. Throws {@link LocalClusterException} if there is none. */
     LocalNode node(String name) {
         return nodes().stream()
                 .filter(node -> node.name().equals(name))

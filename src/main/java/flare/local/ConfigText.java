@@ -20,7 +20,7 @@ final class ConfigText {
         this.directory = directory;
     }
 
-    /** Returns the shared file, which every node includes. */
+    /** Returns the contents of the shared configuration file, which every node includes. */
     String shared() {
         List<LocalNode> nodes = plan.nodes();
         StringBuilder text = new StringBuilder();
@@ -52,7 +52,7 @@ final class ConfigText {
         return text.toString();
     }
 
-    /** Returns a node's own file. */
+    /** Returns the contents of the node-specific configuration file. */
     String own(LocalNode node) {
         StringBuilder text = new StringBuilder();
         text.append("include ").append(quoted(SHARED)).append('\n');

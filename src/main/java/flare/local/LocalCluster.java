@@ -55,8 +55,8 @@ public final class LocalCluster {
 
     /**
      * Creates or resumes the cluster in the directory and waits until all nodes are ready. Throws
-     * {@link LocalClusterException} if it cannot start, or if a node does not become ready; the other nodes then keep
-     * running.
+     * {@link LocalClusterException} if the cluster cannot start or a node does not become ready. In the latter case,
+     * the other nodes keep running.
      */
     public static LocalCluster up(Path root, Planner planner, Duration limit, Watcher watcher) {
         ClusterDirectory directory = new ClusterDirectory(root);
@@ -171,7 +171,9 @@ public final class LocalCluster {
         });
     }
 
-    /** Stops the API nodes first, because their last requests need the data nodes. Returns the number stopped. */
+    /**
+     * Stops all nodes and returns their number. API nodes stop first, because their last requests need the data nodes.
+     */
     public int down() {
         try (ClusterDirectory.Lock lock = directory.lock()) {
             lock.requireHeld();
@@ -252,7 +254,7 @@ public final class LocalCluster {
         }
     }
 
-    /** Also checks that all awaited nodes are alive, because this node may be waiting for one that has exited. */
+    /** Waits until the node is ready. Fails if any awaited node exits, because this node may depend on it. */
     private void awaitReady(
             LocalNode node, Map<LocalNode, Long> logOffsets, long deadline, Duration limit, Runnable waiting) {
         Optional<String> reason = probe.notReadyReason(node);
@@ -276,8 +278,9 @@ public final class LocalCluster {
     }
 
     /**
-     * Rejects a voter that has lost its metadata, because it could help elect a leader that lacks acknowledged writes.
-     * The peer's own check is not enough: it asks the other peers, which may still be starting.
+     * Rejects starting a voter that has lost its metadata, because it could help elect a leader that lacks acknowledged
+     * writes. The voter performs a similar check itself, but that check relies on the other peers, which may still be
+     * starting.
      */
     private static void requireNotEmptied(ClusterDirectory directory, LocalNode node) {
         if (node.role() == LocalNode.Role.PEER

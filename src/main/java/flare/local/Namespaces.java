@@ -48,7 +48,8 @@ final class Namespaces {
     }
 
     /**
-     * Creates the missing devices and namespaces. After a failure, 'down' removes them or the next 'up' reuses them.
+     * Creates the missing devices and namespaces. If this fails halfway, 'flare cluster down' removes the ones that
+     * exist, and 'flare cluster up' reuses them.
      */
     void create() {
         if (!network.separatesNodes()) {

@@ -37,7 +37,6 @@ public record Network(String tag, String prefix) {
         return new Network(String.format("%06x", hash & 0xffffff), "10." + (hash >>> 24) + "." + (hash >>> 16 & 0xff));
     }
 
-    /** Returns true if each node has its own address. */
     public boolean separatesNodes() {
         return !tag.isEmpty();
     }

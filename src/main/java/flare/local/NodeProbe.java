@@ -41,7 +41,6 @@ final class NodeProbe {
         }
     }
 
-    /** Returns true if the node is the Raft leader. */
     boolean isLeader(LocalNode node) {
         if (!node.isApi()) {
             return false;

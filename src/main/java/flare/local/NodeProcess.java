@@ -30,7 +30,7 @@ final class NodeProcess {
 
     private static final String OWN_VARIABLES = "FLARE_";
     private static final String COLLECTOR = "-XX:\\+Use\\w+GC";
-    /** The option that identifies a node's process when it is followed by the node's configuration file. */
+    /** The prefix of the JVM option that names the configuration file. This option identifies a node's process. */
     private static final String MARK = "-Dconfig.file=";
 
     private final ClusterPlan plan;
@@ -77,7 +77,8 @@ final class NodeProcess {
     /** Returns true if the process exited in time. Its pid file, locks and ports have then been released. */
     boolean awaitExit(Duration limit) {
         long deadline = System.nanoTime() + limit.toNanos();
-        // An exiting process loses its command line, which running() relies on, before it releases locks and ports.
+        // An exiting process loses its command line before it releases its locks and ports, so running() would report
+        // the exit too early.
         Optional<ProcessHandle> process =
                 recordedPid().flatMap(ProcessHandle::of).filter(recorded -> isOurs(recorded) || isExiting(recorded));
         while (process.filter(left -> !hasExited(left)).isPresent()) {
@@ -153,8 +154,9 @@ final class NodeProcess {
     }
 
     /**
-     * Returns true if the process is gone, or is a zombie of another parent, which may never reap it. A zombie has
-     * state Z in proc(5)'s stat, and must have no other thread left that could hold a file.
+     * Returns true if the process has exited. A zombie (state Z in proc(5)'s stat) counts as exited if it has another
+     * parent, because that parent may never reap it. The zombie must have no other threads left, as they could still
+     * hold files open.
      */
     private static boolean hasExited(ProcessHandle process) {
         if (!process.isAlive()) {
@@ -186,8 +188,8 @@ final class NodeProcess {
     }
 
     /**
-     * Retries for a process that has just started, because its command line is empty or inconsistent during exec, which
-     * can be slow on a busy machine.
+     * Returns true if the process is this node's. A process that has just started is checked repeatedly, because its
+     * command line is empty or inconsistent during exec, which can be slow on a busy machine.
      */
     private boolean isOurs(ProcessHandle process) {
         boolean ours = hasMark(process);
@@ -206,7 +208,7 @@ final class NodeProcess {
                 .isPresent();
     }
 
-    /** Returns false for a zombie, which has no command line. */
+    /** Returns true if the command line names this node's configuration file. A zombie has no command line. */
     private boolean hasMark(ProcessHandle process) {
         Path arguments = Path.of("/proc", Long.toString(process.pid()), "cmdline");
         try {

@@ -10,7 +10,10 @@ public final class BucketEncryption {
 
     private BucketEncryption() {}
 
-    /** Flare writes the stored document itself, without comments or free text, so a substring search is exact. */
+    /**
+     * Returns true if the configuration blocks SSE-C. A substring search is reliable, because Flare generates the
+     * stored document and it contains no comments or free text.
+     */
     public static boolean blocksCustomerKeys(byte[] storedDocument) {
         return new String(storedDocument, StandardCharsets.UTF_8)
                 .contains("<EncryptionType>" + CUSTOMER_KEYS + "</EncryptionType>");

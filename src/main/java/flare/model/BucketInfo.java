@@ -89,7 +89,6 @@ public record BucketInfo(
         }
     }
 
-    /** Creates a bucket without object lock. */
     public BucketInfo(
             BucketId id,
             BucketName name,

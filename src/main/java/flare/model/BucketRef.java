@@ -3,10 +3,10 @@ package flare.model;
 import java.util.Optional;
 
 /**
- * The bucket that a request refers to. If the request was authorized against a bucket's configuration, it applies only
- * to that bucket, even if another bucket has taken over the name since then (I5).
+ * The bucket that a request refers to. If the request was authorized against a bucket's configuration, the request
+ * applies only to that bucket, and never to a new bucket with the same name (I5).
  *
- * @param authorized empty if authorization did not depend on the bucket; then the name alone identifies it
+ * @param authorized the bucket that was used for authorization, or empty if the name alone identifies the bucket
  */
 public record BucketRef(BucketName name, Optional<BucketInfo> authorized) {
 

@@ -26,7 +26,6 @@ public enum ChecksumAlgorithm {
         return since;
     }
 
-    /** Returns the length of a checksum in bytes. */
     public int bytes() {
         return bytes;
     }

@@ -73,7 +73,7 @@ public final class FlareException extends RuntimeException {
         return replacementMessage().orElse(String.valueOf(getMessage()));
     }
 
-    /** Returns true if clients don't see the message, which must then go to the log. */
+    /** Returns true if the message is hidden from clients. The caller must then log it. */
     public boolean isHiddenFromClients() {
         return replacementMessage().isPresent();
     }

@@ -38,7 +38,6 @@ public record ObjectExtras(
         Objects.requireNonNull(encryption);
     }
 
-    /** Creates properties without object lock or encryption. */
     public ObjectExtras(
             Map<String, String> tags, Optional<Checksum> checksum, Optional<String> owner, Optional<String> acl) {
         this(tags, checksum, owner, acl, VersionLock.NONE, Optional.empty());

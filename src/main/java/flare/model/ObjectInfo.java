@@ -57,7 +57,7 @@ public record ObjectInfo(
         return new ObjectInfo(key, version, size, etag, lastModified, attributes, extras, other, parts);
     }
 
-    /** Returns a copy whose version id is shown to clients even if it is null, as in a bucket with versioning. */
+    /** Returns a copy whose version id is always shown to clients, even if it is the null version id. */
     public ObjectInfo withVisibleId() {
         return mark.idVisible()
                 ? this

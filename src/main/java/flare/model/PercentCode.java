@@ -15,7 +15,7 @@ public final class PercentCode {
 
     private PercentCode() {}
 
-    // Strict methods, for values that a request acts on.
+    // Strict methods, for parsing requests.
 
     /**
      * Decodes a path. Throws {@link FlareException} with INVALID_URI for a malformed escape, a NUL, invalid UTF-8, or a
@@ -40,7 +40,8 @@ public final class PercentCode {
         return encode(text.getBytes(StandardCharsets.UTF_8), false);
     }
 
-    // Lenient methods, for signatures. They treat malformed escapes as literal text; request parsing rejects those.
+    // Lenient methods, for computing signatures. They treat a malformed escape as literal text, because request parsing
+    // rejects it anyway.
 
     /** Re-encodes a path in the canonical form of SigV4's {@code UriEncode}. */
     public static String canonicalizePath(String raw) {

@@ -39,13 +39,16 @@ import org.apache.pekko.http.javadsl.settings.ServerSettings;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The admin port of this process. It opens before any step that may wait for other processes, so that it can report
- * what the process is waiting for. It closes last, so that it reports the shutdown while transfers finish.
+ * The admin port of this process. The port opens before any startup step that may wait for other processes, so that it
+ * can report what the process is waiting for. It closes last, so that it can report the shutdown while transfers
+ * finish.
  */
 final class AdminServer {
 
     private static final Duration BIND_TIMEOUT = Duration.ofSeconds(20);
-    /** Generous, because proxies and monitors hold connections open and a health check must always get one. */
+    /**
+     * The limit is high because proxies and monitors keep connections open, and health checks must still get through.
+     */
     private static final int MAX_CONNECTIONS = 2048;
 
     private static final Duration SILENCE_TIMEOUT = Duration.ofSeconds(10);
@@ -70,7 +73,7 @@ final class AdminServer {
 
     /** @param certificate if present, the port also accepts HTTPS */
     URI open(LocalProcess process, Doctor doctor, LocalDisks disks, Optional<ServedCertificate> certificate) {
-        // Created only once, because a gauge stays bound to the instance that registered it first.
+        // Create the exporter only once, because a gauge stays bound to the instance that registered it first.
         exporter = new MetricsExporter(metrics, settings.admin().bucketMetrics(), disks::status);
         port.set(new AdminPort(system, access(), process, doctor, exporter));
         String bind = settings.node().bind();

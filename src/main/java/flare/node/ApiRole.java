@@ -281,7 +281,8 @@ final class ApiRole {
         shutdown.add("encryption key file", fileChecks::cancel);
         metrics.gauge(
                 "flare.encryption.keys.memory.only",
-                "Encryption keys that are in memory but not in the key file: a restart would lose them",
+                "Number of encryption keys that are in memory but not in the key file, and that a restart "
+                        + "would lose",
                 () -> keys.known().memoryOnly().size());
     }
 

@@ -44,8 +44,8 @@ public final class Await {
 
     /**
      * Runs the startup on a separate thread, because some libraries leak resources when they are interrupted. If the
-     * calling thread is interrupted or {@code failure} completes, closes everything started so far, which aborts the
-     * startup.
+     * calling thread is interrupted or {@code failure} completes, this method aborts the startup by closing everything
+     * that has been started.
      */
     public static <T> T interruptible(Supplier<T> start, ShutdownStack shutdown, CompletableFuture<Throwable> failure) {
         CompletableFuture<T> started =

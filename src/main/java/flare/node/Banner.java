@@ -23,7 +23,7 @@ final class Banner {
         }
         out.printf(
                 "  Data dir    %s%n", settings.node().dataDir().toAbsolutePath().normalize());
-        // A certificate is valid for the public name, not for the address that the port is bound to.
+        // Prefer the public URL, because a certificate is valid for the public name and not for the bind address.
         node.objectPort()
                 .map(url -> settings.http().publicUrl().orElse(url))
                 .ifPresent(url -> out.print(example(settings.s3(), url)));

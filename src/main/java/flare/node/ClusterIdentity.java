@@ -33,7 +33,10 @@ final class ClusterIdentity {
         return Optional.ofNullable(id.get());
     }
 
-    /** Throws {@link IllegalStateException} if the id is not known yet. No other node is known before then either. */
+    /**
+     * Returns the cluster id. Throws {@link IllegalStateException} if it is not known yet. Requests to other nodes can
+     * rely on the id, because it is always known before the nodes are.
+     */
     UUID get() {
         UUID known = id.get();
         if (known == null) {

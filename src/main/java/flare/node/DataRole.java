@@ -99,7 +99,7 @@ final class DataRole {
         return role;
     }
 
-    /** Stops all ports in parallel, because each one could take the whole limit. */
+    /** Stops all ports in parallel, because each port may need the entire shutdown limit. */
     private void stopPorts(Duration limit) throws Exception {
         CompletableFuture<?>[] stopped = ports.stream()
                 .map(port -> port.stop(limit).toCompletableFuture())

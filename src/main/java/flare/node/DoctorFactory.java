@@ -147,7 +147,10 @@ final class DoctorFactory {
                 .exceptionallyCompose(failure -> CompletableFuture.failedStage(translate(failure)));
     }
 
-    /** Translates a data node's rejection, because the doctor package does not depend on {@link DataNodeException}. */
+    /**
+     * Converts a data node's rejection to ACCESS_DENIED, because the doctor package cannot use
+     * {@link DataNodeException}.
+     */
     private static Throwable translate(Throwable failure) {
         Throwable cause = FlareException.unwrap(failure);
         return cause instanceof DataNodeException error && error.kind() == DataNodeException.Kind.REFUSED
@@ -155,7 +158,9 @@ final class DoctorFactory {
                 : cause;
     }
 
-    /** Never reports a local disk as filling, because {@link DiskCheck} already does. */
+    /**
+     * Returns the disk state. A local disk is never reported as filling, because {@link DiskCheck} covers that case.
+     */
     private static String disk(DataNode.NodeHealth health, boolean local) {
         if (!health.packsReady()) {
             return DataNodeReport.PACKS_NOT_READY;

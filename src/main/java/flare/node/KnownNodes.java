@@ -102,7 +102,6 @@ final class KnownNodes {
         return writes;
     }
 
-    /** Returns the current cluster settings. */
     ClusterSettings clusterSettings() {
         return clusterSettings;
     }

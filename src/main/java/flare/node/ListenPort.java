@@ -10,7 +10,7 @@ import java.time.Duration;
 import java.util.Locale;
 import java.util.concurrent.CompletionStage;
 
-/** The ports of a process, each with the setting and the environment variable that change it. */
+/** The ports of a process, each with the setting and the environment variable that configure it. */
 enum ListenPort {
     OBJECTS("S3 port", "flare.http.port", "FLARE_PORT"),
     ADMIN("Admin port", "flare.admin.port", "FLARE_ADMIN_PORT"),
@@ -50,7 +50,9 @@ enum ListenPort {
     }
 
     private StartFailedException inUseError(int port, Exception failure) {
-        String note = this == DATA ? " (the first data node uses that port, and the others the following ones)" : "";
+        String note = this == DATA
+                ? " (the first data node uses that port, and further data nodes use the following ports)"
+                : "";
         return new StartFailedException(
                 name + " " + port + " is in use by another program. Set " + setting + " or " + variable
                         + " to a free port" + note + ".",

@@ -20,7 +20,7 @@ final class LocalDisks {
 
     private static final Logger LOG = LoggerFactory.getLogger(LocalDisks.class);
     private static final Duration HEALTH_TIMEOUT = Duration.ofSeconds(2);
-    /** Counting is expensive, because it lists every chunk. */
+    /** The interval between chunk counts. Counting is expensive, because it lists every chunk. */
     private static final Duration COUNT_EVERY = Duration.ofMinutes(5);
 
     private final List<Disk> disks = new ArrayList<>();
@@ -29,7 +29,10 @@ final class LocalDisks {
         disks.add(new Disk(node));
     }
 
-    /** Returns one reason for each disk that cannot serve. Never fails. A full disk still serves reads and deletes. */
+    /**
+     * Returns a reason for each disk that cannot serve requests. A full disk is not listed, because it still serves
+     * reads and deletes. The result never fails.
+     */
     CompletionStage<List<String>> notReadyReasons() {
         CompletionStage<List<String>> all = CompletableFuture.completedStage(packsNotReady());
         for (Disk disk : disks) {

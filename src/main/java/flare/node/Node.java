@@ -23,8 +23,9 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 
 /**
- * Wires all components of one process together. They start from the disks upward and stop in reverse order: readiness
- * is withdrawn, the ports drain, the session ends, and then Raft and the stores close.
+ * Wires all components of one process together. They start in dependency order, beginning with the disks, and stop in
+ * reverse order: the process reports that it is not ready, the ports drain, the session ends, and Raft and the stores
+ * close.
  */
 public final class Node implements AutoCloseable {
 
@@ -130,8 +131,8 @@ public final class Node implements AutoCloseable {
     }
 
     /**
-     * Reports a fatal error in an actor, which terminates the actor system. It is reported at the start of the
-     * termination, because the system waits forever for the failed actor to stop.
+     * Calls {@code onFailure} if a fatal error in an actor terminates the actor system. The call happens when the
+     * termination begins, because the termination never completes: it waits forever for the failed actor to stop.
      */
     private static void reportTermination(
             ActorSystem<Void> system, ShutdownStack shutdown, Consumer<Throwable> onFailure) {

@@ -90,8 +90,8 @@ final class OpenedMetadata {
     }
 
     /**
-     * Returns false while a new standalone cluster is still below the supported feature level. A cluster with several
-     * peers is not awaited, because its level only rises once all of them are up.
+     * Returns false while a newly created standalone cluster is still below the supported feature level. Always returns
+     * true for a cluster with several peers, because its level cannot rise until all peers are up.
      */
     boolean hasInitialLevel() {
         return !createdCluster
@@ -101,13 +101,16 @@ final class OpenedMetadata {
                         .isEmpty();
     }
 
-    /** Refuses to bootstrap empty metadata again, because existing peers would mistake it for the lost peer. */
+    /**
+     * Fails the startup if this process belongs to a cluster but would bootstrap new, empty metadata. The existing
+     * peers would mistake the empty peer for the one that lost its metadata.
+     */
     private void rejectSecondBootstrap(UUID cluster) {
         if (settings.raft().bootstrapsAlone() && !RaftMetadata.isUsed(metaDirectory())) {
             throw new StartFailedException("The data directories of this process belong to cluster " + cluster
                     + ", but its metadata is not in " + metaDirectory()
-                    + ". Put it back, restore a backup with 'flare metadata import', or, if other peers still"
-                    + " have it, join them with flare.raft.join = true.");
+                    + ". Put the metadata directory back, or restore a backup with 'flare metadata import'. "
+                    + "If other peers still have the metadata, join them with flare.raft.join = true.");
         }
     }
 
@@ -121,7 +124,7 @@ final class OpenedMetadata {
                     + settings.raft().peers() + "; the log shows which are missing";
         }
         ListenPort.RAFT.requireFree(raftBind(), settings.raft().port());
-        // The S3 port is bound last, but report a conflict before the metadata's startup fills the log.
+        // The S3 port is bound last. Check it now, so that a conflict is not buried under the metadata's log messages.
         ListenPort.OBJECTS.requireFree(settings.node().bind(), settings.http().port());
         try {
             RaftMetadata opened = RaftMetadata.start(

@@ -19,7 +19,7 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.DispatcherSelector;
 import scala.concurrent.ExecutionContextExecutor;
 
-/** Periodically checks the files that the next start needs, by loading them with the same code as a start. */
+/** Periodically checks the files that a restart needs, by loading them with the same code as the startup. */
 final class RequiredFiles {
 
     private static final Duration PERIOD = Duration.ofMinutes(1);
@@ -27,7 +27,7 @@ final class RequiredFiles {
 
     private record Setting(String name, Function<Settings, Object> value) {}
 
-    /** Settings whose change would make the next start miss its data or protect it differently. */
+    /** Settings that determine where the data is and how it is protected, so that changing them is risky. */
     private static final List<Setting> CRITICAL = List.of(
             new Setting("flare.data-dir", settings -> settings.node().dataDir()),
             new Setting("flare.data.dirs", settings -> settings.data().dirs()),
@@ -57,7 +57,8 @@ final class RequiredFiles {
         shutdown.add("required files", checks::cancel);
         metrics.gauge(
                 "flare.required.files.problems",
-                "Files that the next start needs and that are missing, unreadable or changed in a risky way",
+                "Number of files that are needed for a restart but are missing, unreadable or changed in a "
+                        + "risky way",
                 files::problems);
         return files;
     }
@@ -99,7 +100,7 @@ final class RequiredFiles {
                         PUT_BACK));
     }
 
-    /** Only for the server command: an embedded Flare does not know where its settings come from. */
+    /** Adds the settings file. Only the server command calls this, because an embedded Flare has no known file. */
     static void addSettingsFile(RequiredFilesCheck files, Settings inUse) {
         String file = System.getProperty("config.file");
         if (file != null) {

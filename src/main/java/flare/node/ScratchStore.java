@@ -21,7 +21,10 @@ final class ScratchStore {
     private static final String FOLDER = ".warm-up-scratch";
     private static final String ACCESS_KEY = "warm-up";
 
-    /** Settings copied from the server. All others use defaults, because the server's name real paths and ports. */
+    /**
+     * The settings that are copied from the server. All others use their defaults, so that the scratch store never uses
+     * the server's paths or ports.
+     */
     private static final List<String> INHERITED =
             List.of("flare.etag", "flare.inline-limit", "flare.data.packs", "flare.data.direct-writes");
 

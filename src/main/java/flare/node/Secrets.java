@@ -103,7 +103,7 @@ final class Secrets {
         }
     }
 
-    /** Throws {@link StartFailedException} with the remedy. */
+    /** Reads the cluster secret file. Throws {@link StartFailedException} if it is unreadable or invalid. */
     static ClusterSecretFile readClusterSecret(Path path) {
         try {
             return new ClusterSecretFile(path);
@@ -114,7 +114,9 @@ final class Secrets {
         }
     }
 
-    /** Returns the root user's credentials, or empty if none are set. Throws {@link StartFailedException} with the remedy. */
+    /**
+     * Returns the root credentials, or empty if none are set. Throws {@link StartFailedException} if they are invalid.
+     */
     static Optional<RootAccount> root(S3Settings settings) {
         if (!settings.hasCredentials()) {
             return Optional.empty();
@@ -131,8 +133,9 @@ final class Secrets {
     }
 
     /**
-     * Warns about a byte order mark, which older versions treated as part of the root secret, and about further lines, which are
-     * part of it. A client may have been configured with either.
+     * Warns if the root secret file contains a byte order mark or several lines, because clients may then have been
+     * configured with a different secret. Older versions treated the mark as part of the secret, and additional lines
+     * are still part of it.
      */
     static void warnOfUnexpectedContent(Path rootSecretFile) {
         try {
@@ -161,8 +164,9 @@ final class Secrets {
     }
 
     /**
-     * Only a denied permission is a misconfiguration, after which a supervisor gives up. A missing file or an I/O error can end
-     * without an operator: after a reboot, a disk may be mounted late, or an agent may not have written the secret yet.
+     * Creates the startup failure for an unreadable file. Only a permission error counts as a misconfiguration, which
+     * tells a supervisor not to retry. Other errors may resolve themselves: after a reboot, a disk may be mounted late,
+     * or an agent may not have written the secret yet.
      */
     static StartFailedException unreadable(String setting, Path path, IOException failure) {
         String message = setting + ": " + SecretFile.explain(path, failure);
@@ -171,7 +175,10 @@ final class Secrets {
                 : new StartFailedException(message, failure);
     }
 
-    /** Converts a certificate error into a failed start. A supervisor may retry, since the clock may not be set yet. */
+    /**
+     * Converts a certificate error into a startup failure. An invalid certificate does not count as a misconfiguration,
+     * because the cause may be a system clock that has not been set yet.
+     */
     static StartFailedException certificateError(String setting, InvalidCertificateException error) {
         if (error.getCause() instanceof FileSystemException failure && failure.getFile() != null) {
             return unreadable(setting, Path.of(failure.getFile()), failure);
@@ -187,7 +194,7 @@ final class Secrets {
                 && settings.raft().peers().isEmpty();
     }
 
-    /** Syncs the secret before its first use, because data nodes reject requests signed with any other secret. */
+    /** Generates the secret and syncs it to disk before it is used, because data nodes reject any other secret. */
     private static void create(Path file) throws IOException {
         String text = ClusterSecret.randomText(new SecureRandom()) + "\n";
         DurableFiles.replacePrivate(file, text.getBytes(StandardCharsets.US_ASCII));

@@ -85,7 +85,7 @@ public final class ServerCommand implements Callable<Integer> {
         Runtime.getRuntime().halt(ExitCode.HALTED);
     }
 
-    /** Removes the hook so that the failure sets the exit status. Returns false if shutdown has already begun. */
+    /** Removes the shutdown hook, which would exit with status 0. Returns false if shutdown has already begun. */
     private static boolean removeHook(Thread stop) {
         try {
             return Runtime.getRuntime().removeShutdownHook(stop);
@@ -99,7 +99,7 @@ public final class ServerCommand implements Callable<Integer> {
         err.flush();
         shutdown.close();
         stopped.countDown();
-        // A requested, graceful stop is a success. The JVM would otherwise report termination by a signal.
+        // Exit with status 0 after a graceful stop. The JVM would otherwise report that a signal terminated it.
         Runtime.getRuntime().halt(0);
     }
 }

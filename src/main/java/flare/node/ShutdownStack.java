@@ -17,7 +17,10 @@ public final class ShutdownStack implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(ShutdownStack.class);
 
-    /** Guarded by its own lock, because a close may wait for the startup, which must not wait for the close. */
+    /**
+     * Guarded by its own lock instead of {@code this}. Closing holds {@code this} and may wait for the startup thread,
+     * so that thread must be able to access the steps without deadlocking.
+     */
     private final Deque<Step> steps = new ArrayDeque<>();
 
     private boolean begun;

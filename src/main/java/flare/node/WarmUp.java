@@ -40,7 +40,7 @@ final class WarmUp {
     /** The idle time that is required before the warm-up starts or resumes. */
     private static final Duration QUIET = Duration.ofSeconds(2);
 
-    /** A server that has not been idle within this time has been warmed up by its clients. */
+    /** The longest wait for the server to become idle. After this time, client traffic has warmed up the JVM anyway. */
     private static final Duration MAX_WAIT = Duration.ofMinutes(5);
 
     /** Up to this rate the server counts as idle, which allows for health checks and manual requests. */
@@ -121,7 +121,10 @@ final class WarmUp {
         return settings.warmUp().when() == When.START;
     }
 
-    /** A cluster member skips the idle warm-up, because its S3 traffic does not show the work it does for others. */
+    /**
+     * Returns true if the warm-up should run. In mode IDLE it runs only on a standalone server. A cluster member can be
+     * busy with work for other processes even if it has no S3 traffic.
+     */
     private boolean isEnabled() {
         boolean alone = settings.node().isData()
                 && settings.node().dataNodes().isEmpty()
@@ -175,7 +178,7 @@ final class WarmUp {
         }
     }
 
-    /** Waits until the server is idle. Returns false if it stops or stays busy. */
+    /** Waits until the server is idle. Returns false if the server shuts down or stays busy for too long. */
     private boolean awaitIdle() throws InterruptedException {
         while (!isBeforeReady() && System.nanoTime() - giveUpNanos < 0) {
             if (stopping.await(QUIET.toMillis(), TimeUnit.MILLISECONDS)) {

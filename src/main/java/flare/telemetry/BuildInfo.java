@@ -5,7 +5,7 @@ import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.util.Properties;
 
-/** Information about this build. */
+/** The version of this build. */
 public final class BuildInfo {
 
     private static final String VERSION = read();

@@ -10,9 +10,9 @@ import java.util.Map;
 import org.slf4j.Marker;
 
 /**
- * Lets a library log the same message, ignoring numbers, only once per period. Ratis, for example, warns several times
- * per second while a peer is down. Flare's own messages are limited only if they are marked
- * {@link LogMarkers#REPEATING}.
+ * Suppresses repeated log messages from libraries, so that each appears at most once per period. Messages that differ
+ * only in numbers count as the same. Ratis, for example, warns several times per second while a peer is down. Flare's
+ * own messages are limited only if they are marked {@link LogMarkers#REPEATING}.
  */
 final class LogRateLimiter extends Filter<ILoggingEvent> {
 

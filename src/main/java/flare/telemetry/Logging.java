@@ -63,7 +63,10 @@ public final class Logging {
         access.addAppender(appender(context, "access", pattern(context, "%msg%n", false), target));
     }
 
-    /** Redirects java.util.logging, which Ratis's gRPC uses. Propagating the levels avoids creating unused records. */
+    /**
+     * Redirects java.util.logging, which Ratis's gRPC uses, to Logback. The log levels are propagated so that
+     * java.util.logging does not create records that would be discarded.
+     */
     private static void bridgeJavaUtilLogging(LoggerContext context) {
         SLF4JBridgeHandler.removeHandlersForRootLogger();
         SLF4JBridgeHandler.install();

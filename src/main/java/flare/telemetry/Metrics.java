@@ -61,7 +61,6 @@ public final class Metrics implements AutoCloseable {
         return history;
     }
 
-    /** Returns all current metrics in the Prometheus text format. */
     public String scrape() {
         return registry.scrape();
     }

@@ -9,9 +9,9 @@ import ch.qos.logback.core.spi.ContextAwareBase;
 import java.util.List;
 
 /**
- * Sets default log levels for Flare and its libraries when Flare is embedded. Without a configuration, Logback prints
- * everything at DEBUG, which would be megabytes. Logback loads this class as a service. It changes no other loggers,
- * and does nothing if a configuration file exists.
+ * Sets default log levels for Flare and its libraries when Flare is embedded. Without a configuration, Logback logs
+ * everything at DEBUG and produces megabytes of output. This class, which Logback loads as a service, leaves all other
+ * loggers unchanged and does nothing if a configuration file exists.
  */
 @ConfiguratorRank(ConfiguratorRank.NOMINAL)
 public final class QuietLibraries extends ContextAwareBase implements Configurator {

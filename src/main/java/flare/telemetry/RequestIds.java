@@ -6,7 +6,8 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * Generates 16-character request ids. They are unique within a process, and ids of two processes collide with a
- * probability of 2^-64. A counter with a random start is scrambled, because similar consecutive ids are easily misread.
+ * probability of 2^-64. Each id is the scrambled value of a counter that starts at a random number. Without scrambling,
+ * consecutive ids would look alike and be easy to confuse.
  */
 public final class RequestIds {
 

@@ -3,14 +3,17 @@ package flare.telemetry;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Suppresses log messages below WARN from the opening thread and the threads that it starts, until it is closed. This
- * keeps the messages of the warm-up's scratch store from being mistaken for the server's.
+ * Suppresses log messages below WARN until it is closed. It applies to the thread that opened it and to all threads
+ * that this thread starts. The warm-up uses it so that messages from the scratch store are not mistaken for the
+ * server's.
  */
 public final class Unlogged implements AutoCloseable {
 
     private static final InheritableThreadLocal<@Nullable Unlogged> CURRENT = new InheritableThreadLocal<>();
 
-    /** Needed because threads of JVM-wide pools may be started while this is open, and outlive it. */
+    /**
+     * Ends the suppression for threads that inherited this instance and outlive it, such as those of JVM-wide pools.
+     */
     private volatile boolean open = true;
 
     private Unlogged() {}

@@ -54,7 +54,6 @@ public final class Traffic {
         }
     }
 
-    /** Returns the number of completed requests. */
     public long completed() {
         return completed.get();
     }

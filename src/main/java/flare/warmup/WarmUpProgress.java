@@ -8,7 +8,10 @@ public final class WarmUpProgress {
     /** Limits disk usage, because each request writes about 5 KB. */
     static final long MAX_REQUESTS = 150_000;
 
-    /** The JIT optimizes a method only after thousands of calls, so an idle compiler means nothing before this. */
+    /**
+     * The minimum number of requests. An idle compiler before this point does not mean that the warm-up is done,
+     * because the JIT optimizes a method only after thousands of calls.
+     */
     static final long MIN_REQUESTS = 30_000;
 
     private static final Duration WINDOW = Duration.ofSeconds(3);
@@ -21,7 +24,6 @@ public final class WarmUpProgress {
     private boolean compilerIdle;
     private long requests;
 
-    /** @param limit the maximum time spent sending */
     public WarmUpProgress(Duration limit) {
         this.limit = limit;
     }

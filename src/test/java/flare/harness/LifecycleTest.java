@@ -229,7 +229,7 @@ class LifecycleTest {
         Path away = Files.move(metadata, directory.resolve("away"));
         assertThatThrownBy(() -> start(directory, ""))
                 .isInstanceOf(StartFailedException.class)
-                .hasMessageContainingAll("is not in " + metadata, "Put it back");
+                .hasMessageContainingAll("is not in " + metadata, "Put the metadata directory back");
         Files.move(away, metadata);
         try (Flare flare = start(directory, "")) {
             assertHolds(flare, "large", LARGE);

@@ -49,7 +49,7 @@ class LostMetadataTest {
         List<Path> chunks = DurableFiles.files(directory.resolve("data-1/chunks"));
         assertThatThrownBy(() -> new EmbeddedServer(directory, CHUNK_FILES))
                 .isInstanceOf(StartFailedException.class)
-                .hasMessageContainingAll("is not in " + meta, "Put it back");
+                .hasMessageContainingAll("is not in " + meta, "Put the metadata directory back");
         assertThat(DurableFiles.files(directory.resolve("data-1/chunks")))
                 .isNotEmpty()
                 .isEqualTo(chunks);

@@ -20,8 +20,8 @@ import java.util.concurrent.CompletionStage;
 
 /**
  * Compares the clocks of the cluster's API processes, because each process validates signatures against its own clock.
- * Reads the {@code Date} header of a response (RFC 9110, section 6.6.1), which has whole seconds, and skips processes
- * that are unreachable. Also reports a metadata time that is ahead of all these clocks.
+ * The remote time comes from the {@code Date} response header (RFC 9110, section 6.6.1), which has a resolution of one
+ * second. Unreachable processes are skipped. The check also reports if the metadata's time is ahead of all clocks.
  */
 public final class ApiClocksCheck implements Check {
 

@@ -6,7 +6,6 @@ import java.util.concurrent.CompletionStage;
 /** A read-only diagnostic check. If the check itself fails, the doctor reports that as a finding. */
 public interface Check {
 
-    /** Returns the name under which findings are reported. */
     String name();
 
     CompletionStage<List<Finding>> run();

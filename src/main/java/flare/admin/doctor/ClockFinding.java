@@ -14,7 +14,7 @@ final class ClockFinding {
 
     private static final Duration WARN_SKEW = Duration.ofSeconds(5);
 
-    /** Beyond this skew, a request signed with one clock is rejected by a process with the other. */
+    /** The skew above which a process rejects requests that were signed using the other clock. */
     private static final Duration FAIL_SKEW = Duration.ofMinutes(15);
 
     private ClockFinding() {}

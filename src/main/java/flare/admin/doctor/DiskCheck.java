@@ -16,15 +16,17 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * Checks the disks of this process: fsync latency, which every write waits for, free space, and whether the storage is
- * persistent. Measures one disk at a time, briefly, with a temporary file.
+ * Checks the fsync latency and the free space of this process's disks, and warns about in-memory file systems. The
+ * disks are measured one at a time with a temporary file.
  */
 public final class DiskCheck implements Check {
 
     static final String SYNC = "fsync";
     private static final String SPACE = "space";
 
-    /** A hard disk without a power-safe write cache needs about one rotation per fsync. */
+    /**
+     * The latency that causes a warning. It is above the time of one hard disk rotation, which an uncached fsync needs.
+     */
     private static final Duration SLOW = Duration.ofMillis(20);
 
     /** At this latency, clients time out before their writes are acknowledged. */

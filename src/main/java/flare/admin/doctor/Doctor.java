@@ -33,7 +33,7 @@ public final class Doctor {
         return new Doctor(all, timeout);
     }
 
-    /** Never fails. */
+    /** Runs the checks, or joins the run in progress. The result never fails. */
     public synchronized CompletionStage<DoctorReport> run() {
         CompletableFuture<DoctorReport> run = currentRun;
         if (run == null || run.isDone()) {

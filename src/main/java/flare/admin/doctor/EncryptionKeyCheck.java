@@ -6,7 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 
-/** Checks that this process has the key for encrypted objects, and that the key is on a different disk from them. */
+/** Checks that this process has the encryption key file, and that the file is not on a disk with encrypted data. */
 public final class EncryptionKeyCheck implements Check {
 
     private static final String NAME = "encryption key";
@@ -27,7 +27,7 @@ public final class EncryptionKeyCheck implements Check {
         return keys.state().thenApply(EncryptionKeyCheck::of);
     }
 
-    /** Returns no finding if no object was ever encrypted, unless the key file could not be used for the first one. */
+    /** Returns the findings for a key state. If no keys exist yet, only an unusable key file is reported. */
     public static List<Finding> of(State state) {
         if (state.keys().isEmpty()) {
             return state.fileProblem().stream()

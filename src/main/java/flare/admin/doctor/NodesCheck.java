@@ -110,7 +110,10 @@ public final class NodesCheck implements Check {
                 : Finding.ok(COPIES, "the cluster", value);
     }
 
-    /** Returns true if the nodes without a zone span several machines and some share one, as placement cannot tell. */
+    /**
+     * Returns true if the nodes without a zone are spread over several machines and at least two of them share a
+     * machine. Placement may then put several copies of a chunk on that machine.
+     */
     private static boolean machinesMayHoldSeveralCopies(List<DataNodeReport.Node> usable) {
         List<Machine> machines = usable.stream()
                 .map(DataNodeReport.Node::info)
@@ -139,11 +142,10 @@ public final class NodesCheck implements Check {
                         subject,
                         NO_RESPONSE + reason(failure),
                         isRejection(failure)
-                                ? "The node rejected the request. If its secret differs, give both "
-                                        + "processes the same flare.cluster-secret. If another node is at "
-                                        + "this address, check the address and the mount. If its disk is "
-                                        + "gone, run 'flare node lost "
-                                        + node.info().id() + "'"
+                                ? "The node rejected the request. Make sure that both processes use "
+                                        + "the same flare.cluster-secret. If another node is at this address,"
+                                        + " check the address and the mount. If its disk is gone, run 'flare "
+                                        + "node lost " + node.info().id() + "'"
                                 : "Start the node or check the network. If its disk is gone, run " + "'flare node lost "
                                         + node.info().id() + "'"));
             }
@@ -228,8 +230,8 @@ public final class NodesCheck implements Check {
                         NAME,
                         subject,
                         state,
-                        "The node stops accepting new copies when it reaches its reserve. Add a node or "
-                                + "delete objects")
+                        "The node stops accepting new copies when its free space drops to "
+                                + "flare.data.reserve. Add a node or delete objects")
                 : Finding.ok(NAME, subject, state);
     }
 

@@ -13,12 +13,12 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
-/** Checks that the Raft peers respond, keep up and are enough, and that this peer stores its votes durably. */
+/** Checks that there are enough voters, that all peers respond and keep up, and that this peer's votes are durable. */
 public final class RaftCheck implements Check {
 
     private static final String NAME = "metadata";
 
-    /** A lag in log entries that equals one or two seconds in a busy cluster. */
+    /** The lag in log entries above which a peer is reported. A busy cluster writes this many in one or two seconds. */
     private static final long MAX_LAG = 50_000;
 
     private final Metadata metadata;
@@ -27,7 +27,7 @@ public final class RaftCheck implements Check {
 
     /**
      * @param renamesDurable whether renames in this peer's directory are durable without an fsync
-     * @param foundsAlone whether this process would bootstrap its own group if that directory were empty
+     * @param foundsAlone whether this process would bootstrap a new Raft group if its directory were empty
      */
     public RaftCheck(Metadata metadata, boolean renamesDurable, boolean foundsAlone) {
         this.metadata = metadata;
@@ -126,8 +126,8 @@ public final class RaftCheck implements Check {
         return Finding.warn(
                 NAME,
                 "settings of " + status.peer(),
-                "flare.raft.peers lists no other peer: if meta/ were lost, this process would not wait for "
-                        + "the others and would vote without its log",
+                "flare.raft.peers lists no other peer. If the meta/ directory were lost, this process would"
+                        + " start without waiting for the other peers and would vote with an empty log",
                 "Before the next start, list all voters in flare.raft.peers as id@host:port, and set "
                         + "flare.raft.peer and the cluster secret");
     }

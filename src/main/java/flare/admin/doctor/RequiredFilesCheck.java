@@ -13,21 +13,22 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /**
- * Checks that the next start could still use the files that this process read when it started. Logs each problem when it appears
- * and when it ends. The metadata directory and the encryption key file have their own checks, which also suspend writes.
+ * Checks that the files that this process read at startup would still be usable after a restart. Logs each problem when
+ * it appears and when it is resolved. The metadata directory and the encryption key file are not covered here, because
+ * they have their own checks, which also suspend writes.
  */
 public final class RequiredFilesCheck implements Check {
 
     private static final Logger LOG = LoggerFactory.getLogger(RequiredFilesCheck.class);
     private static final String NAME = "next start";
 
-    /** Reads a file as a start does. */
+    /** Reads a file in the same way as the startup does. */
     @FunctionalInterface
     public interface Probe {
 
         /**
-         * Returns a change that a start would accept but that may be harmful, or empty. Throws, with the cause as the message, if a
-         * start would fail.
+         * Returns a description of a valid but possibly harmful change to the file, or empty if there is none. Throws
+         * an exception whose message gives the reason if the file would make the next startup fail.
          */
         Optional<String> read();
     }
@@ -42,7 +43,7 @@ public final class RequiredFilesCheck implements Check {
         this.blocking = blocking;
     }
 
-    /** Adds a file that the start has just read. Ignores a pipe, which can only be read once. */
+    /** Registers a file that was read at startup. Pipes are ignored, because they can be read only once. */
     public void add(Path path, Probe probe, String remedy) {
         if (Files.isRegularFile(path) || Files.notExists(path)) {
             files.add(new RequiredFile(path, probe, remedy));
@@ -59,7 +60,7 @@ public final class RequiredFilesCheck implements Check {
         return CompletableFuture.supplyAsync(this::check, blocking);
     }
 
-    /** Reads all files. Blocks. */
+    /** Checks all files. This method blocks. */
     public List<Finding> check() {
         List<Finding> findings = files.stream().map(RequiredFilesCheck::check).toList();
         report(findings.stream()

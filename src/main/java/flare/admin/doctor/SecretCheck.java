@@ -15,7 +15,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** Checks that other users cannot read the cluster secret, which allows reading and deleting every chunk. */
+/** Checks that other users cannot read the cluster secret. Anyone who has it can read and delete every chunk. */
 public final class SecretCheck implements Check {
 
     private static final String NAME = "cluster secret";

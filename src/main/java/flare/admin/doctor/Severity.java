@@ -5,6 +5,6 @@ public enum Severity {
     OK,
     /** The subject works, but is at risk. */
     WARN,
-    /** The subject does not work, or the next failure that it should tolerate will lose data. */
+    /** The subject does not work, or it will lose data in the next failure that it is supposed to tolerate. */
     FAIL
 }

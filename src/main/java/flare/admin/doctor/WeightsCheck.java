@@ -32,7 +32,7 @@ public final class WeightsCheck implements Check {
         this.nodes = nodes;
     }
 
-    /** A node's part of its disk in bytes, and its share of the data in an arbitrary unit. */
+    /** A node with its share of the disk's capacity in bytes, and its relative share of the data. */
     private record Load(NodeView node, double capacity, double share) {}
 
     @Override
@@ -54,7 +54,7 @@ public final class WeightsCheck implements Check {
         Map<String, Long> onVolume = known.stream()
                 .map(WeightsCheck::volume)
                 .collect(Collectors.groupingBy(Function.identity(), Collectors.counting()));
-        // With no more nodes than copies, every node stores everything regardless of its weight.
+        // If there are at most as many nodes as copies, every node stores all data regardless of its weight.
         boolean holdAll = known.size() <= wantedCopies;
         List<Load> loads = known.stream()
                 .map(view -> new Load(
@@ -97,8 +97,8 @@ public final class WeightsCheck implements Check {
                 "its disk has " + percent
                         + " % of the capacity that other nodes have for the same share of the data, so it will fill up first",
                 holdsAll
-                        ? "This node stores a copy of everything because there are no more nodes than"
-                                + " copies. Add a node or give it a larger disk"
+                        ? "This node stores a copy of everything because the number of nodes does not"
+                                + " exceed the number of copies. Add a node or give this node a larger disk"
                         : "Run 'flare node set " + id + " --weight " + weight.toPlainString()
                                 + "'. A simple rule is to use each node's disk size in TB as its weight");
     }

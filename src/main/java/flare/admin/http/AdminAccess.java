@@ -18,7 +18,7 @@ public final class AdminAccess {
     enum Verdict {
         GRANTED,
         TOKEN_REQUIRED,
-        /** The port is exposed without a token. All access is denied, so that a forgotten setting is harmless. */
+        /** The port is exposed but no token is set. Access is denied, so that forgetting the token is safe. */
         CLOSED,
         WEB_PAGE
     }
@@ -48,7 +48,10 @@ public final class AdminAccess {
         return valid ? Verdict.GRANTED : Verdict.TOKEN_REQUIRED;
     }
 
-    /** Treats any page as foreign, because the admin API has none. A URL typed into the browser is allowed. */
+    /**
+     * Returns true if a web page may have sent the request. No origin is trusted, because the admin API serves no
+     * pages. A URL typed into the browser's address bar is allowed.
+     */
     private static boolean isFromWebPage(HttpRequest request) {
         return request.getHeader("origin").isPresent()
                 || request.getHeader("sec-fetch-site")
@@ -58,8 +61,9 @@ public final class AdminAccess {
     }
 
     /**
-     * Returns true if the request's host is {@code localhost} or a loopback address. Any other name may belong to a web
-     * page whose owner made it resolve to this machine (DNS rebinding), which would pass the same-origin check.
+     * Returns true if the request's host is {@code localhost} or a loopback address. Other host names are unsafe: an
+     * attacker can make the name of a web site resolve to this machine (DNS rebinding), and requests from that site
+     * would then pass the same-origin check.
      */
     public static boolean isAddressedToLoopback(HttpRequest request) {
         Host host = request.getUri().host();

@@ -18,7 +18,7 @@ import org.apache.pekko.util.ByteString;
 
 /** The body of an admin request. It is read even if no route needs it, because an unread body stalls its connection. */
 public final class AdminBody {
-    /** A longer body is not read to its end, and its connection is closed. */
+    /** The maximum body size. If a body is longer, reading stops and the connection is closed. */
     private static final long MAX_BYTES = 64 * 1024;
 
     private static final AttributeKey<AdminBody> ATTRIBUTE = AttributeKey.create("body", AdminBody.class);

@@ -32,10 +32,10 @@ import org.apache.pekko.http.javadsl.model.headers.RawHeader;
 import org.apache.pekko.http.javadsl.server.Route;
 
 /**
- * The admin API: the routes of all subjects behind the access check. Only the health endpoints are open to everyone.
+ * The admin API. It combines all route groups and applies the access check to everything except the health endpoints.
  *
- * <p>To add a call, add a route to the {@link AdminRoutes} subclass of its subject, a method to the service that the
- * subclass uses, and a record to {@code flare.admin.json}. A new subject also needs an entry in {@link #clusterRoutes}.
+ * <p>To add a call, add a route to the matching {@link AdminRoutes} subclass, a method to the service that the subclass
+ * uses, and a record to {@code flare.admin.json}. A new subclass also needs an entry in {@link #clusterRoutes}.
  */
 public final class AdminPort {
     private static final AttributeKey<Verdict> ACCESS = AttributeKey.create("access", Verdict.class);
@@ -66,7 +66,7 @@ public final class AdminPort {
             Supplier<List<AdminRoutes>> cluster) {
         this.system = system;
         this.access = access;
-        // The routing DSL and Jackson load about a thousand classes, for which the startup should not wait.
+        // Build the routes in the background, because the routing DSL and Jackson load about a thousand classes.
         this.handler = CompletableFuture.supplyAsync(
                 () -> toHandler(route(process, doctor, metrics, cluster.get())), blocking(system));
     }
@@ -134,7 +134,7 @@ public final class AdminPort {
                 .exceptionally(failure -> ErrorResponses.of(request.getUri().path(), failure));
     }
 
-    /** A wrong method on one of the subject's paths ends the search, so that no later route handles the request. */
+    /** Wraps a route group so that a wrong method on one of its paths returns 405 instead of trying later routes. */
     private static Route mount(AdminRoutes subject) {
         Route route = subject.route();
         return handleRejections(ErrorResponses.REJECTIONS, () -> route);

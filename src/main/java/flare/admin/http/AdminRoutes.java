@@ -18,9 +18,9 @@ import org.apache.pekko.http.javadsl.server.PathMatcher0;
 import org.apache.pekko.http.javadsl.server.PathMatchers;
 import org.apache.pekko.http.javadsl.server.Route;
 
-/** The routes of one subject of the admin API, and the directives that all subjects share. */
+/** The base class of a group of related admin routes, with the directives that all groups share. */
 abstract class AdminRoutes extends AllDirectives {
-    /** The longest time for which a slow response sends nothing. */
+    /** The interval at which a slow response sends keep-alive bytes. */
     static final Duration KEEP_ALIVE_INTERVAL = Duration.ofSeconds(30);
 
     private static final Marshaller<Object, RequestEntity> JSON = jsonMarshaller();
@@ -28,8 +28,9 @@ abstract class AdminRoutes extends AllDirectives {
     abstract Route route();
 
     /**
-     * Pekko's {@link Jackson} class loads {@code application.conf} when it is initialized. That fails if the file belongs
-     * to an embedding application and cannot be resolved on its own. The admin API then marshals without that class.
+     * Creates the JSON marshaller. Pekko's {@link Jackson} class loads {@code application.conf} when it is initialized,
+     * which fails if the file belongs to an embedding application and cannot be resolved on its own. In that case, this
+     * method returns a marshaller that does not use the class.
      */
     private static Marshaller<Object, RequestEntity> jsonMarshaller() {
         try {

@@ -55,7 +55,7 @@ final class ClusterMetrics {
         counts("flare.repair.pending.copies", "Copies being created", Status.Counts::pending);
         counts(
                 "flare.repair.queue",
-                "Chunks with too few or too many copies, plus copies on lost nodes",
+                "Number of chunks with too few or too many copies, plus the number of copies on lost nodes",
                 Status.Counts::repairs);
         space();
         bucketBytes = rows("flare.bucket.bytes", "Bytes in the bucket, including noncurrent versions and open uploads");
@@ -67,7 +67,8 @@ final class ClusterMetrics {
                 sessions -> sessions.live().size());
         gauge(
                 "flare.reclaim.read.mark",
-                "Lowest log index that a read may depend on; copies freed later are kept",
+                "Oldest Raft log index that a read in progress may depend on. Copies that were freed after "
+                        + "it are not deleted yet",
                 Status::sessions,
                 sessions -> sessions.lowestReadMark() == null ? Double.NaN : (double) sessions.lowestReadMark());
     }
@@ -80,7 +81,8 @@ final class ClusterMetrics {
         counted("flare.space.dead.bytes", "Bytes of unreferenced blobs", SpaceTotals.Stored::deadBytes);
         counted(
                 "flare.space.held.bytes",
-                "Lower bound of the bytes kept only for slices",
+                "Lower bound on the bytes that belong to no object but cannot be reclaimed, because other "
+                        + "parts of the same blob are still in use",
                 SpaceTotals.Stored::heldBytes);
         raw("flare.space.copy.bytes", "Bytes of all copies", SpaceTotals.Raw::copyBytes);
         raw("flare.space.freed.bytes", "Bytes of copies waiting for deletion", SpaceTotals.Raw::freedBytes);
@@ -89,12 +91,12 @@ final class ClusterMetrics {
         raw("flare.space.raw.free.bytes", "Free bytes of the data nodes' disks", SpaceTotals.Raw::freeBytes);
         gauge(
                 "flare.space.usable.free.bytes",
-                "Bytes that users can still store, allowing for copies",
+                "Bytes that users can still store, after accounting for replication",
                 Status::space,
                 space -> space.room().freeBytes());
         gauge(
                 "flare.space.usable.total.bytes",
-                "Bytes that users could store on empty disks, allowing for copies",
+                "Total usable capacity in bytes, after accounting for replication",
                 Status::space,
                 space -> space.room().totalBytes());
     }

@@ -18,8 +18,12 @@ final class DiskMetrics {
     DiskMetrics(Metrics metrics) {
         free = rows(metrics, "flare.disk.free.bytes", "Free bytes of a disk of this process");
         total = rows(metrics, "flare.disk.total.bytes", "Size of a disk of this process");
-        chunks = rows(metrics, "flare.disk.chunks", "Chunk files of a disk of this process, counted every few minutes");
-        state = rows(metrics, "flare.disk.state", "1 for the current state of a disk of this process");
+        chunks = rows(
+                metrics, "flare.disk.chunks", "Number of chunks on a disk of this process, updated every few minutes");
+        state = rows(
+                metrics,
+                "flare.disk.state",
+                "Always 1; the state label contains the current state of a disk of this process");
     }
 
     private static MultiGauge rows(Metrics metrics, String name, String description) {

@@ -13,7 +13,7 @@ import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.StatusCodes;
 import org.apache.pekko.http.javadsl.server.Route;
 
-/** Liveness and readiness. Both are open to everyone, but only administrators see the details of a reason. */
+/** The liveness and readiness endpoints. Anyone may call them, but only administrators see the full reasons. */
 final class HealthRoutes extends AdminRoutes {
     private final ProcessStatus process;
     private final Predicate<HttpRequest> isAdministrator;

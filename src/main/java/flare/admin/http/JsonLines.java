@@ -14,8 +14,8 @@ import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 
 /**
- * Streams one JSON value per line, so that the client sees the progress of a long operation. Sends spaces while a value
- * is slow, so that the connection does not time out. The work stops when the client disconnects.
+ * Streams one JSON value per line, so that the client sees the progress of a long operation. While it waits for the
+ * next value, it sends spaces to keep the connection alive. The operation stops when the client disconnects.
  */
 final class JsonLines {
 

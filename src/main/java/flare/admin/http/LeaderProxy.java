@@ -49,7 +49,7 @@ public final class LeaderProxy {
         this.peers = peers;
     }
 
-    /** Never fails. */
+    /** Handles a request, on the leader if necessary. The result never fails. */
     public CompletionStage<HttpResponse> handle(HttpRequest request) {
         return switch (request.method().value() + " " + request.getUri().path()) {
             case "GET " + STATUS -> status(request);

@@ -14,7 +14,7 @@ import org.apache.pekko.http.javadsl.server.Route;
 import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 
-/** The metadata as a whole: export, log time, and consistency checks of its rows and against the disks. */
+/** Routes that export the metadata, reset its log time, check its consistency and compare it with the disks. */
 final class MetadataRoutes extends AdminRoutes {
     private final MetadataAdministration metadata;
     private final BackgroundWork work;
@@ -46,7 +46,7 @@ final class MetadataRoutes extends AdminRoutes {
         });
     }
 
-    /** HEAD would start an export that is never read. */
+    /** Rejects HEAD requests, which would start an export that is never read. */
     private Route rejectHead(HttpMethod method) {
         return method.equals(HttpMethods.HEAD)
                 ? failWith(new FlareException(Fault.METHOD_NOT_ALLOWED, "Use GET to export the metadata"))

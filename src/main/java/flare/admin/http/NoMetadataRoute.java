@@ -3,7 +3,7 @@ package flare.admin.http;
 import flare.admin.LocalProcess;
 import org.apache.pekko.http.javadsl.server.Route;
 
-/** Replaces all cluster routes in a process without metadata. Its error says why the process cannot serve them. */
+/** Replaces all cluster routes in a process without metadata, and responds with an error that explains why. */
 final class NoMetadataRoute extends AdminRoutes {
     private final LocalProcess process;
 

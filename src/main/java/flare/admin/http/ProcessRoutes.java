@@ -45,7 +45,7 @@ final class ProcessRoutes extends AdminRoutes {
                 text -> complete(HttpResponse.create().withEntity(type, text.getBytes(StandardCharsets.UTF_8))));
     }
 
-    /** Some checks read files as soon as they start. */
+    /** Starts the doctor on the blocking executor, because some checks read files on the calling thread. */
     private CompletionStage<DoctorReport> runDoctor() {
         return CompletableFuture.supplyAsync(doctor::run, blocking).thenCompose(report -> report);
     }

@@ -16,8 +16,9 @@ import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 
 /**
- * Keeps the connection alive during a call that may exceed the idle timeout. After one interval it sends status 200,
- * then an empty line per interval, and finally the JSON, which is an {@link ErrorBody} if the call failed.
+ * Keeps the connection alive during a call that may exceed the idle timeout. If the result is not ready after one
+ * interval, this class sends status 200 and then an empty line per interval. The JSON result follows at the end. It is
+ * an {@link ErrorBody} if the call failed.
  */
 final class SlowResponses {
 

@@ -69,7 +69,7 @@ public record DiskComparison(
         return notAsked.isEmpty();
     }
 
-    /** Returns true for unrepaired, lost or foreign copies. Orphans are not damage, because a sweep removes them. */
+    /** Returns true if there are unrepaired or foreign copies, or lost chunks. Orphans do not count as damage. */
     public boolean findsDamage() {
         return missing > repaired || lost > 0 || foreign > 0;
     }

@@ -5,7 +5,6 @@ import flare.model.Fault;
 /** The JSON of every error response. */
 public record ErrorBody(String error) {
 
-    /** Returns the HTTP status code for a fault. */
     public static int statusOf(Fault fault) {
         return switch (fault) {
             case NO_SUCH_NODE,

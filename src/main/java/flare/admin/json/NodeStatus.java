@@ -36,12 +36,12 @@ public record NodeStatus(
         long trashBytes,
         @Nullable String volume) {
 
-    /** Returns false if the disk of either node is not known. */
+    /** Returns true if both nodes are known to be on the same disk. */
     public boolean sharesDiskWith(NodeStatus other) {
         return volume != null && !volume.isEmpty() && volume.equals(other.volume);
     }
 
-    /** A removed node stays in the list, so that its id is never reused. */
+    /** Returns true if the node was removed. Such a node stays in the list so that its id is never reused. */
     public boolean wasRemoved() {
         return state.equals("removed");
     }

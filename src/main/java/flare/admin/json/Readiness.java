@@ -13,12 +13,14 @@ public record Readiness(boolean ready, List<String> reasons) {
         return new Readiness(reasons.isEmpty(), reasons);
     }
 
-    /** Returns the form for non-administrators, because the details may contain paths and addresses. */
+    /** Returns a shortened copy for non-administrators, because the full reasons may contain paths and addresses. */
     public Readiness withoutDetails() {
         return new Readiness(ready, reasons.stream().map(Readiness::headline).toList());
     }
 
-    /** The details begin at the first colon or semicolon. */
+    /**
+     * Returns the part of a reason before its first colon or semicolon, or a fixed text if that part contains a path.
+     */
     private static String headline(String reason) {
         String headline = reason.split("[:;]", 2)[0];
         return headline.contains("/") || headline.contains("\\") ? "see 'flare status' for the reason" : headline;

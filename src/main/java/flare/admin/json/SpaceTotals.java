@@ -11,15 +11,15 @@ package flare.admin.json;
 public record SpaceTotals(boolean counted, Stored stored, Raw raw, Capacity room) {
 
     /**
-     * Logical sizes, which count a byte once for each time that users stored it.
+     * Logical sizes, which do not include replication.
      *
      * @param objectBytes the size of current versions
      * @param olderBytes the size of noncurrent versions
      * @param uploadBytes the size of the parts of open multipart uploads
      * @param blobBytes the size of the blobs in use; copied objects share blobs, and small objects have none
      * @param deadBytes the size of unreferenced blobs that still have copies
-     * @param heldBytes a lower bound of the bytes that belong to no object or part, but are kept because a slice
-     *     references their blob
+     * @param heldBytes a lower bound on the bytes that belong to no object or part, but cannot be reclaimed because
+     *     another range of the same blob is still in use
      */
     public record Stored(
             long objectBytes, long olderBytes, long uploadBytes, long blobBytes, long deadBytes, long heldBytes) {
@@ -49,7 +49,7 @@ public record SpaceTotals(boolean counted, Stored stored, Raw raw, Capacity room
             int unheardNodes) {}
 
     /**
-     * The usable capacity if every copy is on a different node, so a small node can limit the others.
+     * The usable capacity. Each copy of a chunk needs a different node, so one small node can limit the total.
      *
      * @param totalBytes the capacity if the disks were empty
      * @param freeBytes the remaining capacity

@@ -71,7 +71,12 @@ public record Status(
             int voters,
             @Nullable String leaderUrl) {}
 
-    /** @param lowestReadMark the log index from which freed copies must wait for reads; null without sessions */
+    /**
+     * The live sessions.
+     *
+     * @param lowestReadMark the oldest log index that a read may depend on, or null if there are no sessions. Copies
+     *     that were freed at or after this index are not deleted yet
+     */
     public record Sessions(List<Session> live, @Nullable Long lowestReadMark) {}
 
     /** @param url the process's admin API, or null if the process registered none */

@@ -24,12 +24,18 @@ public record LifecycleDays(Duration length) {
         return Instant.ofEpochMilli(now.toEpochMilli() - Math.floorMod(now.toEpochMilli(), length.toMillis()));
     }
 
-    /** Returns the first midnight after the given number of full days. A time of exactly midnight is rounded up too. */
+    /**
+     * Adds the days to {@code from} and returns the next midnight. If the sum is exactly midnight, returns the
+     * following midnight.
+     */
     public Instant after(Instant from, int days) {
         return Instant.ofEpochMilli(midnight(from).toEpochMilli() + Math.multiplyExact(days + 1L, length.toMillis()));
     }
 
-    /** The inverse of {@link #after}: exactly the times before the result are due at the given midnight. */
+    /**
+     * Returns the cutoff for a rule with this many days: a version is due at the given midnight if and only if it was
+     * written before the cutoff. This is the inverse of {@link #after}.
+     */
     public Instant dueBefore(Instant midnight, int days) {
         return Instant.ofEpochMilli(midnight.toEpochMilli() - Math.multiplyExact((long) days, length.toMillis()));
     }

@@ -16,8 +16,8 @@ import java.util.TreeMap;
  *
  * @param id unique within the bucket
  * @param enabled false if the rule is stored but not applied
- * @param expiredMarkersDisabled true if the client wrote {@code ExpiredObjectDeleteMarker = false}. That is the default
- *     and has no effect, but clients compare the rule they read with the rule they wrote
+ * @param expiredMarkersDisabled true if the client sent {@code ExpiredObjectDeleteMarker = false}. This value has no
+ *     effect, but it is stored because clients expect to read back exactly the rule that they wrote
  */
 public record LifecycleRule(
         String id,

@@ -77,7 +77,9 @@ public record LifecycleRules(List<LifecycleRule> rules, String minimumSize) {
                         .stream()));
     }
 
-    /** A date in the past still applies: a version written after it expires at the next midnight. */
+    /**
+     * Returns the expiration time. If the rule's date is before the write, the version expires at the next midnight.
+     */
     private static Optional<Instant> at(Expiration expiration, Instant written, LifecycleDays days) {
         if (expiration.date().isPresent()) {
             Instant next = days.after(written, 0);
@@ -87,7 +89,9 @@ public record LifecycleRules(List<LifecycleRule> rules, String minimumSize) {
         return expiration.days().map(number -> days.after(written, number));
     }
 
-    /** Returns when a delete marker without any older versions is removed. Tag and size filters never match it. */
+    /**
+     * Returns when a delete marker that has no older versions is removed. Rules with tag or size filters do not apply.
+     */
     public Optional<Due> ofExpiredMarker(ObjectKey key, Instant written, LifecycleDays days) {
         return earliest(enabled()
                 .filter(rule -> rule.filter().matches(key)

@@ -8,9 +8,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Computes the ranges of write times whose versions became due between two midnights. Each day count in a rule yields
- * one window, as wide as the time since the last run. A daily run therefore reads one day's versions per day count
- * instead of scanning the whole bucket.
+ * Computes the time windows in which the versions that became due since the last run were written. Each number of days
+ * in a rule yields one window, which is as long as the time since the last run. A daily run therefore reads only one
+ * day's versions per window instead of scanning the whole bucket.
  */
 public final class LifecycleWindows {
 
@@ -37,7 +37,8 @@ public final class LifecycleWindows {
                 rule.expiration().ifPresent(expiration -> windows.add(of(expiration, handled, midnight, days)));
                 rule.noncurrent().ifPresent(noncurrent -> {
                     windows.add(of(noncurrent.days().orElse(0), handled, midnight, days));
-                    // A new version can push an old one over the limit, even if the old one reached its age long ago.
+                    // A new version can make an old one exceed the number of versions to keep, so check recent writes
+                    // too.
                     noncurrent.newerKept().ifPresent(kept -> windows.add(of(0, handled, midnight, days)));
                 });
             }

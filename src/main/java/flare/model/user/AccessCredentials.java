@@ -4,7 +4,7 @@ import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.util.Objects;
 
-/** An access key and its secret key. The secret is readable for signature checks, but is never printed. */
+/** An access key and its secret key. The secret is accessible for verifying signatures, but is never printed. */
 public final class AccessCredentials {
 
     public static final int MAX_ACCESS_KEY_LENGTH = 128;
