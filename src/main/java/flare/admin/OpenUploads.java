@@ -27,7 +27,6 @@ import java.util.concurrent.CompletionStage;
 /** Lists and aborts open multipart uploads, ordered by bucket and key. */
 public final class OpenUploads {
 
-    /** The number of rows per query. */
     private static final int PAGE_SIZE = 1_000;
 
     private static final byte[] NONE = {};

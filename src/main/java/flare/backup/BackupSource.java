@@ -26,7 +26,6 @@ public final class BackupSource implements Closeable {
 
     private static final int PIECE_BYTES = 256 * 1024;
 
-    /** A file that is being read. */
     private static final class OpenFile {
         private final TarHeader header;
         private final InputStream bytes;
@@ -69,7 +68,6 @@ public final class BackupSource implements Closeable {
         return header;
     }
 
-    /** Returns true if reading has started. */
     public boolean begun() {
         return begun.get();
     }

@@ -120,7 +120,6 @@ final class AdminConnection {
         }
     }
 
-    /** Prints a response as text. */
     interface Printer<T> {
         void print(T body, PrintWriter out);
     }
@@ -144,7 +143,6 @@ final class AdminConnection {
         return read(send(path, HttpRequest.newBuilder().GET().timeout(timeout)), type);
     }
 
-    /** Sends a POST request and prints the response. */
     <T> T post(String path, Class<T> type, Printer<T> printer) {
         return show(post(path), type, printer);
     }
@@ -193,7 +191,6 @@ final class AdminConnection {
                 HttpRequest.newBuilder().method(method, BodyPublishers.noBody()).timeout(requestTimeout));
     }
 
-    /** Prints text unless {@code --json} is set. */
     void printText(Consumer<PrintWriter> text) {
         if (!json) {
             PrintWriter out = command.commandLine().getOut();
@@ -202,7 +199,6 @@ final class AdminConnection {
         }
     }
 
-    /** Prints a message to standard error only if {@code --json} is set. */
     void printToErrorIfJson(String text) {
         if (json) {
             PrintWriter err = command.commandLine().getErr();
@@ -211,7 +207,6 @@ final class AdminConnection {
         }
     }
 
-    /** Fetches a JSON document and prints it. */
     void printDocument(String path) {
         PrintWriter out = command.commandLine().getOut();
         Text.json(out, send(path, HttpRequest.newBuilder().GET().timeout(requestTimeout)));

@@ -31,17 +31,14 @@ enum BucketSetting {
         this.allowed = allowed;
     }
 
-    /** Returns the setting's name on the command line. */
     String cliName() {
         return name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 
-    /** Describes the allowed values. */
     String allowed() {
         return allowed;
     }
 
-    /** Returns true if the value is a file name. */
     boolean isFileName(String value) {
         return switch (this) {
             case POLICY, CORS -> true;

@@ -194,7 +194,6 @@ enum ClientTool {
                         server.bucket);
     }
 
-    /** Quotes a word for the shell if necessary. */
     private static String shell(String word) {
         return word.matches("[A-Za-z0-9_./:=+@%-]+") ? word : "'" + word.replace("'", "'\\''") + "'";
     }

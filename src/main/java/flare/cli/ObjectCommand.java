@@ -25,7 +25,6 @@ import picocli.CommandLine.Parameters;
         })
 final class ObjectCommand extends CommandGroup {
 
-    /** The number of chunks per request. */
     private static final int PAGE = 256;
 
     /** The number of chunks per request with {@code --verify}, which reads every copy before responding. */

@@ -114,7 +114,6 @@ final class ProgressLine implements LongConsumer, AutoCloseable {
         return this;
     }
 
-    /** Stops the timer and erases the line. */
     @Override
     public synchronized void close() {
         if (ticker != null) {

@@ -129,7 +129,6 @@ public record Settings(
         }
     }
 
-    /** The block {@code flare}. */
     record Block(
             @Inlined NodeSettings node,
             @Inlined ObjectSettings object,

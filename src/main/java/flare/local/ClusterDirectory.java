@@ -164,7 +164,6 @@ final class ClusterDirectory {
         }
     }
 
-    /** An exclusive lock for changing the cluster. */
     record Lock(FileChannel channel) implements AutoCloseable {
 
         void requireHeld() {

@@ -119,7 +119,6 @@ public final class LocalCluster {
                 : Optional.empty();
     }
 
-    /** Returns the state of each node. */
     public List<NodeReport> status() {
         List<NodeReport> reports = new ArrayList<>();
         for (LocalNode node : plan.nodes()) {
@@ -140,7 +139,6 @@ public final class LocalCluster {
         });
     }
 
-    /** Starts nodes that were killed or stopped, and returns when they are ready. */
     public void start(List<String> names, Duration limit, Watcher watcher) {
         change(names, nodes -> {
             nodes.forEach(node -> requireRunning(node, false));

@@ -77,7 +77,6 @@ final class Namespaces {
         ip("-n", namespace, "link", "set", "eth0", "up");
     }
 
-    /** Removes this cluster's devices and namespaces. */
     void remove() {
         if (!network.separatesNodes()) {
             return;

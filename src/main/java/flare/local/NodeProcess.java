@@ -43,7 +43,6 @@ final class NodeProcess {
         this.node = node;
     }
 
-    /** Returns the running process, if any. */
     Optional<ProcessHandle> running() {
         return recordedPid().flatMap(ProcessHandle::of).filter(this::isOurs);
     }

@@ -12,7 +12,6 @@ final class PortCheck {
 
     private PortCheck() {}
 
-    /** Throws {@link LocalClusterException} listing every port that is in use. */
     static void requireFree(List<LocalNode> nodes) {
         List<String> taken = new ArrayList<>();
         for (LocalNode node : nodes) {

@@ -11,7 +11,7 @@ public final class CiphertextSize {
     public static final int FRAME_BYTES = 64 * 1024;
 
     public static final int TAG_BYTES = 16;
-    /** The number of plaintext bytes in a full frame. */
+
     public static final int PLAIN_FRAME_BYTES = FRAME_BYTES - TAG_BYTES;
 
     private CiphertextSize() {}

@@ -31,7 +31,6 @@ public final class FlareException extends RuntimeException {
         this.deleteMarker = deleteMarker;
     }
 
-    /** Creates an error for a request that found a delete marker instead of an object. */
     public static FlareException ofDeleteMarker(Fault fault, String message, VersionId marker) {
         return new FlareException(fault, message, null, marker);
     }

@@ -286,7 +286,6 @@ final class ApiRole {
                 () -> keys.known().memoryOnly().size());
     }
 
-    /** Returns the certificate of the S3 endpoint. */
     Optional<ServedCertificate> certificate() {
         return https.certificate();
     }

@@ -37,7 +37,6 @@ public final class Await {
         return started(what, done.completeOnTimeout(false, limit.toMillis(), TimeUnit.MILLISECONDS), limit.plus(limit));
     }
 
-    /** Waits for a shutdown step. */
     static void stopped(CompletionStage<?> stage, Duration limit) throws Exception {
         stage.toCompletableFuture().get(limit.toMillis(), TimeUnit.MILLISECONDS);
     }

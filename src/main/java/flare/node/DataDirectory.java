@@ -14,7 +14,6 @@ final class DataDirectory {
 
     private DataDirectory() {}
 
-    /** Throws {@link StartFailedException} if the directory cannot be created or is not writable. */
     static void create(Path directory) {
         Path absolute = directory.toAbsolutePath().normalize();
         try {

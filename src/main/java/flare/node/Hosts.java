@@ -15,7 +15,6 @@ final class Hosts {
         return host.contains(":") && !host.startsWith("[") ? "[" + host + "]" : host;
     }
 
-    /** Returns true for a wildcard address. */
     static boolean isAny(String bind) {
         return ANY.contains(bind);
     }

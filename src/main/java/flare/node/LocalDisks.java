@@ -41,7 +41,6 @@ final class LocalDisks {
         return all;
     }
 
-    /** Returns one sentence for each data node that cannot read its packs now. */
     List<String> packsNotReady() {
         return disks.stream()
                 .filter(disk -> disk.node.store().isWaitingForPacks())

@@ -43,7 +43,7 @@ final class OpenedMetadata {
     private volatile String step = "is opening its metadata";
     private @Nullable RaftMetadata raft;
     private @Nullable Metadata metadata;
-    /** True if this process has just created the cluster. */
+
     private boolean createdCluster;
 
     OpenedMetadata(

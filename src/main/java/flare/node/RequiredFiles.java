@@ -88,7 +88,6 @@ final class RequiredFiles {
         }
     }
 
-    /** Adds the file of the root secret key, if there is one. */
     static void addRootSecret(RequiredFilesCheck files, Settings settings, RootAccount inUse) {
         settings.s3()
                 .rootSecretKeyFile()

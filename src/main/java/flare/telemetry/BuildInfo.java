@@ -12,7 +12,6 @@ public final class BuildInfo {
 
     private BuildInfo() {}
 
-    /** Returns the version, such as {@code 0.1.0}. */
     public static String version() {
         return VERSION;
     }

@@ -158,7 +158,6 @@ public final class MetricsHistory {
         }
     }
 
-    /** Returns the history after the given time. */
     public synchronized History since(Instant since) {
         List<Sample> selected =
                 samples.stream().filter(sample -> sample.at().isAfter(since)).toList();

@@ -13,7 +13,6 @@ final class ShortTraces extends ThrowableProxyConverter {
 
     private final boolean always;
 
-    /** @param always true to print the stack trace of every exception */
     ShortTraces(boolean always) {
         this.always = always;
     }

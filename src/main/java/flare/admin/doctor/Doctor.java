@@ -26,7 +26,6 @@ public final class Doctor {
         this.timeout = timeout;
     }
 
-    /** Returns a doctor that also runs this check. */
     public Doctor with(Check check) {
         List<Check> all = new ArrayList<>(checks);
         all.add(check);

@@ -41,7 +41,6 @@ abstract class AdminRoutes extends AllDirectives {
         }
     }
 
-    /** Responds to GET and HEAD on the path with the service's result as JSON. */
     final Route getJson(String path, Supplier<CompletionStage<?>> service) {
         return at(path, () -> getOrHead(() -> json(service.get())));
     }
@@ -50,7 +49,6 @@ abstract class AdminRoutes extends AllDirectives {
         return at(path, () -> getOrHead(() -> withQuery(query -> json(service.apply(query)))));
     }
 
-    /** Responds to POST on the path with the service's result as JSON. */
     final Route postJson(String path, Supplier<CompletionStage<?>> service) {
         return at(path, () -> post(() -> json(service.get())));
     }
@@ -64,7 +62,6 @@ abstract class AdminRoutes extends AllDirectives {
         return rawPathPrefix(literal(path), () -> pathEnd(inner));
     }
 
-    /** Matches the start of the request's path. */
     final Route under(String prefix, Supplier<Route> inner) {
         return rawPathPrefix(literal(prefix), inner);
     }

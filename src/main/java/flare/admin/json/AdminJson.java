@@ -65,7 +65,6 @@ public final class AdminJson {
         }
     }
 
-    /** Throws {@link IOException} if the JSON does not match the type. */
     public static <T> T read(byte[] json, Class<T> type) throws IOException {
         JavaType target = MAPPER.constructType(type);
         T value = MAPPER.readValue(json, target);

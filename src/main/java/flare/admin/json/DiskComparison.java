@@ -64,7 +64,6 @@ public record DiskComparison(
             @Nullable String upload,
             int part) {}
 
-    /** Returns true if every node was fully checked. */
     public boolean coversAll() {
         return notAsked.isEmpty();
     }

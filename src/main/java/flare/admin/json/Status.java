@@ -35,7 +35,6 @@ public record Status(
         warnings = warnings == null ? List.of() : List.copyOf(warnings);
     }
 
-    /** Returns the status of a process that has no metadata or cannot read it. */
     public static Status withoutMetadata(
             String version,
             @Nullable Raft raft,

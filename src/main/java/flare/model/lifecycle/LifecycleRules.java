@@ -24,7 +24,6 @@ public record LifecycleRules(List<LifecycleRule> rules, String minimumSize) {
 
     public static final int MAX_RULES = 1000;
 
-    /** The value of {@link #minimumSize} if the client sent none. */
     public static final String DEFAULT_MINIMUM_SIZE = "all_storage_classes_128K";
 
     public LifecycleRules {
@@ -42,7 +41,6 @@ public record LifecycleRules(List<LifecycleRule> rules, String minimumSize) {
         this(rules, DEFAULT_MINIMUM_SIZE);
     }
 
-    /** Returns the same rules, each {@link LifecycleRule#normalized}. */
     public LifecycleRules normalized() {
         return new LifecycleRules(rules.stream().map(LifecycleRule::normalized).toList(), minimumSize);
     }
