@@ -141,7 +141,7 @@ final class Actions {
             "s3:tagresource",
             "s3:untagresource");
 
-    /** Other services that S3 policies commonly name. Any other prefix may be a misspelled {@code s3}. */
+    /** Other services that commonly appear in S3 policies. An unlisted service may be a misspelling of {@code s3}. */
     private static final Set<String> OTHER_SERVICES = Set.of(
             "account",
             "admin",
@@ -174,17 +174,22 @@ final class Actions {
         return UNSUPPORTED.contains(WildcardPattern.lowerCase(action));
     }
 
-    /** Returns true if the lower-case pattern targets {@link PolicyEvaluator#ADMINISTER}. A catch-all does not. */
+    /**
+     * Returns true if the lower-case pattern explicitly matches {@link PolicyEvaluator#ADMINISTER}. A catch-all pattern
+     * such as {@code *} does not count.
+     */
     static boolean targetsAdminister(WildcardPattern pattern) {
         return matches(pattern, PolicyEvaluator.ADMINISTER) && !matches(pattern, SERVICE);
     }
 
-    /** Returns true if the action reads or changes a bucket policy. Changing it can grant any permission to anyone. */
+    /**
+     * Returns true if the action reads or changes a bucket policy. These actions are sensitive, because a caller who
+     * can change the policy can grant any permission.
+     */
     static boolean isPolicyAction(String action) {
         return POLICY_ACTIONS.contains(action);
     }
 
-    /** Returns true if the action creates, deletes or configures a bucket. */
     static boolean changesBucket(String action) {
         return action.equals("s3:CreateBucket")
                 || action.startsWith("s3:DeleteBucket")
@@ -196,17 +201,14 @@ final class Actions {
         return KNOWN.contains(action) || action.equals(PolicyEvaluator.ADMINISTER);
     }
 
-    /** Returns true if the pattern matches at least one known S3 action. */
     static boolean matchesAnyAction(WildcardPattern pattern) {
         return KNOWN.stream().anyMatch(action -> matches(pattern, action));
     }
 
-    /** Returns true if the pattern matches at least one object action. */
     static boolean matchesObjectAction(WildcardPattern pattern) {
         return OBJECT_ACTIONS.stream().anyMatch(action -> matches(pattern, action));
     }
 
-    /** Returns true if the pattern matches at least one bucket action. */
     static boolean matchesBucketAction(WildcardPattern pattern) {
         return KNOWN.stream().anyMatch(action -> !OBJECT_ACTIONS.contains(action) && matches(pattern, action));
     }

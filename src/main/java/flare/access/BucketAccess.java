@@ -38,14 +38,14 @@ public record BucketAccess(
     }
 
     /**
-     * Parses the bucket's access settings. Throws {@link FlareException} with INTERNAL if a document cannot be parsed,
-     * because that document might have denied the request (GHSA-j548).
+     * Parses the bucket's access settings. Throws {@link FlareException} with INTERNAL if a document cannot be parsed.
+     * Skipping the document would be unsafe, because it might deny the request (GHSA-j548).
      */
     public static BucketAccess of(BucketInfo bucket) {
         return of(bucket, EnumSet.allOf(DocumentKind.class));
     }
 
-    /** Parses only the given kinds of documents, so that an unparsable document of another kind can be replaced. */
+    /** Parses only the given kinds of documents. This lets a request replace an unparsable document of another kind. */
     public static BucketAccess of(BucketInfo bucket, Set<DocumentKind> kinds) {
         return of(bucket, kinds, json -> Policy.ofBucket(json.bytes(), bucket.name()));
     }

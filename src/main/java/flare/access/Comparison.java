@@ -34,7 +34,7 @@ enum Comparison {
 
     static final int ARN_COLONS = 5;
 
-    /** Matches any number of digits, because a number that is too long to compare would bypass every Deny. */
+    /** Matches a number of any length. Otherwise a request could bypass a Deny by sending a very long number. */
     private static final java.util.regex.Pattern NUMBER = java.util.regex.Pattern.compile("[+-]?[0-9]++(\\.[0-9]++)?");
 
     /** A condition value from the policy, validated at parse time. */

@@ -24,11 +24,11 @@ record Condition(
         ConditionKey key,
         List<Comparison.Value> values) {
 
-    /** Address blocks with a shorter prefix are considered public. */
+    /** Address blocks whose prefix is shorter than this are considered public. */
     private static final int MIN_IPV4_BITS = 8;
 
     private static final int MIN_IPV6_BITS = 32;
-    /** The only trusted address key. Any other value that looks like an address is supplied by the requester. */
+    /** The only key with a trustworthy IP address. The requester can put an arbitrary address into other keys. */
     private static final String SOURCE_IP = "aws:sourceip";
 
     private static final String PRINCIPAL_ARN = "aws:principalarn";
@@ -46,11 +46,11 @@ record Condition(
         values = List.copyOf(values);
     }
 
-    /** @param allows the effect of the statement: true for Allow */
+    /** @param allows true if the condition belongs to an Allow statement */
     boolean matches(RequestContext context, boolean allows) {
         List<String> actual = context.all(key);
-        // A Deny with StringEquals and an Allow with StringNotEquals both forbid a grantee.
-        // They also apply when the request lists that grantee together with others.
+        // A policy can forbid a grantee with Deny and StringEquals, or with Allow and StringNotEquals. Compare each
+        // grantee separately, so that a request cannot evade the policy by listing additional grantees.
         if (key.isGrantList() && comparison.isTextual() && allows == negated && listsGrantee(actual, context)) {
             return !negated;
         }
@@ -73,7 +73,7 @@ record Condition(
                 .anyMatch(grantee -> matchesAnyValue(grantee, context));
     }
 
-    /** Returns false for a negated string condition that uses a variable without a value. */
+    /** Returns false if this is a negated string condition and one of its variables has no value. */
     boolean isResolved(RequestContext context) {
         return !negated
                 || !comparison.isTextual()
@@ -95,8 +95,8 @@ record Condition(
             return;
         }
         for (Comparison.Value expected : values) {
-            // Check the resource part of the ARN separately: a wildcard in the account part
-            // could otherwise match the "user/" prefix too.
+            // Check the resource part of the ARN separately. Otherwise a wildcard in the account part could also match
+            // the "user/" prefix.
             String[] parts = expected.text().split(":", Comparison.ARN_COLONS + 1);
             boolean namesUser = parts.length <= Comparison.ARN_COLONS
                     || WildcardPattern.of(parts[Comparison.ARN_COLONS], Wildcards.YES)
@@ -108,7 +108,7 @@ record Condition(
         }
     }
 
-    /** Returns the first value that no request can have, such as a lock mode in lower case. */
+    /** Returns the first condition value that can never match, such as a lock mode in lower case. */
     Optional<String> impossibleValue() {
         List<String> possible = key.possibleValues();
         if (possible.isEmpty() || !comparison.isTextual()) {

@@ -65,7 +65,7 @@ record ConditionKey(String text) {
             "aws:viaawsservice",
             "aws:resourceaccount");
 
-    /** Keys for which S3 defines a closed set of values. */
+    /** The possible values of each key for which S3 defines a fixed set of values. */
     private static final Map<String, List<String>> VALUES = Map.of(
             "s3:object-lock-mode", List.of("GOVERNANCE", "COMPLIANCE"),
             "s3:object-lock-legal-hold", List.of("ON", "OFF"),
@@ -93,12 +93,11 @@ record ConditionKey(String text) {
         return KNOWN.contains(lower) ? Optional.of(new ConditionKey(lower)) : Optional.empty();
     }
 
-    /** Returns true if the key refers to a tag of an existing object. */
     boolean isExistingObjectTag() {
         return text.startsWith(EXISTING_TAG);
     }
 
-    /** Returns true if the key may describe a setting that an object is written with, such as its encryption, ACL, lock or tags. */
+    /** Returns true if the key may refer to a setting of a new object, such as its encryption, ACL, lock or tags. */
     boolean isWriteSetting() {
         return text.startsWith("s3:x-amz-")
                 || text.startsWith("s3:object-lock-")
@@ -110,7 +109,6 @@ record ConditionKey(String text) {
         return VALUES.getOrDefault(text, List.of());
     }
 
-    /** Returns true if the key's value is a {@link GrantList}. */
     boolean isGrantList() {
         return text.startsWith("s3:x-amz-grant-");
     }

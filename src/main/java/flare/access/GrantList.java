@@ -25,7 +25,8 @@ public final class GrantList {
     static String normalize(String list) {
         String unquoted = list.replace("\"", "");
         if (unquoted.contains("${")) {
-            // A comma may separate a variable from its default value.
+            // Do not split a list that contains a variable, because a comma may separate the variable from its default
+            // value.
             return unquoted;
         }
         return grantees(unquoted).stream()

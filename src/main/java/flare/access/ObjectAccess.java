@@ -12,7 +12,6 @@ public record ObjectAccess(String owner, Acl acl, Map<String, String> tags) {
         tags = Map.copyOf(tags);
     }
 
-    /** Throws {@link FlareException} with INTERNAL if the object's ACL cannot be parsed. */
     public static ObjectAccess of(ObjectInfo object) {
         return new ObjectAccess(
                 object.extras().owner().orElse(""),

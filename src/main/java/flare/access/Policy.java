@@ -12,7 +12,8 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * A parsed IAM policy. Anything that could restrict access and is not understood is rejected when the policy is stored.
+ * A parsed IAM policy. A new policy is rejected if it contains anything that Flare does not understand and that could
+ * restrict access.
  *
  * @see <a href="https://docs.aws.amazon.com/IAM/latest/UserGuide/reference_policies_grammar.html">Grammar</a>
  */
@@ -82,7 +83,6 @@ public final class Policy {
                         && statement.actions().match(WildcardPattern.lowerCase(action), RequestContext.EMPTY));
     }
 
-    /** Returns true if evaluating the policy may require the object's tags. */
     boolean usesObjectTags() {
         return uses(ConditionKey::isExistingObjectTag);
     }
@@ -110,7 +110,6 @@ public final class Policy {
                 && statement.conditions().stream().noneMatch(Condition::limitsRequesters);
     }
 
-    /** Returns the user names that appear as principals. */
     public Set<String> userNames() {
         Set<String> names = new TreeSet<>();
         statements.forEach(
@@ -118,7 +117,6 @@ public final class Policy {
         return names;
     }
 
-    /** Returns the canonical ids that appear as principals. */
     public Set<String> userIds() {
         Set<String> ids = new TreeSet<>();
         statements.forEach(

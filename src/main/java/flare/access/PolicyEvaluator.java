@@ -9,13 +9,14 @@ import java.util.stream.Stream;
 
 /**
  * Makes every access decision. Root is always allowed. For other callers, a matching Deny in a user or bucket policy
- * wins, then a matching Allow, then ACL grants. Everything else is denied, even for the bucket's owner.
+ * denies the request. Otherwise, a matching Allow or an ACL grant allows it. Everything else is denied, even for the
+ * bucket's owner.
  */
 public final class PolicyEvaluator {
 
     /**
-     * The permission to view and change the server itself through the console. It is not an S3 action, so an Allow must
-     * name it explicitly: a wildcard policy that predates this action must not grant it.
+     * The permission to administer the server through the console. An Allow must name this action explicitly, so that
+     * existing policies that allow {@code *} do not grant it by accident.
      */
     public static final String ADMINISTER = "flare:Administer";
 
@@ -57,12 +58,10 @@ public final class PolicyEvaluator {
         return evaluateUserPolicies(request) == Effect.ALLOW ? Decision.ALLOWED : Decision.DENIED;
     }
 
-    /** Returns true if a Deny statement in one of the caller's own policies applies. */
     public static boolean isDeniedByUserPolicy(AccessRequest request) {
         return evaluateUserPolicies(request) == Effect.DENY;
     }
 
-    /** Returns true if a Deny statement in the bucket's policy applies. */
     public static boolean isDeniedByBucketPolicy(AccessRequest request, BucketAccess bucket) {
         return evaluateBucketPolicy(request, bucket) == Effect.DENY;
     }
@@ -72,12 +71,12 @@ public final class PolicyEvaluator {
         return anyPolicy(caller, bucket, policy -> policy.uses(ConditionKey::isWriteSetting));
     }
 
-    /** Returns true if one of the user's own policies allows the action on some resource, under some condition. */
+    /** Returns true if one of the user's own policies has an Allow for the action, with any resource or condition. */
     public static boolean isEverAllowed(Caller user, String action) {
         return user.policies().stream().anyMatch(policy -> policy.hasAllowFor(action));
     }
 
-    /** Returns an example of each {@code s3:prefix} that the user's policies name for this action and resource. */
+    /** Returns a sample value for each {@code s3:prefix} pattern that the user's policies have for this request. */
     public static Stream<String> namedPrefixes(Caller user, AccessRequest request) {
         ConditionKey prefix = new ConditionKey("s3:prefix");
         return user.policies().stream().flatMap(policy -> policy.examples(request, prefix));
@@ -106,7 +105,7 @@ public final class PolicyEvaluator {
                 : Decision.DENIED;
     }
 
-    /** Evaluates an action on an object, which is empty if it does not exist. Never returns OBJECT_NEEDED. */
+    /** Evaluates an action on an object. {@code object} is empty if it does not exist. Never returns OBJECT_NEEDED. */
     public static Decision evaluate(AccessRequest request, BucketAccess bucket, Optional<ObjectAccess> object) {
         if (request.caller().isRoot()) {
             return Decision.ALLOWED;

@@ -35,7 +35,6 @@ final class PolicyJson {
 
     private PolicyJson() {}
 
-    /** Returns the document's root object. */
     static JsonNode read(byte[] json) {
         if (json.length > Policy.MAX_BYTES) {
             throw new MalformedPolicyException(

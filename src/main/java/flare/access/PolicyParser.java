@@ -12,8 +12,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Parses one policy. Unrecognized input must never widen a permission. It is dropped with a warning where it could only
- * have granted access (the Action or Resource of an Allow), and rejected everywhere else.
+ * Parses one policy. Unrecognized input must never widen a permission. In the Action or Resource of an Allow, such
+ * input could only grant access, so it can be dropped with a warning. Everywhere else it is rejected.
  */
 final class PolicyParser {
 
@@ -24,7 +24,7 @@ final class PolicyParser {
 
     private static final String VERSION_WITH_VARIABLES = "2012-10-17";
     private static final String OLD_VERSION = "2008-10-17";
-    /** MinIO and RustFS export the Id as ID. */
+    /** The top-level fields. "ID" is accepted because MinIO and RustFS export "Id" with that spelling. */
     private static final Set<String> POLICY_FIELDS = Set.of("Version", "Id", "ID", "Statement");
 
     private static final Set<String> STATEMENT_FIELDS = Set.of(
@@ -38,7 +38,10 @@ final class PolicyParser {
             "NotResource",
             "Condition");
 
-    /** New policies get stricter checks. Stored ones do not, because a load failure would lock out their users. */
+    /**
+     * The origin of a policy. Only new policies get the stricter checks, because failing to load a stored policy would
+     * lock out its users.
+     */
     enum Input {
         STORED,
         NEW
@@ -55,7 +58,6 @@ final class PolicyParser {
         this.input = input;
     }
 
-    /** Throws {@link MalformedPolicyException}. */
     Policy parse(byte[] json) {
         JsonNode root = PolicyJson.read(json);
         PolicyJson.requireKnown(root, POLICY_FIELDS, "a policy");
@@ -84,7 +86,10 @@ final class PolicyParser {
         return new Policy(parsed, List.copyOf(warnings));
     }
 
-    /** Returns empty for an Allow that covers only other services. Its resources and conditions are not parsed. */
+    /**
+     * Parses a statement. Returns empty, without parsing the resources and conditions, for an Allow that covers only
+     * actions that Flare does not have.
+     */
     private Optional<Statement> statement(JsonNode node) {
         if (!node.isObject()) {
             throw new MalformedPolicyException("Each statement must be a JSON object");
@@ -156,7 +161,11 @@ final class PolicyParser {
         return new Patterns(patterns, negated);
     }
 
-    /** PutBucketPolicy cannot return a warning, so it rejects misspelled actions and those of other services, as S3 does. */
+    /**
+     * Returns true if an unknown action in an Allow may be ignored. Bucket policies are stricter, because
+     * PutBucketPolicy cannot return a warning. As in S3, they must not contain misspelled actions or actions of other
+     * services.
+     */
     private boolean mayBeIgnored(String action) {
         return bucket.isEmpty() ? Actions.isWellFormed(action) : Actions.isUnsupported(action);
     }
@@ -244,7 +253,12 @@ final class PolicyParser {
         return new Condition(comparison, operator.negated(), operator.quantifier(), operator.ifExists(), key, expected);
     }
 
-    /** @param restricts true if a match would remove a permission, so that the mistake would leave access open */
+    /**
+     * Reports a value in a new policy that can never match, either as an error or as a warning.
+     *
+     * @param restricts true if the value is meant to restrict access. The mistake would then leave access open, so it
+     *     is an error.
+     */
     private void reportNeverMatching(String message, boolean restricts) {
         if (input == Input.STORED) {
             return;
@@ -264,8 +278,9 @@ final class PolicyParser {
     }
 
     /**
-     * Reports an action that applies to none of the resources. S3 rejects this in a bucket policy. IAM accepts it in a
-     * user policy, and many published policies contain a harmless Allow of this kind.
+     * Reports an action that applies to none of the statement's resources. In a bucket policy or a Deny, this is an
+     * error. In an Allow of a user policy it is only a warning, because IAM accepts such statements and many published
+     * policies contain them.
      */
     private void reportInapplicableAction(WildcardPattern action, boolean allows) {
         String name = bucket.map(BucketName::value).orElse("BUCKET");
@@ -277,7 +292,10 @@ final class PolicyParser {
         warnings.add(message);
     }
 
-    /** Returns the name of the field that is present. An empty list counts as absent, because RustFS exports both. */
+    /**
+     * Returns the name of whichever of the two fields is present. An empty list counts as absent, because RustFS
+     * exports both fields and leaves one empty.
+     */
     private static String presentField(JsonNode statement, String one, String other) {
         if (isPresent(statement, one) == isPresent(statement, other)) {
             throw new MalformedPolicyException(

@@ -7,7 +7,6 @@ import java.util.stream.Collectors;
 /** The Principal or NotPrincipal element of a bucket policy statement. It is never evaluated for root. */
 record Principals(boolean wildcard, Set<Named> named, boolean negated) {
 
-    /** A specific principal. */
     sealed interface Named {
         /** A user identified by canonical id. Each user is a separate account. */
         record Account(String id) implements Named {}
@@ -28,7 +27,7 @@ record Principals(boolean wildcard, Set<Named> named, boolean negated) {
         return wildcard || isNamed(caller);
     }
 
-    /** Returns true if the caller is listed explicitly, not matched by a wildcard or by NotPrincipal. */
+    /** Returns true if a Principal element lists the caller. A match by wildcard or NotPrincipal does not count. */
     boolean namesExplicitly(Caller caller) {
         return !negated && isNamed(caller);
     }

@@ -37,7 +37,6 @@ public record PublicAccessBlock(
         return String.join(" ", names);
     }
 
-    /** Returns true if the setting with this S3 name is enabled. */
     public boolean isEnabled(String name) {
         return switch (name) {
             case ACLS -> blockPublicAcls;

@@ -19,7 +19,6 @@ public final class RequestContext {
         this.values = values;
     }
 
-    /** Returns the key's values, or an empty list if the key is absent. */
     List<String> all(ConditionKey key) {
         return values.getOrDefault(key.text(), List.of());
     }

@@ -56,7 +56,10 @@ record Statement(
         return !applies ? Effect.NO_MATCH : allows ? Effect.ALLOW : Effect.DENY;
     }
 
-    /** Returns an example of each value that the conditions compare the key with, if the action and the resource match. */
+    /**
+     * Returns a sample value for each pattern in the conditions on this key. Returns nothing if the statement does not
+     * match the request's action and resource.
+     */
     Stream<String> examples(AccessRequest request, ConditionKey key) {
         if (!matchesAction(request) || !resources.match(request.resource(), request.context())) {
             return Stream.empty();
@@ -75,14 +78,20 @@ record Statement(
                 && (!allows || !request.action().equals(PolicyEvaluator.ADMINISTER) || namesAdminister);
     }
 
-    /** Policy actions must be granted to a named principal, or anyone could take over a fully public bucket. */
+    /**
+     * Returns false if the action reads or changes the bucket policy and the statement does not list the caller
+     * explicitly. Otherwise anyone could take over a bucket that allows all actions to everyone.
+     */
     private boolean mayGrantToCaller(AccessRequest request) {
         return !Actions.isPolicyAction(request.action())
                 || principals.isEmpty()
                 || principals.get().namesExplicitly(request.caller());
     }
 
-    /** An Allow for "everything except ${key}" must not apply if the key is absent, or it would allow everything. */
+    /**
+     * Returns false if a NotResource or a negated condition uses a variable that has no value. An Allow must not apply
+     * in that case, because "everything except ${key}" would allow everything.
+     */
     private boolean isResolved(RequestContext context) {
         return (!resources.negated() || resources.areResolved(context))
                 && conditions.stream().allMatch(condition -> condition.isResolved(context));

@@ -12,7 +12,7 @@ import java.util.stream.IntStream;
  * A string in a policy. It may contain the wildcards {@code *} (any characters) and {@code ?} (one character), and
  * variables such as {@code ${key}}. The value of a variable is always matched literally.
  *
- * <p>Matching backtracks only to the most recent {@code *}, so its time is bounded by the product of the two lengths.
+ * <p>Matching backtracks only to the most recent {@code *}, so it takes at most O(pattern length × text length) time.
  */
 final class WildcardPattern {
 
@@ -42,12 +42,10 @@ final class WildcardPattern {
         this.fixed = parts.size() == 1 && parts.get(0) instanceof Part.Fixed only ? only.tokens() : new int[0];
     }
 
-    /** Creates a pattern without variables. */
     static WildcardPattern of(String text, Wildcards wildcards) {
         return new WildcardPattern(text, List.of(new Part.Fixed(tokens(text, wildcards))));
     }
 
-    /** Throws {@link MalformedPolicyException} for an invalid variable. */
     static WildcardPattern withVariables(String text, Wildcards wildcards) {
         List<Part> parts = new ArrayList<>();
         int at = 0;
@@ -105,7 +103,7 @@ final class WildcardPattern {
                         .toList());
     }
 
-    /** Returns false if the text does not match or a variable has no value. */
+    /** Returns true if the text matches. A pattern never matches if one of its variables has no value. */
     boolean matches(String text, RequestContext context) {
         if (parts.size() == 1) {
             return matches(fixed, text.codePoints().toArray());
@@ -131,7 +129,6 @@ final class WildcardPattern {
                 .map(text -> new String(text, 0, text.length));
     }
 
-    /** Returns true if every variable has a value. */
     boolean isResolved(RequestContext context) {
         return parts.size() == 1 || resolved(context).isPresent();
     }
@@ -208,7 +205,7 @@ final class WildcardPattern {
         return p == pattern.length;
     }
 
-    /** Returns true if some matching text starts with the prefix. A variable may have any value. */
+    /** Returns true if the pattern can match a text that starts with the prefix, for some values of the variables. */
     boolean canStartWith(String prefix) {
         for (boolean reached : positionsAfter(prefix)) {
             if (reached) {
@@ -224,7 +221,10 @@ final class WildcardPattern {
         return positions[positions.length - 1];
     }
 
-    /** Returns the token positions that are reachable after the text. The last one is the end of the pattern. */
+    /**
+     * Returns, for each position in the pattern, whether matching can reach it by consuming the text. The last entry
+     * stands for the end of the pattern.
+     */
     private boolean[] positionsAfter(String text) {
         boolean[] at = new boolean[1];
         at[0] = true;

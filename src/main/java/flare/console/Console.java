@@ -91,7 +91,6 @@ public final class Console {
         this.shares = new ShareRoute(settings, server.boundPort(), InstantSource.system());
     }
 
-    /** Returns true if the request is for the console instead of the admin API. */
     public static boolean handles(HttpRequest request) {
         String target = request.getHeader(GuardHeaders.RAW_TARGET)
                 .map(header -> header.value())
@@ -117,7 +116,7 @@ public final class Console {
         }
     }
 
-    /** Rejects new S3 requests, and completes when those in flight have finished or the timeout expires. */
+    /** Rejects new S3 requests. Completes when the requests in flight have finished or the timeout expires. */
     public CompletionStage<Done> stop(Duration limit) {
         return transfers.stop(limit);
     }
@@ -236,7 +235,7 @@ public final class Console {
             discardBody(request.http());
             throw new ConsoleException(
                     400,
-                    "The console does not accept response-* parameters, because it sets these " + "headers itself");
+                    "The console does not accept response-* parameters, because it sets the response headers itself");
         }
         String target = request.headers().first(GuardHeaders.RAW_TARGET).orElseThrow();
         String path = target.substring((ConsoleRequest.PREFIX + S3).length() - 1);

@@ -35,7 +35,7 @@ final class ConsoleAuth {
         return logins.isEmpty();
     }
 
-    /** Returns the login. Fails with 401 if there is none, or 409 for a write from a page opened by another user. */
+    /** Returns the login. Fails with 401 if there is none, or 409 for a write from a page loaded for another user. */
     CompletionStage<Login> authenticate(ConsoleRequest request) {
         return findLogin(request).thenApply(found -> {
             Login login = found.orElseThrow(() -> new ConsoleException(
@@ -45,7 +45,7 @@ final class ConsoleAuth {
         });
     }
 
-    /** Fails with 409 if the page would log out a different user. */
+    /** Fails with 409 if the logout comes from a page that was loaded for a different user. */
     CompletionStage<Void> requireOwnLogout(ConsoleRequest request) {
         return findLogin(request)
                 .thenAccept(found -> found.ifPresent(login -> request.requireOpenedFor(login.accessKey())));
@@ -61,7 +61,6 @@ final class ConsoleAuth {
                 : logins.get().verifyToken(token.get());
     }
 
-    /** Adds a renewed login cookie to the response if a renewal is due. */
     HttpResponse renewCookie(HttpResponse response, ConsoleRequest request, Login login) {
         return logins.flatMap(known -> known.renew(login).map(known::token))
                 .map(token ->

@@ -1,6 +1,5 @@
 package flare.console;
 
-/** Rejects a console request with an HTTP status and a message. */
 final class ConsoleException extends RuntimeException {
 
     private static final long serialVersionUID = 1L;

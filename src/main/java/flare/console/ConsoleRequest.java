@@ -14,8 +14,9 @@ import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.RemoteAddress;
 
 /**
- * A request under {@code /console/}, with checks against cross-site request forgery. The cookie alone proves nothing,
- * because browsers send it from every page on the same host, on any port. That includes pages stored as objects.
+ * A request under {@code /console/}, with checks against cross-site request forgery. The login cookie does not prove
+ * that a request comes from the console. Browsers also send it from any other page on the same host, on any port,
+ * including HTML pages that are stored as objects.
  *
  * @param path the raw path after {@code /console/}
  * @param origin the client's address and transport security
@@ -25,8 +26,8 @@ record ConsoleRequest(HttpRequest http, Headers headers, RawTarget target, Strin
     static final String PREFIX = "/console/";
 
     /**
-     * The header with the access key that the page was opened for. Forms cannot send it, and other origins would need a
-     * CORS preflight.
+     * The header in which the page sends the access key that was logged in when the page was loaded. It also prevents
+     * request forgery, because forms cannot send it and scripts of other origins would need a CORS preflight.
      */
     static final String OPENED_FOR = "x-flare-console";
 
@@ -50,7 +51,6 @@ record ConsoleRequest(HttpRequest http, Headers headers, RawTarget target, Strin
         return http.method().value();
     }
 
-    /** Returns a query parameter, or an empty string if it is absent. */
     String parameter(String name) {
         return target.parameter(name).orElse("");
     }
@@ -59,7 +59,7 @@ record ConsoleRequest(HttpRequest http, Headers headers, RawTarget target, Strin
         return READ_METHODS.contains(method());
     }
 
-    /** Rejects unencrypted remote requests and cross-origin requests. An open server accepts only local ones. */
+    /** Rejects cross-origin and unencrypted remote requests. If {@code open}, rejects all remote requests. */
     void requireSameOrigin(boolean open) {
         if (method().equals("OPTIONS")) {
             throw new ConsoleException(405, "The console does not support cross-origin requests");
@@ -92,7 +92,7 @@ record ConsoleRequest(HttpRequest http, Headers headers, RawTarget target, Strin
         }
     }
 
-    /** Rejects changes from a page that was opened for another user, which happens after a login in another tab. */
+    /** Rejects changes from a page that was loaded for another user, for example before a login in another tab. */
     void requireOpenedFor(String accessKey) {
         if (!isReadOnly() && !headers.first(OPENED_FOR).orElse("").equals(accessKey)) {
             throw new ConsoleException(

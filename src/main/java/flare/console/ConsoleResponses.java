@@ -65,8 +65,9 @@ final class ConsoleResponses {
     }
 
     /**
-     * Makes an S3 response safe for the console's origin. Stored content must never run as part of the console, so it
-     * is sent as an attachment with a harmless content type. A HEAD response has no body and keeps the stored type.
+     * Makes an S3 response safe to serve from the console's origin. Stored content must never run as part of the
+     * console, so it is sent as an attachment with a harmless content type. A HEAD response has no body and keeps the
+     * stored type.
      *
      * @param rawPath the request's path, whose last segment becomes the file name
      */

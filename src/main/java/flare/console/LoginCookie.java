@@ -28,7 +28,6 @@ final class LoginCookie {
                 .findFirst();
     }
 
-    /** @param secure true if the browser must send the cookie only over HTTPS */
     HttpHeader set(String token, boolean secure) {
         return RawHeader.create("Set-Cookie", name() + "=" + token + attributes(secure));
     }

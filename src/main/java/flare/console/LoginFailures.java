@@ -9,10 +9,11 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Counts failed logins for each access key and address. After a few failures the client must wait, twice as long each time.
+ * Counts failed logins for each pair of access key and client address. After a few failures the client is locked out,
+ * and each further failure doubles the lockout.
  *
- * <p>The table is bounded and evicts its oldest counter. An address inherits its evicted counters for every key that is not in the table,
- * so attempts with other keys cannot end a lockout.
+ * <p>When the table is full, its oldest counter is evicted and becomes the default for that address. An attacker
+ * therefore cannot end a lockout by filling the table with other access keys.
  */
 final class LoginFailures {
 

@@ -17,7 +17,6 @@ import org.jspecify.annotations.Nullable;
 /** {@code POST /console/login} logs in with an access key and secret key, and {@code DELETE} logs out. */
 final class LoginRoute {
 
-    /** The request body. {@code toString} omits the secret key. */
     record LoginRequest(
             @Nullable String accessKey, @Nullable String secretKey) {
         @Override
@@ -57,7 +56,7 @@ final class LoginRoute {
         if (accessKey == null || secretKey == null) {
             throw new ConsoleException(400, "The request body must be {\"accessKey\": …, \"secretKey\": …}");
         }
-        // Checked first, because the table of failures keeps the key in memory.
+        // Validate the access key first, so that the table of failed logins never stores an arbitrarily long string.
         if (!Logins.isAccessKey(accessKey)) {
             throw wrongCredentials();
         }
@@ -95,7 +94,7 @@ final class LoginRoute {
                 : cause;
     }
 
-    /** Discards the parser's error message, because it might quote the secret key. */
+    /** Parses the body. The parser's error message is discarded, because it might quote the secret key. */
     private static LoginRequest parse(byte[] body) {
         try {
             return AdminJson.read(body, LoginRequest.class);

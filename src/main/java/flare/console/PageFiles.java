@@ -18,8 +18,8 @@ import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.javadsl.model.headers.RawHeader;
 
 /**
- * Serves the console's static files, which are public and reveal nothing about this server. They come from the build
- * or, for development, from a directory that is read on every request. Libraries always come from the build.
+ * Serves the console's static files, which are public and reveal nothing about this server. They are normally bundled
+ * resources. For development, all files except libraries can be read from a directory on every request.
  */
 final class PageFiles {
 
@@ -27,7 +27,7 @@ final class PageFiles {
     private static final String LIBRARIES = "lib/";
     private static final String INDEX = "index.html";
 
-    /** Far above the number of bundled files. It limits the spellings cached on a case-insensitive file system. */
+    /** Limits the cache, because on a case-insensitive file system clients can request a file under many names. */
     private static final int MAX_CACHED = 512;
 
     /**

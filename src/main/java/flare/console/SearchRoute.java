@@ -13,9 +13,9 @@ import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.jspecify.annotations.Nullable;
 
 /**
- * {@code GET /console/search?bucket=…&prefix=…&contains=…&after=…} finds objects whose key contains a text after the
- * prefix, ignoring case. This requires a full scan, so each request scans for a limited time and returns the key to
- * resume from.
+ * {@code GET /console/search?bucket=…&prefix=…&contains=…&after=…} searches for objects. An object matches if the part
+ * of its key after the prefix contains the search text, ignoring case. This requires a full scan, so each request scans
+ * for a limited time and returns the key to resume from.
  */
 final class SearchRoute {
 

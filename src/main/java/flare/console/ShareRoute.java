@@ -17,13 +17,11 @@ import java.util.Optional;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.jspecify.annotations.Nullable;
 
-/** {@code POST /console/share} creates a link to an object that works without a login. */
+/** {@code POST /console/share} creates a link that lets anyone download an object without logging in. */
 final class ShareRoute {
 
-    /** The maximum lifetime of a presigned URL. */
     private static final long MAX_SECONDS = Duration.ofDays(7).toSeconds();
 
-    /** The request body. */
     record ShareRequest(
             @Nullable String bucket,
             @Nullable String key,
@@ -34,7 +32,6 @@ final class ShareRoute {
     private final int objectPort;
     private final InstantSource clock;
 
-    /** @param objectPort the port that the S3 endpoint is bound to */
     ShareRoute(Settings settings, int objectPort, InstantSource clock) {
         this.settings = settings;
         this.objectPort = objectPort;

@@ -16,8 +16,8 @@ import org.apache.pekko.stream.javadsl.Keep;
 import org.apache.pekko.util.ByteString;
 
 /**
- * Tracks the console's S3 requests in flight. The admin port stays open until the process exits, so shutdown must wait
- * for them here before it closes the services they use.
+ * Tracks the console's S3 requests in flight. The admin port stays open until the process exits, so shutdown uses this
+ * class to wait for these requests before it closes the services that they use.
  */
 final class Transfers {
 
@@ -35,7 +35,7 @@ final class Transfers {
         return request.get().thenApply(this::trackBody).whenComplete((response, failure) -> end());
     }
 
-    /** Tracks the body only once it starts streaming, because it is never sent if the client has disconnected. */
+    /** Counts the body as in flight once it starts streaming. It never starts if the client has disconnected. */
     private HttpResponse trackBody(HttpResponse response) {
         Flow<ByteString, ByteString, NotUsed> watch = Flow.of(ByteString.class).watchTermination((used, sent) -> {
             inFlight.incrementAndGet();

@@ -49,7 +49,7 @@ final class ZipRoute {
                 .map(parameter -> prefix + parameter.value())
                 .distinct()
                 .toList();
-        // The first listing also checks the bucket and the permission, while an error status can still be sent.
+        // List the first page before responding, so that a missing bucket or permission still gets an error status.
         return s3.list(bucket, prefix, "").thenApply(first -> {
             if (first.items().isEmpty()) {
                 throw new ConsoleException(404, "This folder contains no objects");
@@ -66,7 +66,10 @@ final class ZipRoute {
         });
     }
 
-    /** Lists a selected folder, or finds a selected object. An object that is gone is kept, so that the archive reports it as missing. */
+    /**
+     * Lists a selected folder, or looks up a selected object. If the object no longer exists, returns a placeholder, so
+     * that the archive reports the object as missing.
+     */
     private Source<Item, NotUsed> select(String key) {
         return Source.completionStage(s3.list(bucket, key, ""))
                 .flatMapConcat(page -> key.endsWith("/")
@@ -109,7 +112,7 @@ final class ZipRoute {
         return page.items().get(page.items().size() - 1).key();
     }
 
-    /** An object that was deleted in the meantime or may not be read is reported as missing, and the archive continues. */
+    /** Streams one object. If the object cannot be opened, it is reported as missing and the archive continues. */
     private Source<Piece, NotUsed> pieces(Item item) {
         Source<Piece, NotUsed> begin = Source.single(new Piece.Begin(item.key(), item.modified()));
         CompletionStage<Source<Piece, NotUsed>> opened = s3.get(bucket, item.key())

@@ -16,10 +16,8 @@ import org.apache.pekko.util.ByteString;
 /** Streams a ZIP archive. It does not compress, which saves CPU time; most large objects are already compressed. */
 final class ZipWriter implements AutoCloseable {
 
-    /** An input event for the writer. */
     sealed interface Piece {
 
-        /** The start of an object. */
         record Begin(String key, String modified) implements Piece {}
 
         record Bytes(ByteString bytes) implements Piece {}

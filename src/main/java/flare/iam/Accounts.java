@@ -16,7 +16,7 @@ public interface Accounts {
 
         /**
          * Returns the principal, or throws {@link FlareException} with UNKNOWN_ACCESS_KEY if the key is disabled. Call
-         * this only after verifying the secret, because the error reveals the reason.
+         * this only after verifying the secret, because the error message reveals why the key is disabled.
          */
         public Principal requireEnabled() {
             if (disabledReason.isPresent()) {
@@ -26,6 +26,9 @@ public interface Accounts {
         }
     }
 
-    /** Fails with UNAVAILABLE if the result could be stale, because a deleted key must never be accepted (I11). */
+    /**
+     * Looks up an access key. Fails with UNAVAILABLE instead of returning a result that could be stale, because a
+     * deleted key must never be accepted (I11).
+     */
     CompletionStage<Optional<Account>> find(AccessKeyId accessKey);
 }

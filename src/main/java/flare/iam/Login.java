@@ -32,7 +32,7 @@ public final class Login {
         this.expiresAt = expiresAt;
     }
 
-    /** Returns the access key, or an empty string on an open server. */
+    /** Returns the access key, or an empty string on a server without credentials. */
     public String accessKey() {
         return credentials == null ? "" : credentials.accessKey().text();
     }
@@ -42,7 +42,7 @@ public final class Login {
         return principal instanceof Principal.User user ? Optional.of(user.info()) : Optional.empty();
     }
 
-    /** Returns a signer with this login's credentials, or empty on an open server. */
+    /** Returns a signer with this login's credentials, or empty on a server without credentials. */
     public Optional<Signer> signer(String region) {
         return credentials().map(known -> new Signer(known.accessKey(), known.secret(), region));
     }
@@ -51,7 +51,6 @@ public final class Login {
         return principal;
     }
 
-    /** Returns the credentials, or empty on an open server. */
     Optional<Credentials> credentials() {
         return Optional.ofNullable(credentials);
     }

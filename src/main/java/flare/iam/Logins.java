@@ -34,7 +34,7 @@ public final class Logins {
     private static final Pattern TOKEN =
             Pattern.compile("v1\\.([A-Za-z0-9_-]{1,200})\\.([0-9]{1,12})\\.([0-9]{1,12})\\.([A-Za-z0-9_-]{43})");
 
-    /** Used for unknown access keys, so that the response time does not reveal whether a key exists. */
+    /** A dummy secret for unknown access keys, so that the response time does not reveal whether a key exists. */
     private static final SecretKey DECOY = SecretKey.of("nobody has this secret key");
 
     private final Accounts accounts;
@@ -49,7 +49,7 @@ public final class Logins {
         this.clock = clock;
     }
 
-    /** Returns true if the text has the form of an access key, which also bounds its length. */
+    /** Returns true if the text is a well-formed access key. Such a text also has a limited length. */
     public static boolean isAccessKey(String text) {
         return AccessKeyId.isValid(text);
     }

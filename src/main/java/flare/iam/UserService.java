@@ -15,8 +15,8 @@ import java.util.concurrent.CompletionStage;
 
 /**
  * Manages users and their access keys and policies. Reads are linearizable, so a key stops working as soon as its
- * removal has been acknowledged. Stages fail with {@link flare.model.FlareException}, with NO_SUCH_USER if the user to
- * change does not exist.
+ * removal has been acknowledged. Errors are reported as stages that fail with {@link flare.model.FlareException}. Any
+ * change to a user that does not exist fails with NO_SUCH_USER.
  */
 public interface UserService {
 
@@ -30,13 +30,12 @@ public interface UserService {
     /** Returns the display names of these users. Users that do not exist are omitted. */
     CompletionStage<Map<CanonicalId, String>> names(Set<CanonicalId> ids);
 
-    /** Returns the subset of these names that belong to existing users. */
     CompletionStage<Set<UserName>> existing(Set<UserName> names);
 
     /** Lists users by name, starting after {@code after}, which may be empty. The limit must be at least 1. */
     CompletionStage<UserPage> list(String after, int limit);
 
-    /** Fails with USER_ALREADY_EXISTS if the id or name is taken, ACCESS_KEY_ALREADY_EXISTS or LIMIT_EXCEEDED. */
+    /** Fails with USER_ALREADY_EXISTS (same id or name), ACCESS_KEY_ALREADY_EXISTS or LIMIT_EXCEEDED. */
     CompletionStage<Void> create(UserProfile profile, Optional<AccessCredentials> key);
 
     /** Removes a user with all keys and policies. The user's buckets and objects remain and keep their owner id. */
@@ -57,7 +56,6 @@ public interface UserService {
     /** Creates, replaces or removes a policy. Fails with LIMIT_EXCEEDED, or with NO_SUCH_USER_POLICY on removal. */
     CompletionStage<Void> setPolicy(CanonicalId user, PolicyName name, Optional<byte[]> document);
 
-    /** An access key and the user who owns it. */
     record KeyHolder(UserInfo user, UserKey key) {}
 
     /** One page of users. {@code next} is the {@code after} value for the next page, or empty on the last page. */

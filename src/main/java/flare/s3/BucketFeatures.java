@@ -6,10 +6,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/** The bucket settings that this server supports, so that the console offers only those. */
+/** Lists the bucket settings that this server supports. The console offers only these settings. */
 public final class BucketFeatures {
 
-    /** The console's feature names, where they differ from the S3 subresource. */
+    /** Maps an S3 subresource to the console's name for that feature, if the two names differ. */
     private static final Map<String, String> FEATURE_NAMES = Map.of(
             "versioning", "versions",
             "tagging", "tags",

@@ -11,8 +11,9 @@ import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.headers.RawHeader;
 
 /**
- * Names the console's login cookies, and removes them from S3 requests. Browsers send a cookie to every port of a host (RFC 6265 section
- * 8.5), so it also arrives with requests from pages that users stored as objects.
+ * Names the console's login cookies, and removes them from S3 requests. Browsers send a cookie to every port of a host
+ * (RFC 6265 section 8.5), so the login cookie also reaches the S3 endpoint, even from HTML pages that users have stored
+ * as objects.
  */
 public final class ConsoleCookies {
 
@@ -20,12 +21,12 @@ public final class ConsoleCookies {
     private static final String PREFIX = "flare-";
     private static final int ID_DIGITS = 8;
 
-    /** Matches the cookie of any cluster: several may run on one host. */
+    /** Matches the login cookie of any cluster, because several clusters may run on one host. */
     private static final Pattern LOGIN = Pattern.compile("\\s*" + PREFIX + "[0-9a-f]{" + ID_DIGITS + "}=");
 
     private ConsoleCookies() {}
 
-    /** The name contains the cluster id, so that two servers on one host do not log out each other's users. */
+    /** Returns the cookie name. It contains the cluster id, so that two clusters on one host use different cookies. */
     public static String name(UUID cluster) {
         return PREFIX + cluster.toString().substring(0, ID_DIGITS);
     }

@@ -36,7 +36,7 @@ final class Exchange {
 
     private static final String ID_HEADER = "x-amz-request-id";
     private static final String HOST_HEADER = "x-amz-id-2";
-    /** Lets a client that signed for the wrong region learn the right one, even if the response has no body. */
+    /** Tells a client that signed for the wrong region which region to use, even if the response has no body. */
     private static final String REGION_HEADER = "x-amz-bucket-region";
 
     /** The status that nginx logs when a client disconnects before the response. */
@@ -87,13 +87,12 @@ final class Exchange {
         return body;
     }
 
-    /** Records the operation. Every response about a bucket or an object then has the region header. */
+    /** Records the operation. If it addresses a bucket or an object, the response gets the region header. */
     void setOperation(Operation routed, String in) {
         operation = routed;
         regionHeader = routed instanceof Operation.OfService ? List.of() : List.of(RawHeader.create(REGION_HEADER, in));
     }
 
-    /** Returns the information about the request that is known so far. */
     RequestInfo requestInfo() {
         return new RequestInfo(
                 id, telemetry.ids().host(), request.method().value(), target, headers, Optional.ofNullable(operation));
@@ -113,7 +112,6 @@ final class Exchange {
         return extraHeaders.thenApply(response::addHeaders);
     }
 
-    /** Returns the request id and host id headers, which every response has. */
     static List<HttpHeader> idHeaders(RequestInfo info) {
         return List.of(RawHeader.create(ID_HEADER, info.id()), RawHeader.create(HOST_HEADER, info.host()));
     }

@@ -3,7 +3,6 @@ package flare.s3;
 import flare.config.Settings;
 import flare.model.BucketInfo.DocumentKind;
 import flare.model.BucketRef;
-import flare.model.FlareException;
 import flare.model.ObjectKey;
 import flare.model.lifecycle.LifecycleDays;
 import flare.object.ObjectService;
@@ -42,7 +41,7 @@ import java.util.concurrent.CompletionStage;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.stream.Materializer;
 
-/** Dispatches each operation to its handler. The switches have no default, so a missing route does not compile. */
+/** Dispatches operations to handlers. The switches have no default, so an unhandled route is a compile error. */
 final class Handlers {
 
     private final ObjectHandlers objects;
@@ -101,7 +100,7 @@ final class Handlers {
         this.locks = new ObjectLockHandler(services.buckets(), buckets, objects, bodies);
     }
 
-    /** Returns true if other uploads need the memory that slow uploads hold. */
+    /** Returns true if memory for uploads is scarce, in which case slow uploads time out sooner. */
     boolean isUnderPressure() {
         return service.isUnderPressure();
     }
@@ -118,7 +117,6 @@ final class Handlers {
         return cors;
     }
 
-    /** Throws or fails with {@link FlareException}. */
     CompletionStage<HttpResponse> handle(Operation operation, AuthorizedRequest request) {
         if (operation instanceof Operation.OfObject of) {
             return handleObject(of.route(), request.permissions().bucket(of.bucket()), of.key(), request);

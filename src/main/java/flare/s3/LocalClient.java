@@ -38,7 +38,10 @@ import org.apache.pekko.util.ByteString;
  */
 public final class LocalClient {
 
-    /** The client's headers that policy conditions depend on. Preconditions and ranges must not be passed on. */
+    /**
+     * The client's headers that are forwarded, because policy conditions depend on them. Other headers, such as
+     * preconditions and ranges, must not be forwarded.
+     */
     private static final Set<String> FORWARDED_HEADERS =
             Set.of("user-agent", "x-forwarded-for", "x-forwarded-proto", "forwarded");
 
@@ -54,7 +57,7 @@ public final class LocalClient {
     private final Login login;
     private final HttpRequest template;
 
-    /** @param request the request being served, whose source address and transport security apply to every call */
+    /** @param request the request being served. Every call inherits its source address and TLS state. */
     public LocalClient(ActorSystem<?> system, S3Endpoint endpoint, Login login, HttpRequest request) {
         this.system = system;
         this.endpoint = endpoint;

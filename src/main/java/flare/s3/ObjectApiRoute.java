@@ -63,7 +63,7 @@ final class ObjectApiRoute extends AllDirectives {
                 null);
     }
 
-    /** Directives call their supplier for every request, so the inner routes are built in advance. */
+    /** Builds the inner routes in advance, because a directive would otherwise rebuild them for every request. */
     private Route route() {
         Route upload = operation(ObjectRoute.PUT_OBJECT);
         Route download = operation(ObjectRoute.GET_OBJECT);
@@ -97,7 +97,7 @@ final class ObjectApiRoute extends AllDirectives {
     }
 
     CompletionStage<HttpResponse> apply(HttpRequest request, Headers headers) {
-        // Scala's own conversion returns a stage that runs its callbacks on another thread.
+        // Convert the future by hand, because Scala's converter would run the callbacks on another thread.
         CompletableFuture<HttpResponse> response = new CompletableFuture<>();
         handler.apply((org.apache.pekko.http.scaladsl.model.HttpRequest) request.addAttribute(HEADERS, headers))
                 .onComplete(result -> result.fold(response::completeExceptionally, response::complete), SAME_THREAD);

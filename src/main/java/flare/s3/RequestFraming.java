@@ -19,7 +19,7 @@ final class RequestFraming {
 
     private RequestFraming() {}
 
-    /** Operations that store their body. Without a length, they would store an empty object by accident. */
+    /** Operations that store their body. If the request had no length, they would silently store an empty object. */
     private static final Set<S3Route> UPLOAD_ROUTES =
             Set.of(ObjectRoute.PUT_OBJECT, ObjectRoute.UPLOAD_PART, BucketRoute.POST_OBJECT);
 
@@ -41,7 +41,7 @@ final class RequestFraming {
         }
     }
 
-    /** Throws MISSING_CONTENT_LENGTH for an upload without a length. Other requests may omit it (RFC 9112 6.3). */
+    /** Throws MISSING_CONTENT_LENGTH for an upload without a length. Other requests need none (RFC 9112 6.3). */
     static void requireLength(Operation operation, Headers headers) {
         if (UPLOAD_ROUTES.contains(operation.route()) && headers.has(GuardHeaders.NO_LENGTH)) {
             throw new FlareException(
@@ -51,8 +51,8 @@ final class RequestFraming {
     }
 
     /**
-     * Throws NOT_IMPLEMENTED if Content-Range marks the body as partial, because storing it would replace the whole
-     * object. A range that covers the whole body, as {@code curl -C - -T} sends, is accepted.
+     * Throws NOT_IMPLEMENTED if Content-Range marks the body as partial, because the partial body would replace the
+     * whole object. A range that covers the whole object is accepted, because {@code curl -C - -T} sends one.
      */
     static void requireWholeBody(Operation operation, Headers headers, Optional<Long> length) {
         Optional<String> range = headers.first("content-range");

@@ -260,7 +260,7 @@ public final class S3Endpoint implements Function<HttpRequest, CompletionStage<H
         });
     }
 
-    /** Authorizes the request and runs its handler. A form is signed in its body, so its handler authorizes it. */
+    /** Authorizes the request and runs its handler. A POST form is authorized later, once its fields are parsed. */
     private CompletionStage<HttpResponse> authorizeAndHandle(
             Exchange exchange, Operation operation, AuthenticatedRequest request) {
         if (operation.route() == BucketRoute.POST_OBJECT) {
@@ -285,7 +285,8 @@ public final class S3Endpoint implements Function<HttpRequest, CompletionStage<H
         if (revealsExistence && !rights.mayList()) {
             return Authorization.denied(principal, operation.name());
         }
-        // The response headers describe the target of a copy, so they must not report a source's delete marker.
+        // In a copy, the response headers describe the target. They must not report a delete marker that was found at
+        // the source.
         return operation.route().rule().copies() && error.deleteMarker().isPresent()
                 ? new FlareException(error.fault(), String.valueOf(error.getMessage()), error)
                 : error;

@@ -22,7 +22,7 @@ public final class S3EndpointSettings {
                 settings.withParserSettings(settings.getParserSettings().withUriParsingMode(Uri.RELAXED)), telemetry);
     }
 
-    /** Returns settings that leave headers unchanged. Other ports that forward S3 requests need them too. */
+    /** Returns settings that leave headers unchanged. Any other server that forwards S3 requests must use them too. */
     public static ServerSettings withRawHeaders(ServerSettings base) {
         // Without modeled header parsing, values arrive exactly as sent and the handlers validate them.
         return base.withParserSettings(base.getParserSettings()

@@ -21,7 +21,6 @@ public final class S3Exception extends RuntimeException {
         return fault;
     }
 
-    /** Returns the HTTP status that a remote client would have received. */
     public int status() {
         return ErrorMapping.of(fault).status();
     }

@@ -18,8 +18,8 @@ import java.util.Optional;
 public record SharedLink(BucketName bucket, ObjectKey key, Optional<VersionId> version) {
 
     /**
-     * Returns a URL presigned with the login's credentials. It works only while they are valid, and has no more
-     * permissions than they do. On an open server the URL is unsigned.
+     * Returns a URL that is presigned with the login's credentials. The URL has the permissions of these credentials
+     * and stops working when they are revoked. On a server without credentials, the URL is unsigned.
      *
      * @param server the public scheme, host and port of the S3 endpoint; the signature covers host and port
      */
@@ -35,8 +35,8 @@ public record SharedLink(BucketName bucket, ObjectKey key, Optional<VersionId> v
     }
 
     /**
-     * Encodes the slashes of a key with a {@code .} or {@code ..} segment, because browsers resolve such segments even
-     * if the dots are encoded.
+     * Encodes a key as a URL path. If the key has a {@code .} or {@code ..} segment, its slashes are encoded too,
+     * because browsers resolve such segments even if the dots are encoded.
      */
     private static String path(String key) {
         String path = PercentCode.encodePath(key);
@@ -45,7 +45,7 @@ public record SharedLink(BucketName bucket, ObjectKey key, Optional<VersionId> v
         return hasDotSegment ? path.replace("/", "%2F") : path;
     }
 
-    /** Omits the scheme's default port, as browsers do. */
+    /** Returns the host and port. Like a browser, omits the port if it is the default for the scheme. */
     private static String authority(URI server) {
         int defaultPort = server.getScheme().equals("https") ? 443 : 80;
         String host = server.getHost();

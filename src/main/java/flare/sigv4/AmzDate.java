@@ -21,7 +21,7 @@ final class AmzDate {
             DateTimeFormatter.ofPattern("uuuuMMdd'T'HHmmss'Z'", Locale.ROOT).withZone(ZoneOffset.UTC);
     private static final DateTimeFormatter DAY = DateTimeFormatter.ofPattern("uuuuMMdd", Locale.ROOT);
     private static final DateTimeFormatter HTTP = DateTimeFormatter.ofPattern("EEE, dd MMM uuuu HH:mm:ss", Locale.US);
-    /** Names for UTC: HTTP's GMT, and the email forms (RFC 5322 section 3.3) that boto3 signs. */
+    /** The accepted names for UTC. HTTP uses GMT, but boto3 signs dates in email format (RFC 5322 section 3.3). */
     private static final Pattern ZONE = Pattern.compile(" (GMT|UTC|[+-]0000)$");
 
     private AmzDate() {}
@@ -80,7 +80,10 @@ final class AmzDate {
         }
     }
 
-    /** Returns -1 if a character is not an ASCII digit. Library parsers would accept signs and non-ASCII digits. */
+    /**
+     * Parses a decimal number, or returns -1 if a character is not an ASCII digit. Library parsers are not used because
+     * they accept signs and non-ASCII digits.
+     */
     private static int digits(String text, int from, int to) {
         int number = 0;
         for (int i = from; i < to; i++) {

@@ -19,10 +19,10 @@ import java.util.function.Consumer;
  */
 public final class AwsChunkedParser {
 
-    /** Leaves room for the size, the extension name and a signature. */
+    /** Large enough for the chunk size, the extension name and a signature. */
     static final int MAX_CHUNK_LINE_BYTES = 128;
 
-    /** Leaves room for the longest trailer name and a Base64 SHA-512. */
+    /** Large enough for the longest trailer name and a Base64-encoded SHA-512 hash. */
     static final int MAX_TRAILER_LINE_BYTES = 1024;
 
     /** Limits a chunk to less than 2^52 bytes, far more than any client sends. */
@@ -56,7 +56,8 @@ public final class AwsChunkedParser {
     }
 
     /**
-     * Passes each event to the sink as soon as it is parsed, so the sink has seen all events before an error.
+     * Parses the next piece of the body. Each event is passed to the sink immediately, so the sink receives all events
+     * that precede an error.
      *
      * @throws SignatureRejectedException with MALFORMED_CHUNK, MALFORMED_TRAILER, INCOMPLETE_CHUNKS or
      *     SIGNATURE_MISMATCH
@@ -76,7 +77,7 @@ public final class AwsChunkedParser {
         return state == State.DONE;
     }
 
-    /** Signals the end of input. Throws {@link SignatureRejectedException} with INCOMPLETE_CHUNKS if it is too early. */
+    /** Signals the end of input. Throws {@link SignatureRejectedException} if the body is incomplete. */
     public void finish() {
         if (!isDone()) {
             throw error(SignatureFault.INCOMPLETE_CHUNKS, "The body ended before its last chunk or trailer");
@@ -244,7 +245,7 @@ public final class AwsChunkedParser {
                 && text.chars().allMatch(c -> (c >= 'a' && c <= 'z') || (c >= '0' && c <= '9') || c == '-');
     }
 
-    /** Allows no whitespace except spaces, so that trimming cannot silently remove other characters. */
+    /** Accepts only printable ASCII, so that trimming the value can remove nothing but spaces. */
     private static boolean isValue(String text) {
         return text.chars().allMatch(c -> c >= ' ' && c < 0x7F);
     }

@@ -8,18 +8,18 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Builds the canonical request, whose hash is signed: method, path, query, signed headers and payload hash. For S3 the
- * path is neither normalized nor double-encoded.
+ * Builds the canonical request, whose hash is signed. It consists of the method, path, query, signed headers and
+ * payload hash. For S3 the path is neither normalized nor double-encoded.
  *
- * <p>Some clients sign the target as they send it, while others sign the encoding that the specification prescribes.
- * Both forms are tried. This is safe because each form decodes to the same key and parameters as the target itself, so
+ * <p>Some clients sign the path and query exactly as they send them, while others sign them in the encoding that the
+ * specification prescribes. Both forms are tried. This is safe because both decode to the same key and parameters, so
  * two different requests never share a canonical request.
  */
 final class CanonicalRequest {
 
     private CanonicalRequest() {}
 
-    /** Returns the candidates for a claim, excluding its own signature parameter. */
+    /** Returns the canonical requests that the client may have signed. They exclude the signature parameter. */
     static List<String> candidates(Version4Claim claim) {
         QueryText query = QueryText.parse(claim.request().rawQuery());
         QueryText signed =
@@ -29,10 +29,10 @@ final class CanonicalRequest {
     }
 
     /**
-     * Returns one canonical request for each form of the target, starting with the form as sent. Usually there is only
-     * one.
+     * Returns one canonical request for each encoding of the path and query, starting with the encoding as sent.
+     * Usually the encodings are identical, so there is only one.
      *
-     * @param signedHeaders sorted names; a header that is missing from the request has an empty value
+     * @param signedHeaders the sorted header names. A header that is missing from the request gets an empty value.
      * @param query the request's query without the signature parameter
      */
     static List<String> candidates(

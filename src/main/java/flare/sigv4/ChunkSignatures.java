@@ -26,7 +26,6 @@ final class ChunkSignatures {
         this.previous = seed;
     }
 
-    /** Adds bytes to the current chunk. */
     void update(ByteBuffer bytes) {
         digest.update(bytes);
     }

@@ -37,7 +37,6 @@ public final class ChunkedBody {
         return new ChunkedBody(framing, null);
     }
 
-    /** Returns the size of the decoded object. */
     public long decodedBytes() {
         return framing.decodedBytes();
     }

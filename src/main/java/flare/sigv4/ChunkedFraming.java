@@ -22,7 +22,6 @@ public record ChunkedFraming(PayloadMode mode, long decodedBytes, Set<String> tr
         }
     }
 
-    /** Throws {@link SignatureRejectedException} with NO_DECODED_LENGTH, BAD_DECODED_LENGTH or MALFORMED_TRAILER. */
     public static ChunkedFraming of(PayloadMode mode, WireRequest request) {
         return new ChunkedFraming(mode, decodedLength(request.values(DECODED_LENGTH)), trailers(mode, request));
     }

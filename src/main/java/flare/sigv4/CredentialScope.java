@@ -33,7 +33,6 @@ public record CredentialScope(LocalDate date, String region, String service) {
         return List.of(AmzDate.formatDay(date), region, service, TERMINATOR);
     }
 
-    /** Returns the scope as it appears in the string to sign. */
     String text() {
         return String.join("/", parts());
     }

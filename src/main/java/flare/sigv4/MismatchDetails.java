@@ -10,8 +10,8 @@ import java.util.Map;
  * Builds the details of a SignatureDoesNotMatch error. They are derived only from the request, and let a client find
  * the header or character that changed after signing.
  *
- * <p>All values are built from the {@linkplain Redaction redacted} request. That includes the hash in the string to
- * sign, which would otherwise allow a password to be guessed offline.
+ * <p>All values are built from the {@linkplain Redaction redacted} request, including the hash in the string to sign. A
+ * hash of the original request would allow a password in one of its headers to be guessed offline.
  */
 final class MismatchDetails {
 

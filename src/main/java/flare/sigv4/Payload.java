@@ -8,7 +8,6 @@ public record Payload(String text) {
     public static final Payload SIGNED_CHUNKS_WITH_TRAILER = new Payload("STREAMING-AWS4-HMAC-SHA256-PAYLOAD-TRAILER");
     public static final Payload UNSIGNED_CHUNKS_WITH_TRAILER = new Payload("STREAMING-UNSIGNED-PAYLOAD-TRAILER");
 
-    /** Throws {@link SignatureRejectedException} with UNKNOWN_PAYLOAD_HASH. */
     public Payload {
         if (modeOf(text) == PayloadMode.HASHED && !isHash(text)) {
             throw new SignatureRejectedException(

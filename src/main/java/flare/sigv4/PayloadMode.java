@@ -4,7 +4,6 @@ package flare.sigv4;
 public enum PayloadMode {
     /** The signature covers the SHA-256 hash of the whole body. */
     HASHED(false, false, false),
-    /** The signature does not cover the body. */
     UNSIGNED(false, false, false),
     /** An aws-chunked body with a chain of chunk signatures. */
     SIGNED_CHUNKS(true, true, false),

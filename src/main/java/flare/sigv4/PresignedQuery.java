@@ -28,7 +28,10 @@ final class PresignedQuery {
 
     private PresignedQuery() {}
 
-    /** Returns true even for a partial signature, which must be rejected instead of treated as anonymous. */
+    /**
+     * Returns true if the query has a signature, even an incomplete one. An incomplete signature must be rejected
+     * instead of being treated as an anonymous request.
+     */
     static boolean isIn(QueryText query) {
         return query.has(ALGORITHM) || query.has(CREDENTIAL) || query.has(SIGNATURE);
     }
@@ -66,7 +69,10 @@ final class PresignedQuery {
         return validity;
     }
 
-    /** The payload is unsigned unless a parameter or a header gives its hash. In both cases that value is signed. */
+    /**
+     * Returns the payload declaration from the query or the header, or UNSIGNED if there is none. The signature covers
+     * the value in either place.
+     */
     private static Payload payload(WireRequest request, QueryText query) {
         List<String> header = request.values(AuthorizationHeader.PAYLOAD_HEADER);
         Optional<String> parameter = query.only(PAYLOAD);

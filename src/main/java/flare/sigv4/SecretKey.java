@@ -36,7 +36,8 @@ public final class SecretKey {
     /**
      * Signs a message that is not an S3 request.
      *
-     * @param label separates this use from other uses, and from request signing, whose first input is a date
+     * @param label identifies the purpose, so that the signature is not valid for any other purpose. It must not be a
+     *     date, because request signing starts by signing a date.
      */
     public byte[] sign(String label, String message) {
         return Sha256.hmac(prefixed, label + "\n" + message);

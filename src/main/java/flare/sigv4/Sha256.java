@@ -41,7 +41,6 @@ final class Sha256 {
         return hmac(HMAC, key, message);
     }
 
-    /** @param algorithm a MAC algorithm that every JDK provides */
     static byte[] hmac(String algorithm, byte[] key, String message) {
         try {
             Mac mac = Mac.getInstance(algorithm);

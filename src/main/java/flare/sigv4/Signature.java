@@ -24,7 +24,6 @@ public final class Signature {
                 text.getBytes(StandardCharsets.UTF_8), other.text.getBytes(StandardCharsets.UTF_8));
     }
 
-    /** Returns the text, for chaining chunk signatures and for building requests and error details. */
     String text() {
         return text;
     }

@@ -3,7 +3,6 @@ package flare.sigv4;
 /** A request's parsed signature. It must not be trusted until {@link Verifier#verify} has accepted it. */
 public sealed interface SignatureClaim permits Version4Claim, Version2Url {
 
-    /** The part of the request that contains the signature. */
     enum Location {
         HEADER,
         QUERY

@@ -8,7 +8,6 @@ public enum SignatureFault {
     UNSUPPORTED_SCHEME,
     /** The Authorization header uses a non-AWS scheme, such as Basic or Bearer. */
     NO_SIGNATURE,
-    /** The request has more than one signature. */
     MULTIPLE_SIGNATURES,
     /** The Authorization header cannot be parsed, or is for another region or service. */
     HEADER_MALFORMED,

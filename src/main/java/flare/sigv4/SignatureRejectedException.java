@@ -19,7 +19,7 @@ public final class SignatureRejectedException extends RuntimeException {
         this(fault, message, cause, Map::of);
     }
 
-    /** @param details computed lazily, so that the time to reject a request does not depend on them */
+    /** @param details computed lazily, so that their cost does not affect how long verification takes */
     SignatureRejectedException(SignatureFault fault, String message, Supplier<Map<String, String>> details) {
         this(fault, message, null, details);
     }

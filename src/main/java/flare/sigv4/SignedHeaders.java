@@ -33,8 +33,9 @@ final class SignedHeaders {
     }
 
     /**
-     * Requires that Host is signed, so that the signature cannot be used at another endpoint. Every {@code x-amz-*}
-     * header must also be signed, because one added in transit would take effect. Every signed header must be present.
+     * Checks that the signature covers the required headers, and that every signed header is present. Host must be
+     * signed, so that the signature cannot be used at another endpoint. Every {@code x-amz-*} header must be signed, so
+     * that none can be added in transit.
      */
     static Version4Claim requireCovered(Version4Claim claim) {
         WireRequest request = claim.request();

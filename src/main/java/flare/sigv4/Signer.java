@@ -79,7 +79,7 @@ public final class Signer {
 
     private Signature signature(
             WireRequest request, List<String> names, Payload payload, Credential credential, Instant time) {
-        // The first candidate is the target as sent.
+        // The first candidate has the path and query exactly as they will be sent.
         String canonical = CanonicalRequest.candidates(
                         request, QueryText.parse(request.rawQuery()), names, payload.text())
                 .get(0);

@@ -2,7 +2,6 @@ package flare.sigv4;
 
 import java.time.Instant;
 
-/** A signing key derived for one credential scope. */
 final class SigningKey {
 
     static final String ALGORITHM = "AWS4-HMAC-SHA256";
@@ -25,7 +24,7 @@ final class SigningKey {
 
     /** @param chunkHash the hex SHA-256 hash of the chunk's bytes */
     Signature signChunk(Instant time, Signature previous, String chunkHash) {
-        // The format reserves a hash for chunk headers, which are always empty.
+        // The string to sign includes a hash of the chunk's headers, which are always empty.
         return sign(head("AWS4-HMAC-SHA256-PAYLOAD", time, scope) + previous.text() + "\n" + Sha256.EMPTY + "\n"
                 + chunkHash);
     }

@@ -21,7 +21,7 @@ public final class SigningKeys {
             return found.key();
         }
         SigningKey key = new SigningKey(secret, credential.scope());
-        // All entries become obsolete when the date changes, so tracking recent use is not worthwhile.
+        // Clear the whole cache instead of tracking recent use, because all entries become obsolete daily anyway.
         if (cached.size() >= MAX_CACHED) {
             cached.clear();
         }

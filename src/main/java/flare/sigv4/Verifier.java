@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Verifier {
 
-    /** Used for unknown access keys, so that they take as long to reject as a wrong signature. */
+    /** A dummy secret for unknown access keys, so that rejecting them takes as long as rejecting a wrong signature. */
     private static final SecretKey DECOY = SecretKey.of("no key has this secret");
 
     private static final AccessKeyId DECOY_ACCESS_KEY = new AccessKeyId("nobody");
@@ -117,7 +117,8 @@ public final class Verifier {
                     SignatureFault.SIGNATURE_MISMATCH,
                     "The request signature does not match for access key " + claim.accessKey() + " and host '"
                             + String.join(",", claim.request().values("host"))
-                            + "'. Check the secret key, and that no proxy changes Host or Accept-Encoding",
+                            + "'. Check that the secret key is correct and that no proxy modifies the Host or "
+                            + "Accept-Encoding header",
                     details);
         }
     }
@@ -151,7 +152,7 @@ public final class Verifier {
             throw new SignatureRejectedException(
                     SignatureFault.SIGNATURE_MISMATCH,
                     "The policy signature does not match for access key " + claim.accessKey()
-                            + ". Check the secret key, and that the policy was not changed after signing",
+                            + ". Check that the secret key is correct and that the policy was not changed after signing",
                     () -> MismatchDetails.of(claim));
         }
         return claim.policyText();
@@ -162,7 +163,8 @@ public final class Verifier {
     }
 
     private SigningKey key(Credential credential, @Nullable SecretKey secret) {
-        // Cache the decoy too. Deriving it on every request would reveal through timing that the key is unknown.
+        // Cache the signing key of the dummy secret too. If it were derived for every request, the response time would
+        // reveal that the access key is unknown.
         return secret == null
                 ? keys.of(new Credential(DECOY_ACCESS_KEY, credential.scope()), DECOY)
                 : keys.of(credential, secret);
@@ -199,7 +201,6 @@ public final class Verifier {
                 "MaxAllowedSkewMilliseconds", Long.toString(rules.maxSkew().toMillis()));
     }
 
-    /** @param extraDetails additional error details, such as the URL's validity period */
     private static void requireUnexpired(Instant end, Instant now, Map<String, String> extraDetails) {
         if (now.isAfter(end)) {
             throw new SignatureRejectedException(

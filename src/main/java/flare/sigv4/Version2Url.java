@@ -84,7 +84,10 @@ record Version2Url(WireRequest request, AccessKeyId accessKey, Signature signatu
         return Location.QUERY;
     }
 
-    /** Returns the candidate strings to sign. botocore signs a bucket's path with a trailing slash. */
+    /**
+     * Returns the strings that the client may have signed. A bucket path without a trailing slash has two candidates,
+     * because botocore adds the slash when it signs.
+     */
     List<String> stringsToSign() {
         QueryText query = QueryText.parse(request.rawQuery());
         StringBuilder text = new StringBuilder(request.method()).append('\n');
@@ -95,7 +98,7 @@ record Version2Url(WireRequest request, AccessKeyId accessKey, Signature signatu
         amzValues(query)
                 .forEach((name, value) ->
                         text.append(name).append(':').append(value).append('\n'));
-        // Include the virtual-host bucket, or the URL would be valid for the same path in every bucket.
+        // Include the bucket from the Host header. Otherwise the URL would be valid for the same path in every bucket.
         String path = request.hostBucket().map(bucket -> "/" + bucket).orElse("") + request.rawPath();
         String parameters = signedQuery(query);
         return path.indexOf('/', 1) < 0
@@ -140,12 +143,15 @@ record Version2Url(WireRequest request, AccessKeyId accessKey, Signature signatu
                 || List.of(ACCESS_KEY, SIGNATURE, EXPIRES).contains(name);
     }
 
-    /** Accepts only lower case, which all clients use. Otherwise one parameter could have two values. */
+    /**
+     * Returns true for an {@code x-amz-*} name in lower case, which is how all clients write it. If other spellings
+     * were accepted, one parameter could appear twice with different values.
+     */
     private static boolean isAmz(String name) {
         return name.startsWith(AMZ_PREFIX) && name.equals(name.toLowerCase(Locale.ROOT));
     }
 
-    /** Rejects signed chunks, because there is no Version 4 signature to start their chain from. */
+    /** Rejects signed chunks, because their signatures must chain from a Version 4 signature. */
     private static Payload payload(WireRequest request) {
         List<String> header = request.values(AuthorizationHeader.PAYLOAD_HEADER);
         Payload payload = header.isEmpty() ? Payload.UNSIGNED : new Payload(String.join(",", header));

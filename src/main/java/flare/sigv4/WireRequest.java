@@ -21,7 +21,6 @@ public record WireRequest(
         Map<String, List<String>> headers,
         Optional<String> hostBucket) {
 
-    /** Creates a path-style request. */
     public WireRequest(String method, String rawPath, String rawQuery, Map<String, List<String>> headers) {
         this(method, rawPath, rawQuery, headers, Optional.empty());
     }
@@ -50,7 +49,6 @@ public record WireRequest(
         return headers.containsKey(header);
     }
 
-    /** Returns the header's values, or an empty list if it is absent. */
     List<String> values(String header) {
         return headers.getOrDefault(header, List.of());
     }

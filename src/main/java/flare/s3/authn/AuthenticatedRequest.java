@@ -5,7 +5,7 @@ import flare.s3.wire.RequestContent;
 import flare.s3.wire.S3Request;
 
 /**
- * A request that has passed an {@link Authenticator}. {@code content} is the only access to the body, so a new route or
- * payload mode cannot skip verification.
+ * A request that has passed an {@link Authenticator}. The body can be read only through {@code content}, so that no
+ * handler can skip its verification.
  */
 public record AuthenticatedRequest(Principal principal, S3Request head, RequestContent content) {}

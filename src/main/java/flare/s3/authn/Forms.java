@@ -11,7 +11,7 @@ import java.util.concurrent.CompletionStage;
 @FunctionalInterface
 public interface Forms {
 
-    /** The signer, the allowed file size, and the signature algorithm (empty if the form itself is unsigned). */
+    /** The result of authenticating a form. {@code algorithm} is empty if the form has no signature. */
     record Signed(Principal signer, AllowedLength length, Optional<String> algorithm) {}
 
     /**

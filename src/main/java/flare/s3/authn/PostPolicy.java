@@ -29,7 +29,7 @@ public record PostPolicy(Instant expiration, List<Condition> conditions) {
     private static final Set<String> UNCONDITIONAL =
             Set.of("x-amz-signature", "signature", "awsaccesskeyid", "policy", "file");
 
-    /** Field names are in lower case, without the leading {@code $}. */
+    /** A condition of the policy. Field names are in lower case, without the leading {@code $}. */
     sealed interface Condition {
         record Equal(String field, String value) implements Condition {}
 
@@ -49,7 +49,6 @@ public record PostPolicy(Instant expiration, List<Condition> conditions) {
 
         public static final AllowedLength ANY = new AllowedLength(0, Long.MAX_VALUE);
 
-        /** Checks the bytes received so far. Throws {@link FlareException} with ENTITY_TOO_LARGE. */
         public void requireNotAbove(long bytes) {
             if (bytes > maxBytes) {
                 throw new FlareException(
@@ -60,7 +59,6 @@ public record PostPolicy(Instant expiration, List<Condition> conditions) {
             }
         }
 
-        /** Checks the final size. Throws {@link FlareException} with ENTITY_TOO_SMALL or ENTITY_TOO_LARGE. */
         public void require(long bytes) {
             requireNotAbove(bytes);
             if (bytes < minBytes) {
@@ -84,8 +82,8 @@ public record PostPolicy(Instant expiration, List<Condition> conditions) {
     /**
      * Checks the form and returns the allowed file size. Throws {@link FlareException} with ACCESS_DENIED.
      *
-     * @param form the fields by lower-case name; {@code key} must be the final object key, or its condition could be
-     *     bypassed
+     * @param form the fields by lower-case name. The file name must already be substituted in {@code key}, because
+     *     otherwise it could be used to bypass a condition on the key.
      */
     public AllowedLength check(Map<String, String> form, BucketName bucket, Instant now) {
         if (now.isAfter(expiration)) {
@@ -142,7 +140,8 @@ public record PostPolicy(Instant expiration, List<Condition> conditions) {
         }
         if (condition instanceof Condition.StartsWith starts) {
             String value = fields.getOrDefault(starts.field(), "");
-            // Check every type in the list, or a valid first type would let any other type through.
+            // Content-Type may be a list. Check every entry, because otherwise a client could append a forbidden type
+            // to an allowed one.
             List<String> values = starts.field().equals(CONTENT_TYPE) ? List.of(value.split(",", -1)) : List.of(value);
             return values.stream().allMatch(item -> item.strip().startsWith(starts.prefix()));
         }

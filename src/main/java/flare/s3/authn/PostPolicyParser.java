@@ -38,7 +38,6 @@ public final class PostPolicyParser {
 
     private PostPolicyParser() {}
 
-    /** Throws {@link FlareException} with MALFORMED_POLICY. */
     public static PostPolicy parse(String json) {
         if (json.length() > MAX_LENGTH) {
             throw malformed("The policy is longer than " + MAX_LENGTH + " characters", null);
@@ -116,7 +115,7 @@ public final class PostPolicyParser {
         return node.textValue();
     }
 
-    /** Also accepts a string, because some clients quote their numbers. */
+    /** Parses a length. Numeric strings are accepted too, because some clients quote their numbers. */
     private static long length(JsonNode node) {
         String text = node.isTextual() || node.isIntegralNumber() ? node.asText() : "";
         boolean number = !text.isEmpty() && text.length() <= 18 && text.chars().allMatch(c -> c >= '0' && c <= '9');

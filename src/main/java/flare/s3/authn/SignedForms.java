@@ -15,7 +15,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** Identifies the signer of a form's policy. A form without a policy has the principal of the HTTP request. */
+/** Authenticates a form by its signed policy. A form without a policy uses the principal of the HTTP request. */
 public final class SignedForms implements Forms {
 
     private final Verifier verifier;

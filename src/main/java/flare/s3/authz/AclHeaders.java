@@ -44,7 +44,6 @@ public final class AclHeaders {
         return header.startsWith(GRANT);
     }
 
-    /** Returns empty if there are no ACL headers. Does not check that grantees exist. Throws {@link FlareException}. */
     public static Optional<Acl> parse(Headers headers) {
         List<Grant> grants = new ArrayList<>();
         boolean hasGrants = false;

@@ -39,9 +39,9 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 
 /**
- * Authorizes a request between authentication and its handler. The route table gives the action, and
- * {@link PolicyEvaluator} makes the decision. The bucket is read once, and an object only if the decision depends on
- * it. For root nothing is read, unless the request has an ACL or expected-owner header.
+ * Authorizes a request after authentication and before its handler runs. The route table gives the action, and
+ * {@link PolicyEvaluator} makes the decision. The bucket's metadata is read once, and an object's metadata only if the
+ * decision depends on it. Requests from root need no metadata, unless they have an ACL or expected-owner header.
  */
 public final class Authorization implements Authorizer {
 
@@ -107,7 +107,10 @@ public final class Authorization implements Authorizer {
                 tags -> CompletableFuture.completedFuture("s3:PutBucketTagging").thenAccept(require)));
     }
 
-    /** Returns true if CreateBucket enables object lock. Throws {@link FlareException} with INVALID_ARGUMENT unless the header is true or false. */
+    /**
+     * Returns true if a CreateBucket request enables Object Lock. Throws {@link FlareException} with INVALID_ARGUMENT
+     * if the header value is neither "true" nor "false".
+     */
     public static boolean enablesObjectLock(Headers headers) {
         String value = headers.first(HeaderList.OBJECT_LOCK).map(String::strip).orElse("false");
         if (!value.equalsIgnoreCase("true") && !value.equalsIgnoreCase("false")) {
@@ -154,9 +157,9 @@ public final class Authorization implements Authorizer {
     }
 
     /**
-     * The inputs of a write other than its bytes.
+     * The authorized source of a copy, and the tags that the request writes.
      *
-     * @param bucket the source bucket of a copy
+     * @param bucket the source bucket, or empty if the request is not a copy
      * @param mayList true if the caller may learn that the source does not exist
      * @param versionCheck the check to apply to the version that is copied
      * @param tags the tags to be written, from the request or from the source
@@ -171,7 +174,10 @@ public final class Authorization implements Authorizer {
         }
     }
 
-    /** Authorizes the source of a copy. This runs first, because its tags can affect the decision for the target. */
+    /**
+     * Authorizes the source of a copy. The source is authorized before the target, because the source's tags can affect
+     * the decision for the target.
+     */
     private CompletionStage<Source> authorizeSource(
             Caller caller, Principal principal, Operation operation, S3Request head) {
         Headers headers = head.headers();
@@ -202,7 +208,10 @@ public final class Authorization implements Authorizer {
         });
     }
 
-    /** For root, parses only the settings that restrict ACLs, so that an unparsable policy cannot lock root out. */
+    /**
+     * Parses the bucket's access settings. For root, only the settings that restrict ACLs are parsed, so that an
+     * unparsable policy cannot lock root out.
+     */
     private BucketAccess access(BucketInfo bucket, Caller caller) {
         return caller.isRoot() ? BucketAccess.of(bucket, NewObjectAcl.ACL_SETTINGS) : parsed.of(bucket);
     }
@@ -247,7 +256,10 @@ public final class Authorization implements Authorizer {
         return new FlareException(Fault.ACCESS_DENIED, deniedMessage(principal, action));
     }
 
-    /** Names the policy whose Deny applies. The object's tags are not considered, so the message does not reveal that it exists. */
+    /**
+     * Returns an ACCESS_DENIED error. If an explicit Deny applies, the message says which kind of policy contains it.
+     * The object's tags are ignored here, so that the message does not reveal whether the object exists.
+     */
     static FlareException denied(Principal principal, AccessRequest request, Optional<BucketAccess> bucket) {
         String reason = "";
         if (PolicyEvaluator.isDeniedByUserPolicy(request)) {

@@ -10,7 +10,7 @@ import java.util.concurrent.CompletionStage;
 @FunctionalInterface
 public interface Authorizer {
 
-    /** Allows everything. Used in tests of the surrounding stages. */
+    /** Allows every request. Used by tests of the other pipeline stages. */
     Authorizer ALLOW_ALL = (principal, operation, head) -> CompletableFuture.completedFuture(RequestPermissions.ALL);
 
     /** Throws or fails with {@link flare.model.FlareException}: ACCESS_DENIED, or a not-found fault. */

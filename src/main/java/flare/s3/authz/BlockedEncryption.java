@@ -25,7 +25,7 @@ import java.util.concurrent.CompletionStage;
  */
 public final class BlockedEncryption implements Authorizer {
 
-    /** A form upload is authorized as PutObject, with its fields as headers. */
+    /** The operations that write data. Form uploads are covered too, because they are authorized as PutObject. */
     private static final Set<ObjectRoute> WRITES = EnumSet.of(
             ObjectRoute.PUT_OBJECT,
             ObjectRoute.COPY_OBJECT,
@@ -38,7 +38,7 @@ public final class BlockedEncryption implements Authorizer {
     private final Authorizer delegate;
     private final BucketService buckets;
 
-    /** @param delegate runs first, so that only callers with write access learn about the block */
+    /** @param delegate runs first, so that only callers with write access learn that the bucket blocks SSE-C */
     public BlockedEncryption(Authorizer delegate, BucketService buckets) {
         this.delegate = delegate;
         this.buckets = buckets;

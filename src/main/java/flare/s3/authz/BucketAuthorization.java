@@ -36,7 +36,7 @@ import java.util.function.Consumer;
 final class BucketAuthorization {
 
     private static final String LIST = "s3:ListBucket";
-    /** The action that is required instead if the request specifies a version. */
+    /** Maps an action to the action that is required instead if the request specifies a version. */
     private static final Map<String, String> VERSION_ACTIONS = Map.of(
             "s3:GetObject", "s3:GetObjectVersion",
             "s3:DeleteObject", "s3:DeleteObjectVersion",
@@ -46,7 +46,7 @@ final class BucketAuthorization {
             "s3:DeleteObjectTagging", "s3:DeleteObjectVersionTagging",
             "s3:GetObjectAcl", "s3:GetObjectVersionAcl",
             "s3:PutObjectAcl", "s3:PutObjectVersionAcl");
-    /** Actions that are the same with and without a version. */
+
     private static final Set<String> VERSION_INDEPENDENT_ACTIONS =
             Set.of("s3:GetObjectRetention", "s3:PutObjectRetention", "s3:GetObjectLegalHold", "s3:PutObjectLegalHold");
 
@@ -56,7 +56,7 @@ final class BucketAuthorization {
             ObjectRoute.GET_ATTRIBUTES,
             ObjectRoute.GET_TAGGING,
             ObjectRoute.GET_ACL);
-    /** Routes whose condition keys come from the request body, so the decision is deferred. */
+    /** Routes that are authorized only after the request body is parsed, because it supplies their condition keys. */
     private static final Set<S3Route> LOCKS = Set.of(ObjectRoute.PUT_RETENTION, ObjectRoute.PUT_LEGAL_HOLD);
 
     private static final Set<Fault> MISSING =
@@ -161,7 +161,7 @@ final class BucketAuthorization {
      * The result of authorizing the source of a copy.
      *
      * @param versionCheck the check to apply to the version that is copied
-     * @param tags the tags that will be copied; empty for root, for whom no decision depends on them
+     * @param tags the tags that will be copied. Empty if the caller is root, because policies do not apply to root.
      */
     record SourceGrant(Consumer<ObjectInfo> versionCheck, Map<String, String> tags) {}
 
@@ -180,7 +180,10 @@ final class BucketAuthorization {
                         : CompletableFuture.completedFuture(new SourceGrant(versionCheck, Map.of())));
     }
 
-    /** Checks that the copied version has the tags that were authorized. The source may have been overwritten. */
+    /**
+     * Checks that the version being copied still has the tags that were authorized. The source may have been
+     * overwritten since the authorization.
+     */
     private static void requireTags(Map<String, String> authorized, ObjectInfo copied) {
         if (!copied.extras().tags().equals(authorized)) {
             throw new FlareException(
@@ -188,7 +191,7 @@ final class BucketAuthorization {
         }
     }
 
-    /** Returns the object's tags. The permission is required only if there are any. */
+    /** Returns the object's tags. The caller needs permission for {@code action} only if the object has tags. */
     private CompletionStage<Map<String, String>> tagsOf(VersionRef object, String action, RequestContext target) {
         return findObject(object).thenCompose(found -> {
             Map<String, String> tags = found.map(info -> info.extras().tags()).orElse(Map.of());
@@ -272,7 +275,8 @@ final class BucketAuthorization {
     }
 
     private boolean isAllowed(String action, String key, Optional<ObjectInfo> object) {
-        // Listings also check permissions on their objects. Those checks must not see the listing's condition keys.
+        // A listing can also check permissions on each listed object. Remove the listing's own condition keys, because
+        // they do not apply to an object.
         RequestContext ofObject = context.toBuilder()
                 .put("s3:prefix", List.of())
                 .put("s3:delimiter", List.of())

@@ -16,7 +16,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Collectors;
 
-/** Checks that the users in an ACL or policy exist, so that a grant cannot apply to a user who is created later. */
+/** Checks that the users in an ACL or policy exist. Otherwise a grant could apply to a user who is created later. */
 public final class Grantees {
 
     private final UserService users;
@@ -27,7 +27,10 @@ public final class Grantees {
         this.rootId = settings.rootId();
     }
 
-    /** Returns the ACL with root's id in its stored, empty form. Fails with INVALID_ARGUMENT for an unknown id. */
+    /**
+     * Checks that all grantees exist, and returns the ACL as it is stored, with root's id replaced by the empty string.
+     * Fails with INVALID_ARGUMENT for an unknown id.
+     */
     public CompletionStage<Acl> requireExisting(Acl acl) {
         if (!(acl instanceof Acl.Granted granted)) {
             return CompletableFuture.completedFuture(acl);

@@ -92,9 +92,9 @@ public final class NewObjectAcl {
     }
 
     /**
-     * Checks an ACL for a bucket that has ACLs disabled. Accepts only ACLs that change nothing: {@code private}, which
-     * many clients send with every upload, and full control for the bucket owner. Throws {@link FlareException} with
-     * ACLS_DISABLED.
+     * Checks an ACL for a bucket that has ACLs disabled. Only two ACLs are accepted, because they have no effect:
+     * {@code private}, which many clients send with every upload, and full control for the bucket owner. Any other ACL
+     * causes a {@link FlareException} with ACLS_DISABLED.
      */
     public static void requireOwnerOnly(BucketAccess bucket, Acl acl) {
         boolean ownerOnly = acl.equals(Acl.DEFAULT)

@@ -23,7 +23,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 
-/** Builds an S3 request's condition keys from the parsed values that the operation uses, never from raw text. */
+/** Builds the condition keys of an S3 request from the same parsed values that the operation uses. */
 final class RequestContexts {
 
     private static final String CUSTOMER_ALGORITHM = HeaderList.CUSTOMER_KEY_PREFIX + "algorithm";
@@ -55,7 +55,11 @@ final class RequestContexts {
                 .build();
     }
 
-    /** The body is verified against a query parameter only in a version 4 URL, and only under the parameter's exact name. */
+    /**
+     * Returns the value of the {@code s3:x-amz-content-sha256} condition key. A value that comes from the query is used
+     * only if the body is verified against it. That is the case only in a Signature Version 4 URL, and only if the
+     * parameter is spelled exactly {@code X-Amz-Content-Sha256}.
+     */
     private static Optional<String> payload(S3Request head) {
         RawTarget target = head.target();
         boolean presigned = target.parameter("X-Amz-Signature").isPresent();
@@ -95,7 +99,7 @@ final class RequestContexts {
     private static void addQueryKeys(RequestContext.Builder context, Operation operation, RawTarget target) {
         if (LISTS.contains(operation.route())) {
             context.put("s3:prefix", target.parameter("prefix").orElse(""));
-            // Listings treat an empty parameter as absent, too.
+            // Treat an empty parameter as absent, as the listing itself does.
             context.put("s3:delimiter", target.parameter("delimiter").filter(value -> !value.isEmpty()));
             context.put(
                     "s3:max-keys",

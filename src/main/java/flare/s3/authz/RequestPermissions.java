@@ -17,13 +17,13 @@ import java.util.stream.Stream;
  * The result of authorizing a request. Only an {@link Authorizer} creates it. Handlers must get buckets from
  * {@link #bucket(BucketName)}, so that they act on exactly the buckets that were authorized (I5).
  *
- * @param bucket empty if the bucket was not read, as is usual for root
+ * @param bucket the authorized bucket, or empty if authorization did not read it, as is usual for root
  * @param source the source bucket of a copy
  * @param writer the owner of a new object, or empty for root
  * @param acl the ACL of a new object, or empty for the default
  * @param mayList true if the caller may learn that a key does not exist
- * @param versionCheck throws ACCESS_DENIED unless the version that is actually read is allowed; it may be newer than the one
- *     that was authorized
+ * @param versionCheck throws ACCESS_DENIED if the caller may not read the given version. Handlers apply it to the
+ *     version that they read, because the object may have been overwritten since the authorization.
  * @param otherActions permissions that affect the operation's behavior or response, but not whether it is allowed
  * @param visibleBuckets the buckets that ListBuckets returns
  */
@@ -47,7 +47,7 @@ public record RequestPermissions(
     public interface TagCheck {
         TagCheck ANY = tags -> CompletableFuture.completedFuture(null);
 
-        /** Fails with ACCESS_DENIED. */
+        /** Fails with ACCESS_DENIED if the caller may not set these tags. */
         CompletionStage<Void> allow(Map<String, String> tags);
     }
 
@@ -56,7 +56,7 @@ public record RequestPermissions(
     public interface LockCheck {
         LockCheck ANY = lock -> CompletableFuture.completedFuture(null);
 
-        /** Fails with ACCESS_DENIED. */
+        /** Fails with ACCESS_DENIED if the caller may not set this lock. */
         CompletionStage<Void> allow(VersionLock lock);
     }
 
@@ -65,7 +65,7 @@ public record RequestPermissions(
     public interface DeleteCheck {
         DeleteCheck ANY = (key, version, etag) -> CompletableFuture.completedFuture(null);
 
-        /** Fails with ACCESS_DENIED. Policies see the key's ETag precondition as {@code s3:if-match}. */
+        /** Fails with ACCESS_DENIED if the caller may not delete the key. {@code etag} becomes {@code s3:if-match}. */
         CompletionStage<Void> allowDelete(String key, Optional<String> version, Optional<String> etag);
     }
 
@@ -74,7 +74,7 @@ public record RequestPermissions(
     public interface OtherActions {
         OtherActions ANY = (action, key, object) -> true;
 
-        /** @param object if empty, the result is false where it depends on the object's tags */
+        /** @param object the object, if known. Without it, an action that depends on the object's tags is denied. */
         boolean allow(String action, String key, Optional<ObjectInfo> object);
 
         default boolean allow(String action, String key) {
@@ -95,7 +95,7 @@ public record RequestPermissions(
             OtherActions.ANY,
             VisibleBuckets.ALL);
 
-    /** Returns a reference to the named bucket, pinned to the authorized bucket if it was read. */
+    /** Returns a reference to the named bucket. If authorization read that bucket, the reference is pinned to it. */
     public BucketRef bucket(BucketName name) {
         return new BucketRef(
                 name,

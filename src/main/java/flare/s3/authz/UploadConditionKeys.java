@@ -41,12 +41,12 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 
 /**
- * Condition keys for the parts and the completion of a multipart upload. These requests carry no settings of their own,
- * so they inherit the encryption, ACL, storage class, lock and tags that the upload was created with.
+ * Condition keys for the requests that upload a part or complete a multipart upload. These requests carry no settings
+ * of their own, so they inherit the encryption, ACL, storage class, lock and tags that the upload was created with.
  *
- * <p>An upload does not record a header that only requested the default, such as the storage class STANDARD. Several
- * CreateMultipartUpload requests therefore lead to the same upload, and a part is allowed if the policies allow any of
- * them.
+ * <p>An upload does not record whether a default value, such as the storage class STANDARD, was requested explicitly.
+ * The original CreateMultipartUpload request therefore cannot be reconstructed exactly. A request is allowed if the
+ * policies allow it with the keys of any CreateMultipartUpload request that could have created the upload.
  */
 final class UploadConditionKeys {
 
@@ -92,14 +92,18 @@ final class UploadConditionKeys {
                     if (operation.route() == ObjectRoute.COMPLETE_UPLOAD) {
                         return inheritFromObject(request, key);
                     }
-                    // Fail now, because an upload with this id could exist by the time the handler looks for it.
+                    // Do not let the request reach the handler. An upload with this id could exist by then, and its
+                    // settings would not have been checked.
                     return isAllowed(request, context)
                             ? CompletableFuture.<RequestContext>failedFuture(error)
                             : CompletableFuture.completedFuture(context);
                 });
     }
 
-    /** A client repeats CompleteMultipartUpload if the response was lost. By then the upload has become the object. */
+    /**
+     * Takes the keys from the object instead of the upload. A client repeats CompleteMultipartUpload if the response
+     * was lost, and by then the upload has been replaced by the object.
+     */
     private CompletionStage<RequestContext> inheritFromObject(AccessRequest request, ObjectKey key) {
         return services.objects()
                 .head(new VersionRef(BucketRef.of(bucket), key, Optional.empty()))
@@ -154,7 +158,10 @@ final class UploadConditionKeys {
         return withAcls(candidates, extras.acl().flatMap(Acl::parse));
     }
 
-    /** A bucket without ACLs accepts the ACLs that change nothing, and stores none of them. */
+    /**
+     * Adds the ACL keys to the candidates. A bucket with ACLs disabled accepts owner-only ACLs without storing them, so
+     * the upload may have been created with any such ACL.
+     */
     private List<RequestContext> withAcls(List<RequestContext> candidates, Optional<Acl> stored) {
         if (stored.isPresent()) {
             return add(candidates, context -> WriteConditionKeys.addAcl(context, stored.get(), rootId));
@@ -171,7 +178,7 @@ final class UploadConditionKeys {
         return all;
     }
 
-    /** @param isDefault true if a request without this value has the same result */
+    /** @param isDefault true if the value is the default, so that the original request may have omitted it */
     private static List<RequestContext> with(
             List<RequestContext> candidates, String name, String value, boolean isDefault) {
         List<RequestContext> all = new ArrayList<>(isDefault ? candidates : List.of());

@@ -18,9 +18,11 @@ import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 
 /**
- * The buckets that ListBuckets shows to a caller. Root sees all. A user sees the buckets that the user's own policies allow it to list
- * and, with {@code s3:ListAllMyBuckets}, the buckets that it owns. Bucket policies and ACLs are not consulted: that would read the
- * documents of every bucket, and show every public bucket to every user.
+ * The buckets that ListBuckets shows to a caller. Root sees all buckets. Users see the buckets that their own policies
+ * allow them to list. With {@code s3:ListAllMyBuckets}, they also see the buckets that they own.
+ *
+ * <p>Bucket policies and ACLs are ignored. Evaluating them would require reading them for every bucket, and would show
+ * every public bucket to every user.
  */
 public final class VisibleBuckets {
 
@@ -28,7 +30,7 @@ public final class VisibleBuckets {
 
     private static final String LIST_BUCKET = "s3:ListBucket";
     private static final int SCAN_PAGE_BUCKETS = 1000;
-    /** Bounds the policy evaluations for one bucket. */
+    /** The maximum number of prefixes to try per bucket, which limits the number of policy evaluations. */
     private static final int MAX_PREFIXES = 32;
 
     private final Predicate<BucketInfo> visible;
@@ -78,7 +80,7 @@ public final class VisibleBuckets {
         });
     }
 
-    /** Tries the top level and the prefixes that the policies name. */
+    /** Returns true if the user may list the top level of the bucket, or any prefix in the user's policies. */
     private static boolean mayList(Caller user, AccessRequest listAll, BucketInfo bucket, String account) {
         RequestContext context = listAll.context().toBuilder()
                 .put("s3:ResourceAccount", account)
@@ -93,7 +95,7 @@ public final class VisibleBuckets {
                         .anyMatch(prefix -> mayListPrefix(listing, prefix));
     }
 
-    /** A policy may allow only recursive listings, or only listings by folder. */
+    /** Tries both a recursive listing and a listing with a delimiter, because a policy may allow only one of them. */
     private static boolean mayListPrefix(AccessRequest listing, String prefix) {
         RequestContext recursive =
                 listing.context().toBuilder().put("s3:prefix", prefix).build();

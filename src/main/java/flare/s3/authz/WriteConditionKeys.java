@@ -21,8 +21,9 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Condition keys for the settings that a request stores: ACL, lock, encryption, storage class and tags. Each key has the parsed value
- * that the operation will use. A header that the operation ignores sets no key, so it cannot satisfy a condition.
+ * Condition keys for the settings that a request stores: ACL, lock, encryption, storage class and tags. Each key has
+ * the parsed value that the operation will use. If the operation ignores a header, no key is set for that header, so
+ * that it cannot be used to satisfy a condition.
  */
 final class WriteConditionKeys {
 
@@ -40,7 +41,7 @@ final class WriteConditionKeys {
     static void add(RequestContext.Builder context, Operation operation, Headers headers, Instant now) {
         boolean writesObject = NewObjectAcl.appliesTo(operation);
         if (writesObject || SET_ACL.contains(operation.route())) {
-            // Headers name root by its id, so no grantee has the empty id.
+            // Root's id is not needed here. Only stored ACLs represent root by an empty id that must be replaced.
             AclHeaders.parse(headers).ifPresent(acl -> addAcl(context, acl, ""));
         }
         if (writesObject) {
@@ -67,7 +68,6 @@ final class WriteConditionKeys {
         return builder.build();
     }
 
-    /** Adds the tags that will be written. */
     static RequestContext withTags(RequestContext context, Map<String, String> tags) {
         if (tags.isEmpty()) {
             return context;
@@ -78,8 +78,9 @@ final class WriteConditionKeys {
     }
 
     /**
-     * An unsupported algorithm is rejected after authorization, so that a policy that denies it responds with 403, as in S3. Storage class
-     * and redirect location are stored exactly as sent.
+     * Adds the keys for a new object's settings. The encryption algorithm is validated only after authorization, so
+     * that a policy that denies an unsupported algorithm causes a 403, as in S3. The storage class and the redirect
+     * location are used exactly as sent, because they are also stored that way.
      */
     private static void addObjectSettings(RequestContext.Builder context, Headers headers, Instant now) {
         VersionLock lock = WriteOptions.requested(headers).lock();
@@ -104,8 +105,9 @@ final class WriteConditionKeys {
     }
 
     /**
-     * Policies require {@code s3:if-none-match} to forbid overwrites. Unlike S3, Flare also accepts an ETag in that header, which does not
-     * prevent an overwrite, so only {@code *} sets the key.
+     * Adds the keys for preconditions. Policies forbid overwrites by requiring {@code s3:if-none-match}. Unlike S3,
+     * Flare also accepts an ETag in If-None-Match, but an ETag does not prevent an overwrite. The key is therefore set
+     * only for {@code *}.
      */
     private static void addPreconditions(RequestContext.Builder context, WriteCondition condition) {
         if (condition.ifNoneMatch().contains("*")) {
@@ -118,7 +120,8 @@ final class WriteConditionKeys {
 
     private static void addLock(RequestContext.Builder context, VersionLock lock, Instant now) {
         lock.retention().ifPresent(retention -> {
-            // A started day counts as a whole day: "30 days from now" is still 30 when the request arrives.
+            // Round up to whole days, so that a date of "30 days from now" still counts as 30 days when the request
+            // arrives.
             long days = -Math.floorDiv(
                     Duration.between(retention.until(), now).toSeconds(),
                     Duration.ofDays(1).toSeconds());

@@ -18,9 +18,10 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The settings of a new object version, shared by put, copy, multipart and form uploads. Each method parses its headers
- * when it is called and throws {@link flare.model.FlareException} if they are invalid, because the operations report
- * errors in different orders and a copy ignores some headers.
+ * The settings of a new object version, shared by put, copy, multipart and form uploads.
+ *
+ * <p>Each method parses its headers on demand and throws {@link flare.model.FlareException} if they are invalid.
+ * Parsing is lazy because the operations report errors in different orders, and because a copy ignores some headers.
  */
 public final class WriteOptions {
 
@@ -32,15 +33,11 @@ public final class WriteOptions {
         this.permissions = permissions;
     }
 
-    /**
-     * @param headers the request headers, or the fields of a form
-     * @param permissions the result of authorization, which determines the owner and the ACL
-     */
     public static WriteOptions from(Headers headers, RequestPermissions permissions) {
         return new WriteOptions(headers, permissions);
     }
 
-    /** Returns the options as the client requested them, without an owner or ACL, so that they can be authorized. */
+    /** Returns the options that the client requested, for use during authorization. They have no owner or ACL yet. */
     static WriteOptions requested(Headers headers) {
         return from(headers, RequestPermissions.ALL);
     }
@@ -49,7 +46,6 @@ public final class WriteOptions {
         return ObjectHeaders.attributes(headers, contentType, maxUserMetadata);
     }
 
-    /** Returns the tags, lock, owner and ACL. */
     public ObjectExtras extras() {
         return new ObjectExtras(tags(), Optional.empty(), owner(), acl().map(Acl::text), lock(), Optional.empty());
     }
@@ -71,7 +67,7 @@ public final class WriteOptions {
         return LockHeaders.of(headers);
     }
 
-    /** Returns the requested encryption, ignoring the bucket's default. SSE-C requires a secure origin. */
+    /** Returns the requested encryption, ignoring the bucket's default. SSE-C requires HTTPS. */
     public Optional<Encryption> encryption(Origin origin) {
         return EncryptionHeaders.of(headers, origin);
     }

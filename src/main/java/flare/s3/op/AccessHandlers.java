@@ -215,7 +215,10 @@ public final class AccessHandlers {
         });
     }
 
-    /** If ACLs are disabled, only an owner-only ACL is allowed. It is stored in case ACLs are enabled later. */
+    /**
+     * Checks that the bucket allows the ACL. If ACLs are disabled, only an owner-only ACL is allowed. Such an ACL is
+     * still stored, in case ACLs are enabled later.
+     */
     private static void requireAllowed(BucketAccess access, Acl acl) {
         if (!access.hasAcls()) {
             NewObjectAcl.requireOwnerOnly(access, acl);
@@ -223,7 +226,6 @@ public final class AccessHandlers {
         NewObjectAcl.requireNotBlocked(access, acl);
     }
 
-    /** Parses the requested ACL from the headers or from the body. */
     private CompletionStage<Acl> requestedAcl(AuthorizedRequest request, String owner) {
         Optional<Acl> fromHeaders = AclHeaders.parse(request.head().headers());
         return bodies.read(request).thenCompose(document -> {

@@ -24,7 +24,6 @@ final class AclXml {
     /** @param owner the owner id in the document, or empty if it has none */
     record Parsed(String owner, Acl acl) {}
 
-    /** Throws {@link FlareException} with MALFORMED_ACL, INVALID_ARGUMENT, UNRESOLVABLE_GRANTEE. */
     static Parsed parse(byte[] document) {
         try {
             XmlElement root = XmlElement.parse(document, "AccessControlPolicy", MAX_ELEMENTS)

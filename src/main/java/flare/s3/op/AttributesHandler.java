@@ -23,7 +23,6 @@ import java.util.concurrent.CompletionStage;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.javadsl.model.headers.RawHeader;
 
-/** Handles GetObjectAttributes. */
 public final class AttributesHandler {
 
     private final ObjectService objects;
@@ -34,7 +33,6 @@ public final class AttributesHandler {
         this.maxPage = maxPage;
     }
 
-    /** The attributes that a client can request. */
     enum Attribute {
         ETAG("ETag"),
         CHECKSUM("Checksum"),

@@ -45,7 +45,7 @@ final class AttributesXml {
         return new Checksum(checksum.algorithm(), checksum.value().replaceFirst("-[0-9]+$", ""), checksum.type());
     }
 
-    /** Returns 0 for an empty page, as S3 does, so that clients that page until there is no marker stop. */
+    /** Returns 0 for an empty page, as S3 does, because some clients keep paging until the marker is 0. */
     private static int lastPartNumber(List<ObjectPart> parts) {
         return parts.isEmpty() ? 0 : parts.get(parts.size() - 1).number();
     }

@@ -17,7 +17,7 @@ import org.apache.pekko.http.javadsl.model.HttpResponse;
 
 /**
  * Handlers for a bucket's tags and its CORS, encryption and request payment configurations. Each document is parsed and
- * stored in Flare's own rendering, so that only validated content is stored.
+ * serialized again before it is stored, so that only validated content is stored.
  */
 public final class BucketConfigHandlers {
 
@@ -67,7 +67,6 @@ public final class BucketConfigHandlers {
         return put(bucket, DocumentKind.ENCRYPTION, request, EncryptionRules::parse, 200);
     }
 
-    /** Returns the request payment configuration. The bucket owner pays by default. */
     public CompletionStage<HttpResponse> requestPayment(BucketRef name) {
         return buckets.respond(name, bucket -> {
             Optional<byte[]> document = bucket.document(DocumentKind.REQUEST_PAYMENT);

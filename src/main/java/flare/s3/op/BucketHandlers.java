@@ -40,7 +40,7 @@ public final class BucketHandlers {
     /** The only region in which S3 returns 200 if the owner creates an existing bucket again. */
     private static final String LEGACY_REGION = "us-east-1";
 
-    /** The errors that result from parsing an object's data as a CreateBucketConfiguration. */
+    /** The errors that occur if the body is really an object's data instead of a CreateBucketConfiguration. */
     private static final Set<Fault> NOT_A_CONFIGURATION = EnumSet.of(Fault.MALFORMED_XML, Fault.ENTITY_TOO_LARGE);
 
     private final BucketService buckets;
@@ -74,7 +74,6 @@ public final class BucketHandlers {
                         .thenCompose(action));
     }
 
-    /** Looks up the bucket and builds a response from it. Fails with NO_SUCH_BUCKET. */
     CompletionStage<HttpResponse> respond(BucketRef name, Function<BucketInfo, HttpResponse> response) {
         return withBucket(name, response.andThen(CompletableFuture::completedFuture));
     }
@@ -133,7 +132,7 @@ public final class BucketHandlers {
 
     /**
      * Reads the CreateBucketConfiguration and returns its tags. If the host name matches another bucket, the request
-     * may be a misrouted upload, so a valid configuration is then required.
+     * may really be a virtual-hosted-style upload to that bucket. In that case, the body must be a valid configuration.
      */
     private CompletionStage<Map<String, String>> readConfiguration(BucketRef name, AuthorizedRequest request) {
         return virtualHostCheck
@@ -177,7 +176,6 @@ public final class BucketHandlers {
                 });
     }
 
-    /** Parses a CreateBucketConfiguration, rejects unsupported options, and returns its tags. */
     private Map<String, String> parseConfiguration(byte[] document) {
         XmlElement configuration = requireSupported(XmlElement.parse(document, "CreateBucketConfiguration"));
         requireRegion(configuration);
@@ -187,7 +185,7 @@ public final class BucketHandlers {
                 .orElse(Map.of());
     }
 
-    /** Rejects the elements that request a directory bucket, and unknown elements. */
+    /** Rejects unknown elements and the elements that request a directory bucket. */
     private static XmlElement requireSupported(XmlElement configuration) {
         for (String element : List.of("Location", "Bucket")) {
             if (configuration.child(element).isPresent()) {
@@ -249,7 +247,10 @@ public final class BucketHandlers {
         });
     }
 
-    /** Terraform suspends versioning before it destroys a bucket, and continues only if the error has S3's exact message. */
+    /**
+     * Replaces the error message with S3's exact wording. Terraform tries to suspend versioning before it destroys a
+     * bucket, and ignores the failure only if it has this message.
+     */
     private static Throwable withS3Message(Throwable failure) {
         if (S3Errors.of(failure).fault() != Fault.INVALID_BUCKET_STATE) {
             return failure;

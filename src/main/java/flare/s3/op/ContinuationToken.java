@@ -8,9 +8,9 @@ import java.util.Base64;
 import java.util.zip.CRC32C;
 
 /**
- * Encodes the position of a listing as an opaque token: the base64url of a version byte, a CRC32C of position and
- * scope, and the position. The checksum detects corrupt tokens and tokens from other listings. Tokens are not signed,
- * because a position grants no access.
+ * Encodes the position of a listing as an opaque token. The token is base64url and contains a version byte, a CRC32C
+ * and the position. The CRC covers the position and a scope string that identifies the listing, so it detects both
+ * corrupt tokens and tokens from other listings. Tokens are not signed, because a position grants no access.
  */
 final class ContinuationToken {
 

@@ -84,7 +84,7 @@ public final class CopyHandler {
         Consumer<ObjectInfo> checkSource = sourceCheck(request);
         Optional<CustomerKey> sourceKey =
                 EncryptionHeaders.sourceKey(headers, request.head().origin());
-        // As with S3, naming a storage class or an encryption counts as a change, even if the object already has it.
+        // As in S3, specifying a storage class or encryption counts as a change, even if the value stays the same.
         boolean changes = replaces || headers.has(HeaderList.STORAGE_CLASS) || sourceKey.isPresent();
         BiFunction<BucketInfo, BucketInfo, CompletionStage<Copied>> copying =
                 (from, to) -> objects.copy(new ObjectService.CopyRequest(
@@ -145,7 +145,7 @@ public final class CopyHandler {
         return id.isNull() ? List.of() : List.of(RawHeader.create("x-amz-copy-source-version-id", id.toString()));
     }
 
-    /** Returns a check of the source against the caller's permissions and {@code x-amz-copy-source-if-*}. */
+    /** Returns a function that checks the source against the caller's permissions and the copy's preconditions. */
     static Consumer<ObjectInfo> sourceCheck(AuthorizedRequest request) {
         Conditions conditions =
                 Conditions.strict(sourceConditions(request.head().headers()), Router.COPY_SOURCE + "-");

@@ -42,7 +42,6 @@ public final class Cors {
         this.buckets = buckets;
     }
 
-    /** Handles a preflight request. Fails with NO_SUCH_BUCKET, BAD_PREFLIGHT or CORS_FORBIDDEN. */
     public CompletionStage<HttpResponse> preflight(BucketName bucket, Headers headers) {
         String origin = headers.first(ORIGIN)
                 .orElseThrow(() -> new FlareException(

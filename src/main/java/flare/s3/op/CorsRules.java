@@ -51,7 +51,6 @@ record CorsRules(List<Rule> rules) {
                                     .anyMatch(pattern -> matches(pattern.toLowerCase(Locale.ROOT), header)));
         }
 
-        /** Returns true if the rule allows every origin. */
         boolean allowsAnyOrigin() {
             return origins.contains(ANY);
         }
@@ -82,7 +81,6 @@ record CorsRules(List<Rule> rules) {
         return text.length() >= before.length() + after.length() && text.startsWith(before) && text.endsWith(after);
     }
 
-    /** Parses a CORSConfiguration. Throws MALFORMED_XML, INVALID_REQUEST or INVALID_ARGUMENT. */
     static CorsRules parse(byte[] document) {
         List<XmlElement> listed = XmlElement.parse(document, "CORSConfiguration")
                 .allowOnly("CORSRule")
@@ -154,7 +152,6 @@ record CorsRules(List<Rule> rules) {
         return new FlareException(Fault.INVALID_REQUEST, message);
     }
 
-    /** Renders the rules as they are stored and returned to clients. */
     byte[] document() {
         return XmlWriter.document("CORSConfiguration", out -> {
             for (Rule rule : rules) {

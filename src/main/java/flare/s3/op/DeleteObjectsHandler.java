@@ -89,7 +89,7 @@ public final class DeleteObjectsHandler {
                 throw new FlareException(Fault.NOT_IMPLEMENTED, condition + " in DeleteObjects is not implemented");
             }
         }
-        // An empty VersionId means none: clients that serialize all fields send it for unversioned objects.
+        // Treat an empty VersionId as absent. Clients that serialize all fields send one for unversioned objects.
         return new Entry(
                 object.only("Key").text(),
                 object.optionalValue("VersionId").filter(text -> !text.isEmpty()),
@@ -113,7 +113,8 @@ public final class DeleteObjectsHandler {
                     .exceptionally(failure -> {
                         FlareException error = S3Errors.of(failure);
                         if (error.fault() == Fault.NO_SUCH_BUCKET) {
-                            // This error applies to every key, and clients that check only the status must see it.
+                            // Fail the whole request, because this error applies to every key and some clients check
+                            // only the status.
                             throw error;
                         }
                         return new Result(requested, Optional.empty(), Optional.of(error));
@@ -123,7 +124,6 @@ public final class DeleteObjectsHandler {
         }
     }
 
-    /** Renders the DeleteResult. In quiet mode it lists only the errors. */
     private static byte[] document(List<Result> results, boolean quiet) {
         return XmlWriter.document("DeleteResult", out -> {
             for (Result result : results) {

@@ -47,7 +47,10 @@ public final class DocumentBody {
         });
     }
 
-    /** Reads the body of a request whose checksum headers describe the object instead. Fails with ENTITY_TOO_LARGE. */
+    /**
+     * Reads the body without verifying checksums. Used for requests whose checksum headers describe the object instead
+     * of the body. Fails with ENTITY_TOO_LARGE.
+     */
     CompletionStage<byte[]> readUnverified(AuthorizedRequest request) {
         return readAll(request).thenApply(ByteString::toArray);
     }
@@ -68,7 +71,6 @@ public final class DocumentBody {
         return received.concat(piece);
     }
 
-    /** Returns true if the request declares a checksum of its body. Throws if the checksum is malformed. */
     static boolean hasChecksum(AuthorizedRequest request) {
         Headers headers = request.head().headers();
         return ObjectHeaders.contentMd5(headers).isPresent() || ChecksumHeaders.hasChecksum(headers, request.content());

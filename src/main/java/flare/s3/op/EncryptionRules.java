@@ -10,8 +10,9 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * A bucket's encryption configuration. Every configuration encrypts new objects with SSE-S3 by default, and it can block SSE-C.
- * {@code BucketKeyEnabled} only affects KMS keys; it is stored because tools such as Terraform compare it with what they wrote.
+ * A bucket's encryption configuration. Every valid configuration makes SSE-S3 the default for new objects, and it may
+ * also block SSE-C. {@code BucketKeyEnabled} has no effect, because it applies only to KMS keys. It is stored anyway,
+ * because tools such as Terraform expect to read back the value that they wrote.
  */
 public final class EncryptionRules {
 

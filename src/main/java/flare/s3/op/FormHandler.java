@@ -130,7 +130,10 @@ public final class FormHandler {
         return fields.first("key").orElse(FILENAME).replace(FILENAME, baseName(form.filename()));
     }
 
-    /** Enforces the policy's length range. An empty element marks the end, so a failed body skips the final check. */
+    /**
+     * Enforces the policy's length range. An empty element is appended to mark the end of the file, so that the minimum
+     * length is checked only if the stream completes normally.
+     */
     private static Source<ByteString, ?> enforceLength(AllowedLength allowed, Source<ByteString, ?> file) {
         if (allowed.equals(AllowedLength.ANY)) {
             return file;
@@ -148,7 +151,7 @@ public final class FormHandler {
                 });
     }
 
-    /** Parses the tags. A form has them as an XML document, unlike the URL-encoded header of PutObject. */
+    /** Parses the tags. A form sends them as an XML document, whereas PutObject uses a URL-encoded header. */
     private static Map<String, String> tags(Headers fields) {
         return fields.first("tagging")
                 .map(document -> TagSet.ofDocument(document.getBytes(StandardCharsets.UTF_8)))

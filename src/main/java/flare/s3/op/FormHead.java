@@ -24,7 +24,8 @@ final class FormHead {
     /**
      * Throws INVALID_ARGUMENT if fields conflict, or if a field is valid only as a header.
      *
-     * @param payloadVerified true if the body is verified against {@code x-amz-content-sha256}, as it is for signed headers
+     * @param payloadVerified true if the body is verified against the {@code x-amz-content-sha256} header, which is the
+     *     case if the HTTP request itself is signed
      * @param tags the parsed {@code tagging} field
      */
     static Headers of(Headers sent, boolean payloadVerified, Headers fields, Map<String, String> tags) {

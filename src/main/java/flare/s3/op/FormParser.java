@@ -27,20 +27,23 @@ import org.apache.pekko.util.ByteString;
  */
 final class FormParser {
 
-    /** Limit on the preamble and the headers of all parts together. */
+    /** The maximum total size of the preamble and all part headers. */
     static final int MAX_HEADER_BYTES = 64 * 1024;
 
-    /** Limit for one part. It bounds the cost of joining folded lines. */
+    /** The maximum number of header lines per part. This limits the cost of joining folded lines. */
     static final int MAX_HEADER_LINES = 64;
 
-    /** Browsers send the backslashes of a Windows path unescaped. Other clients escape only a backslash and a quote. */
+    /**
+     * Matches a backslash, together with the next character if that is a backslash or a quote. Only these two pairs are
+     * escapes. Any other backslash is literal, because browsers send Windows paths unescaped.
+     */
     private static final Pattern BACKSLASH = Pattern.compile("\\\\[\\\\\"]?");
 
     private static final byte[] CRLF = {'\r', '\n'};
     private static final byte[] LF = {'\n'};
     private static final byte[] DASHES = {'-', '-'};
 
-    /** Each part is one {@code PartStart}, any number of {@code PartBytes} and one {@code PartEnd}. */
+    /** Each part produces a {@code PartStart}, any number of {@code PartBytes} and a {@code PartEnd}. */
     sealed interface Event {
         record PartStart(String name, String filename, String contentType) implements Event {}
 
@@ -62,9 +65,15 @@ final class FormParser {
     private State state = State.PREAMBLE;
     private int headerBytes;
     private int partHeaderLines;
-    /** The delimiters that can come next. The first delimiter decides whether the others use CRLF or, as in hand-made forms, LF. */
+    /**
+     * The delimiters that can come next. The first delimiter determines the line ending of all later ones. It is
+     * normally CRLF, but handwritten forms may use LF.
+     */
     private List<Delimiter> delimiters;
-    /** The end of the input so far, if it may be the start of a delimiter. The initial LF lets a body start with a boundary. */
+    /**
+     * Trailing input bytes that are held back because they may be the start of a delimiter. The initial value is LF, so
+     * that a boundary at the very start of the body is recognized.
+     */
     private ByteString pending = ByteString.fromArray(LF);
 
     /** A line break, two dashes, the boundary and a suffix: another line break, or the two dashes that close the form. */
@@ -89,7 +98,6 @@ final class FormParser {
                 new Delimiter(LF, boundary, DASHES));
     }
 
-    /** Returns the events that the next chunk of the body completes. */
     List<Event> parse(ByteString chunk) {
         List<Event> events = new ArrayList<>();
         byte[] input = pending.concat(chunk).toArrayUnsafe();
@@ -101,7 +109,6 @@ final class FormParser {
         return events;
     }
 
-    /** Checks, at the end of the body, that the form is complete. */
     void finish() {
         if (state != State.EPILOGUE) {
             throw malformed("The form ends before its closing boundary '--" + boundary + "--'");
@@ -174,7 +181,7 @@ final class FormParser {
         state = closing ? State.EPILOGUE : State.HEADERS;
     }
 
-    /** Returns false for the empty line that ends the headers. */
+    /** Processes the buffered header line. Returns false if it is the empty line that ends the headers. */
     private boolean endHeaderLine() {
         String text = line.toString(StandardCharsets.UTF_8);
         line.reset();

@@ -21,7 +21,10 @@ record FormResponse(int status, Optional<URI> redirect) {
 
     private static final int SEE_OTHER = 303;
 
-    /** As in S3, any status other than 200 or 201 means 204. Throws INVALID_ARGUMENT for an invalid redirect URL. */
+    /**
+     * Parses the form fields. As in S3, a requested status other than 200 or 201 is treated as 204. Throws
+     * INVALID_ARGUMENT for an invalid redirect URL.
+     */
     static FormResponse of(Headers fields) {
         int status = switch (fields.first("success_action_status").orElse("")) {
             case "200" -> 200;
@@ -71,7 +74,6 @@ record FormResponse(int status, Optional<URI> redirect) {
         return ChecksumHeaders.addTo(withHeaders, stored.extras().checksum());
     }
 
-    /** Appends the bucket, key and ETag to the query of the redirect URL. */
     private static String redirectLocation(URI page, BucketName bucket, ObjectInfo stored) {
         String text = page.toASCIIString();
         int hash = text.indexOf('#');

@@ -29,8 +29,9 @@ import scala.Option;
 
 /**
  * A {@code multipart/form-data} upload: fields, followed by one part named {@code file}, which is streamed. As in S3,
- * fields after the file are ignored, but a late {@code key} is an error because the object would get the wrong name.
- * The {@link #file} stream completes only when the whole form is read, so a truncated form stores nothing.
+ * fields after the file are ignored. However, a {@code key} field after the file is an error, because the object would
+ * get the wrong name. The {@link #file} stream completes only after the whole form has been read, so a truncated form
+ * stores nothing.
  *
  * @param fields the fields by lower-case name
  */
@@ -44,11 +45,14 @@ record FormUpload(
     /** <a href="https://docs.aws.amazon.com/AmazonS3/latest/API/RESTObjectPOST.html">POST Object</a> allows 20 KB. */
     private static final int MAX_FIELD_BYTES = 20 * 1024;
 
-    /** The file is read after a metadata lookup, which can exceed Pekko's default of 5 s during a leader election. */
+    /**
+     * The time allowed for subscribing to the file stream. The stream is read only after a metadata lookup, and during
+     * a leader election that lookup can take longer than Pekko's default of 5 s.
+     */
     private static final Attributes SUBSCRIPTION_TIMEOUT = ActorAttributes.streamSubscriptionTimeout(
             Duration.ofMinutes(2), StreamSubscriptionTimeoutTerminationMode.cancel());
 
-    /** A stream element: first the file's headers with the preceding fields, then the file's bytes. */
+    /** An element of the parsed stream. One {@code FileBegins} is followed by any number of {@code FileBytes}. */
     private sealed interface Piece {
         record FileBegins(String filename, Optional<String> contentType, Map<String, String> fields) implements Piece {}
 
@@ -78,7 +82,6 @@ record FormUpload(
         return parse(type, content.bytes(), materializer);
     }
 
-    /** Parses a body whose media type has already been checked. */
     static CompletionStage<FormUpload> parse(ContentType type, Source<ByteString, ?> body, Materializer materializer) {
         String boundary = boundary(type);
         return body.map(Optional::of)

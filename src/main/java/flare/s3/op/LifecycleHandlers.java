@@ -73,12 +73,12 @@ public final class LifecycleHandlers {
                 .thenApply(done -> Responses.empty(204));
     }
 
-    /** Terraform polls until this header has the value that it set. */
+    /** Returns the minimum-size header. Terraform polls the configuration until this header has the expected value. */
     private static HttpHeader minimumSize(LifecycleRules rules) {
         return RawHeader.create(HeaderList.TRANSITION_SIZE, rules.minimumSize());
     }
 
-    /** Adds {@code x-amz-expiration} if a rule expires the object. A failure to read the rules omits the header. */
+    /** Adds {@code x-amz-expiration} if a rule expires the object. Omits the header if the rules cannot be read. */
     CompletionStage<HttpResponse> withExpiration(HttpResponse response, BucketRef bucket, ObjectInfo object) {
         if (object.mark().rulesRevision() == 0 || !object.mark().latest()) {
             return CompletableFuture.completedFuture(response);
@@ -91,8 +91,8 @@ public final class LifecycleHandlers {
     }
 
     /**
-     * Adds the date at which a rule aborts the upload, and the rule's id. The headers are informational, so a failure to read the
-     * rules omits them.
+     * If a lifecycle rule will abort the upload, adds headers with the abort date and the rule's id. The headers are
+     * only informational, so they are omitted if the rules cannot be read.
      *
      * @param upload called only if the bucket has a rule that aborts uploads
      */

@@ -197,7 +197,7 @@ final class LifecycleXml {
         return tags;
     }
 
-    /** Returns empty if the action only sets ExpiredObjectDeleteMarker to false. */
+    /** Parses an Expiration element. Returns empty if it only sets ExpiredObjectDeleteMarker to false. */
     private static Optional<Expiration> expiration(XmlElement action) {
         MinioLifecycle.rejectExtensions(action);
         action.allowOnly("Days", "Date", "ExpiredObjectDeleteMarker");

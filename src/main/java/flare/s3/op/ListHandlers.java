@@ -21,7 +21,7 @@ import org.apache.pekko.http.javadsl.model.HttpResponse;
 /** Handles ListObjects, ListObjectsV2 and ListObjectVersions. */
 public final class ListHandlers {
 
-    /** The listing behind a ListObjects response, for callers in this process. */
+    /** Attaches the listing to a ListObjects response, so that in-process callers need not parse the XML. */
     public static final AttributeKey<Listing> LISTING = AttributeKey.create("listing", Listing.class);
 
     private final ObjectService objects;

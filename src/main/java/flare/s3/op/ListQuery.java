@@ -31,7 +31,6 @@ public record ListQuery(
         V2
     }
 
-    /** Throws {@link FlareException} with INVALID_ARGUMENT. */
     static ListQuery parse(Version version, BucketRef bucket, RawTarget target, int maxListPage) {
         boolean first = version == Version.V1;
         if (!first && !target.parameter("list-type").orElse("").equals("2")) {
@@ -71,7 +70,7 @@ public record ListQuery(
                 .orElseGet(() -> utf8(startAfter));
     }
 
-    /** Binds a token to the bucket, prefix and delimiter of its listing. */
+    /** Returns the scope that ties a continuation token to the bucket, prefix and delimiter of this listing. */
     private String scope() {
         return bucket + "\0" + prefix + "\0" + delimiter;
     }

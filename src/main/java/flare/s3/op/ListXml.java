@@ -11,7 +11,6 @@ import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.UnaryOperator;
 
-/** Renders listings of objects and of versions. */
 final class ListXml {
 
     private ListXml() {}

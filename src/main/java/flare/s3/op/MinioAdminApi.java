@@ -14,8 +14,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Rejects requests to MinIO's admin API with an error that names the {@code flare} command to use. Their paths are also valid
- * object paths in a bucket named {@code minio}: if that bucket exists, only MinIO's admin client gets the error.
+ * Rejects requests to MinIO's admin API with an error that names the equivalent {@code flare} command.
+ *
+ * <p>The paths of that API are also valid object paths in a bucket named {@code minio}. If such a bucket exists, only
+ * requests from MinIO's admin client are rejected.
  */
 public final class MinioAdminApi {
 
@@ -24,7 +26,7 @@ public final class MinioAdminApi {
     /** The library that {@code mc} uses for the admin API, as it appears in User-Agent. */
     private static final String ADMIN_CLIENT = "madmin-go";
 
-    /** Patterns for the path after the version, each with a command. The first match applies. */
+    /** Maps a pattern for the path after {@code /minio/admin/vN/} to the equivalent command. The first match wins. */
     private static final List<Map.Entry<String, String>> COMMANDS = List.of(
             Map.entry(".*polic.*", "flare user policy"),
             Map.entry(".*(service-account|access-key).*", "flare user key"),

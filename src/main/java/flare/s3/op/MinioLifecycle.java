@@ -3,7 +3,10 @@ package flare.s3.op;
 import flare.s3.wire.XmlElement;
 import java.util.Map;
 
-/** MinIO's extensions of lifecycle rules. Neither S3 nor Flare has them, so the error explains how to change an imported rule. */
+/**
+ * Rejects MinIO's extensions to lifecycle rules, which neither S3 nor Flare supports. The error message explains how to
+ * rewrite a rule that was imported from MinIO.
+ */
 final class MinioLifecycle {
 
     private static final String NONCURRENT_WARNING =
@@ -23,7 +26,6 @@ final class MinioLifecycle {
 
     private MinioLifecycle() {}
 
-    /** Throws MALFORMED_XML if a child of the rule or action is one of MinIO's extensions. */
     static void rejectExtensions(XmlElement parent) {
         for (XmlElement child : parent.children()) {
             String remedy = REMEDIES.get(child.name());

@@ -12,8 +12,9 @@ import java.util.function.BiConsumer;
 import java.util.regex.Pattern;
 
 /**
- * MinIO's extension of ListObjectsV2: with {@code metadata=true} each entry has the object's user metadata and tags. {@code mc
- * find} filters by them. A caller gets only the values that HeadObject and GetObjectTagging would return to it.
+ * MinIO's extension of ListObjectsV2. With {@code metadata=true}, each entry includes the object's user metadata and
+ * tags, which {@code mc find} uses for filtering. Callers see only the values that they could also read with HeadObject
+ * and GetObjectTagging.
  */
 final class MinioListing {
 
@@ -24,7 +25,7 @@ final class MinioListing {
 
     private MinioListing() {}
 
-    /** Returns the writer of the additional elements of an entry. It writes nothing unless the request asks for them. */
+    /** Returns a function that writes the metadata and tags of an entry, if the request asks for them. */
     static BiConsumer<XmlWriter, ObjectInfo> elements(
             ListQuery.Version version, RawTarget target, RequestPermissions.OtherActions permissions) {
         if (version != ListQuery.Version.V2
@@ -55,7 +56,7 @@ final class MinioListing {
         out.close();
     }
 
-    /** Go clients look names up in Go's canonical form for headers. */
+    /** Capitalizes each word, because Go clients look up metadata by its canonical header name. */
     private static String capitalize(String name) {
         return WORD_START.matcher(name).replaceAll(letter -> letter.group().toUpperCase(Locale.ROOT));
     }

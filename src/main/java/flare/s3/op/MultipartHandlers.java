@@ -44,7 +44,6 @@ import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 
-/** Handlers for multipart uploads. */
 public final class MultipartHandlers {
 
     /** The element limit for CompleteMultipartUpload. Each part has a number, an ETag and an optional checksum. */
@@ -171,7 +170,8 @@ public final class MultipartHandlers {
                                 upload, parts, checksum, type, size, customerKey, condition));
                     })
                     .thenCompose(stored -> {
-                        // A repeated request finds the upload finished, so nothing has checked its headers yet.
+                        // Check the encryption headers against the object. If this request is a retry, the upload no
+                        // longer exists, so they have not been checked yet.
                         EncryptionHeaders.requireMatch(headers, stored.extras());
                         if (stored.extras().checksum().isPresent()) {
                             CustomerKey.requireForPart(stored.extras().encryption(), customerKey);
@@ -187,7 +187,6 @@ public final class MultipartHandlers {
         });
     }
 
-    /** Parses the list of parts. Throws INVALID_REQUEST if the list is empty or missing. */
     private static List<CompletedPart> parseParts(byte[] document) {
         List<XmlElement> listed = document.length == 0
                 ? List.of()
@@ -237,7 +236,10 @@ public final class MultipartHandlers {
                         }));
     }
 
-    /** Checksums describe the plaintext, so the checksums of an SSE-C upload are listed only with its key. */
+    /**
+     * Removes the part checksums of an SSE-C upload, unless the request has the customer key. The checksums reveal
+     * information about the plaintext.
+     */
     private static PartsPage hideSecretChecksums(PartsPage page, AuthorizedRequest request) {
         ObjectExtras extras = page.upload().extras();
         if (page.upload().algorithm().isEmpty() || !EncryptionHeaders.needsCustomerKey(extras)) {
@@ -271,7 +273,7 @@ public final class MultipartHandlers {
                 bucket, found -> CompletableFuture.completedFuture(new UploadRef(found.id(), key, id)));
     }
 
-    /** Like {@link #uploadRef}, but checks an SSE-S3 header against the upload, if the upload exists. */
+    /** Like {@link #uploadRef}, but also checks that the request's SSE-S3 header, if any, matches the upload. */
     private CompletionStage<UploadRef> matchingUpload(BucketRef bucket, ObjectKey key, AuthorizedRequest request) {
         Headers headers = request.head().headers();
         CompletionStage<UploadRef> ref = uploadRef(bucket, key, request);
@@ -295,7 +297,6 @@ public final class MultipartHandlers {
         return parsePartNumber(request.head().target().parameter("partNumber").orElse(""));
     }
 
-    /** Throws {@link FlareException} with INVALID_ARGUMENT. */
     static int parsePartNumber(String text) {
         boolean digits = !text.isEmpty() && text.length() <= 5 && text.chars().allMatch(c -> c >= '0' && c <= '9');
         int number = digits ? Integer.parseInt(text) : 0;

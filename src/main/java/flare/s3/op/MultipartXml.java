@@ -17,7 +17,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 
-/** Renders the responses of multipart upload operations. */
 final class MultipartXml {
 
     private MultipartXml() {}
@@ -57,7 +56,7 @@ final class MultipartXml {
             out.owner(owner);
             out.element("StorageClass", StorageClass.of(page.upload().attributes()));
             out.element("PartNumberMarker", Integer.toString(after));
-            // As in S3, this marker is always present. It is 0 on an empty page, which stops clients that loop on it.
+            // As in S3, the marker is always present and is 0 on an empty page. Some clients page until it is 0.
             List<PartInfo> listed = page.parts();
             int last = listed.isEmpty() ? 0 : listed.get(listed.size() - 1).number();
             out.element("NextPartNumberMarker", Integer.toString(last));
@@ -83,7 +82,7 @@ final class MultipartXml {
         }
     }
 
-    /** Returns the markers for the last page: its last upload or common prefix, or empty markers if it is empty. */
+    /** Returns markers that point to the page's last upload or common prefix, or empty markers for an empty page. */
     private static MultipartService.NextUpload lastMarkers(MultipartService.UploadsPage page) {
         List<UploadInfo> uploads = page.uploads();
         List<byte[]> prefixes = page.commonPrefixes();

@@ -40,7 +40,6 @@ public final class NewBucketConfig {
         this.encrypts = settings.encryption().newBuckets();
     }
 
-    /** Returns the bucket's documents. Fails with {@link FlareException} for invalid or conflicting headers. */
     CompletionStage<Map<DocumentKind, Document>> of(AuthorizedRequest request, Map<String, String> tags) {
         Headers headers = request.head().headers();
         Optional<Ownership> requested = headers.first(OWNERSHIP)
@@ -79,8 +78,9 @@ public final class NewBucketConfig {
     }
 
     /**
-     * Returns the ownership for a request that specifies none. A client that sends the ACL {@code private}, as rclone
-     * does by default, also sends ACLs with its objects, so its bucket gets ACLs enabled.
+     * Returns the object ownership for a request that does not specify one. If the request has the ACL {@code private},
+     * ACLs are enabled, because a client that sends this ACL (as rclone does by default) also sends ACLs with its
+     * objects.
      */
     private Ownership defaultOwnership(Optional<Acl> given) {
         boolean isPrivate = given.filter(Acl.DEFAULT::equals).isPresent();

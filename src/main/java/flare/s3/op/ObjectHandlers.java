@@ -46,7 +46,6 @@ import org.apache.pekko.util.ByteString;
 /** Handles PutObject, GetObject, HeadObject and DeleteObject. */
 public final class ObjectHandlers {
 
-    /** Errors whose response includes information about the object. */
     private static final Set<Fault> FAULTS_WITH_OBJECT_INFO = Set.of(Fault.NOT_MODIFIED, Fault.RANGE_NOT_SATISFIABLE);
 
     private final ObjectService objects;
@@ -122,7 +121,10 @@ public final class ObjectHandlers {
         return Responses.object(described, read.range(), read.bytes());
     }
 
-    /** Adds the part count and checksum. A range has a checksum only if it is a numbered part or the whole object. */
+    /**
+     * Adds the part count and the checksum. The checksum is omitted for a range, unless the range is a part that was
+     * requested by number or covers the whole object.
+     */
     private static HttpResponse withPartHeaders(
             HttpResponse plain,
             ObjectInfo info,
@@ -201,7 +203,6 @@ public final class ObjectHandlers {
                 lock.legalHold().filter(any -> others.allow("s3:GetObjectLegalHold", key)));
     }
 
-    /** Returns the requested part number. Throws INVALID_ARGUMENT if it is invalid, or INVALID_REQUEST with a Range. */
     private static Optional<Integer> part(AuthorizedRequest request) {
         Optional<Integer> part =
                 request.head().target().parameter("partNumber").map(MultipartHandlers::parsePartNumber);
@@ -225,18 +226,17 @@ public final class ObjectHandlers {
                 });
     }
 
-    /** Returns the version that the request addresses. Throws INVALID_ARGUMENT for an invalid version id. */
     public static VersionRef ref(BucketRef bucket, ObjectKey key, AuthorizedRequest request) {
         return new VersionRef(
                 bucket, key, request.head().target().parameter("versionId").map(VersionId::parse));
     }
 
-    /** For a HEAD request, Pekko sends the entity's length and cancels its source. */
+    /** Builds a HEAD response. The source can be empty, because Pekko sends only the entity's length. */
     private static HttpResponse head(ObjectInfo info, Optional<ByteRange> range) {
         return Responses.object(info, range, Source.empty());
     }
 
-    /** Renders 304 and 416 responses here, because they describe the object, which the endpoint does not know. */
+    /** Renders 304 and 416 errors here, because the endpoint's error handler does not have the object's metadata. */
     private static CompletionStage<HttpResponse> withObjectInErrors(
             CompletionStage<HttpResponse> response, ReadDecision decision, AuthorizedRequest request) {
         return response.exceptionallyCompose(failure -> {

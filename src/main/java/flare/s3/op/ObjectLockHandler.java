@@ -43,7 +43,6 @@ public final class ObjectLockHandler {
         this.bodies = bodies;
     }
 
-    /** Returns true if the request asks to bypass governance retention and the caller has permission to do so. */
     static boolean bypassesGovernance(AuthorizedRequest request, String key) {
         String bypass = request.head().headers().first(HeaderList.BYPASS).orElse("");
         return bypass.strip().equalsIgnoreCase("true")

@@ -14,7 +14,10 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Checks a read against the object's metadata and selects the range. Remembers the object for error responses. */
+/**
+ * Checks a read request against the object's metadata and selects the range to return. Keeps the metadata, because some
+ * error responses include it.
+ */
 final class ReadDecision implements Function<ObjectInfo, Optional<ByteRange>> {
 
     private final Headers headers;
@@ -45,7 +48,7 @@ final class ReadDecision implements Function<ObjectInfo, Optional<ByteRange>> {
     /** Throws unless the caller's permissions, the customer key and the preconditions allow the read. */
     void check(ObjectInfo info) {
         permitted.accept(info);
-        // Check the key first, so that a caller without it learns nothing about the object, not even its ETag.
+        // Check the customer key before the preconditions, so that a caller without the key cannot learn the ETag.
         CustomerKey.require(info.extras().encryption(), customerKey);
         seen = info;
         conditions.checkRead(info.etag(), info.lastModified(), arrived);

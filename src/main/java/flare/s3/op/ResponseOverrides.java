@@ -16,7 +16,8 @@ import java.util.Optional;
 /**
  * The {@code response-*} parameters of <a
  * href="https://docs.aws.amazon.com/AmazonS3/latest/API/API_GetObject.html">GetObject</a>, which override the object's
- * stored headers. They require a signed request, because otherwise anyone could have a public object served as HTML.
+ * stored headers. They require a signed request, because otherwise anyone could make the server return a public object
+ * as HTML.
  */
 final class ResponseOverrides {
 
@@ -29,7 +30,6 @@ final class ResponseOverrides {
 
     private ResponseOverrides() {}
 
-    /** Throws INVALID_REQUEST for an anonymous request, and INVALID_ARGUMENT for an invalid header value. */
     static ResponseOverrides of(AuthorizedRequest request) {
         ResponseOverrides overrides = new ResponseOverrides();
         RawTarget target = request.head().target();

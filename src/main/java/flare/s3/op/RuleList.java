@@ -6,7 +6,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
 
-/** Parses the rules of a lifecycle or CORS configuration. There can be hundreds of them, so every error names its rule. */
+/**
+ * Parses the rules of a lifecycle or CORS configuration. A configuration can have hundreds of rules, so each error
+ * message identifies the invalid rule.
+ */
 final class RuleList {
 
     private static final int MAX_QUOTED_ID_LENGTH = 255;
@@ -14,7 +17,8 @@ final class RuleList {
     private RuleList() {}
 
     /**
-     * Throws the parser's {@link FlareException}, with the rule's position and ID before the message.
+     * Parses each rule. If the parser throws a {@link FlareException}, the rule's position and ID are prepended to the
+     * message.
      *
      * @param kind the name of a rule in messages, such as "CORS rule"
      */
@@ -43,7 +47,7 @@ final class RuleList {
                     .map(id -> " (ID '" + id + "')")
                     .orElse("");
         } catch (FlareException malformed) {
-            // The rule is too malformed to have an ID. Its position identifies it.
+            // The ID cannot be read, so the message identifies the rule only by its position.
             return "";
         }
     }

@@ -11,7 +11,6 @@ import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 
-/** Handles GetObjectTagging, PutObjectTagging and DeleteObjectTagging. */
 public final class TaggingHandler {
 
     private final ObjectService objects;

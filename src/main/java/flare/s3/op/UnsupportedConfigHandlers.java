@@ -36,7 +36,7 @@ public final class UnsupportedConfigHandlers {
             BucketRoute.PUT_NOTIFICATION, "NotificationConfiguration",
             BucketRoute.GET_ACCELERATE, "AccelerateConfiguration");
 
-    /** The root element of the list, for configurations that can be listed or fetched by id. */
+    /** The root element of each list response, for configurations that can be listed or fetched by id. */
     private static final Map<BucketRoute, String> LISTS = Map.of(
             BucketRoute.GET_INVENTORY, "ListInventoryConfigurationsResult",
             BucketRoute.GET_ANALYTICS, "ListBucketAnalyticsConfigurationResult",
@@ -51,7 +51,6 @@ public final class UnsupportedConfigHandlers {
         this.bodies = bodies;
     }
 
-    /** Returns true if the route reads or writes an unsupported configuration. */
     public static boolean handles(BucketRoute route) {
         return MISSING.containsKey(route) || EMPTY.containsKey(route) || LISTS.containsKey(route);
     }

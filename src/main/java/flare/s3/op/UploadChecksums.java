@@ -39,7 +39,6 @@ final class UploadChecksums {
         return full ? Checksum.Type.FULL_OBJECT : Checksum.Type.COMPOSITE;
     }
 
-    /** Returns the checksum in a Part element of CompleteMultipartUpload. */
     static Optional<String> ofPart(XmlElement part) {
         Optional<String> found = Optional.empty();
         for (ChecksumAlgorithm algorithm : ChecksumAlgorithm.values()) {

@@ -20,7 +20,6 @@ record UploadsQuery(
 
     private static final String MARKER = "upload-id-marker";
 
-    /** Throws {@link FlareException} with INVALID_ARGUMENT. */
     static UploadsQuery parse(BucketRef bucket, RawTarget target, int maxListPage) {
         String keyMarker = ListQuery.bounded("key-marker", target);
         // S3 ignores upload-id-marker if there is no key-marker.

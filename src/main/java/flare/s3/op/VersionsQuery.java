@@ -17,7 +17,6 @@ record VersionsQuery(
         int maxKeys,
         boolean urlEncoded) {
 
-    /** Throws {@link FlareException} with INVALID_ARGUMENT. */
     static VersionsQuery parse(BucketRef bucket, RawTarget target, int maxListPage) {
         VersionsQuery query = new VersionsQuery(
                 bucket,

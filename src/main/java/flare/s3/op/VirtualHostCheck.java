@@ -19,11 +19,11 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Detects virtual-hosted-style requests whose host is not under {@code flare.s3.domain}. Their path would be read as
- * path style, so an upload of {@code report.txt} would create a bucket with that name and appear to succeed.
+ * Detects virtual-hosted-style requests whose host is not under {@code flare.s3.domain}. Such a request would be
+ * misread as path style, so an upload of {@code report.txt} would create a bucket with that name and appear to succeed.
  *
- * <p>Such requests are rejected rather than served, because otherwise a user who creates a bucket named after the
- * server would receive everyone's requests.
+ * <p>These requests are rejected. If Flare guessed the bucket from the host name instead, a user could create a bucket
+ * whose name matches the server's host name and receive everyone's path-style requests.
  */
 public final class VirtualHostCheck {
 
@@ -41,7 +41,7 @@ public final class VirtualHostCheck {
         this.buckets = buckets;
     }
 
-    /** Throws INVALID_REQUEST if the client names an object operation but the path has no key. */
+    /** Throws INVALID_REQUEST if the {@code x-id} parameter names an object operation but the path has no key. */
     public static void requireKey(Operation operation, S3Request head) {
         Optional<String> named = head.target().parameter(OPERATION).filter(OBJECT_OPERATIONS::contains);
         if (named.isPresent() && !(operation instanceof Operation.OfObject)) {

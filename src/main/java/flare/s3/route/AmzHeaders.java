@@ -12,7 +12,8 @@ import java.util.stream.Stream;
 /**
  * Validates the {@code x-amz-*} and conditional headers of a request, or the form fields with such names. A header is
  * accepted if Flare supports it, if it has no effect, or if the operator has chosen to ignore it. Unknown headers and
- * headers of other operations are rejected, because the client may rely on an effect that would not happen.
+ * headers that belong to other operations are rejected, because the client would otherwise assume that they took
+ * effect.
  */
 public final class AmzHeaders {
 
@@ -50,7 +51,6 @@ public final class AmzHeaders {
                 .toList();
     }
 
-    /** Throws {@link FlareException} with NOT_IMPLEMENTED, INVALID_TOKEN, INVALID_STORAGE_CLASS. */
     public void check(Headers headers, S3Route route) {
         for (String name : headers.names()) {
             if (HeaderList.isAmzHeader(name)) {
@@ -77,7 +77,10 @@ public final class AmzHeaders {
                 });
     }
 
-    /** Storing the archive instead would report success although none of its objects exist. */
+    /**
+     * Rejects a request to extract an archive. If Flare stored the archive as one object instead, the client would
+     * wrongly assume that the files in it exist as objects.
+     */
     private void rejectAutoExtract(Headers headers) {
         if (headers.first(AUTO_EXTRACT).orElse("").strip().equalsIgnoreCase("true")
                 && !ignored.contains(AUTO_EXTRACT)) {

@@ -10,8 +10,8 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * Extracts the bucket from the Host header of a virtual-hosted-style request ({@code bucket.domain}), whose whole path
- * is the key. Requests to the domain itself or to any other host use path style.
+ * Extracts the bucket from the Host header of a virtual-hosted-style request ({@code bucket.domain}). In such a
+ * request, the whole path is the key. Requests to the domain itself or to any other host use path style.
  */
 public final class BucketHosts {
 
@@ -30,19 +30,18 @@ public final class BucketHosts {
                 .toList();
     }
 
-    /** Returns true if the Host is a subdomain of a configured domain, even if it is not a valid bucket name. */
+    /** Returns true if the Host is a subdomain of a configured domain. It need not contain a valid bucket name. */
     public boolean isBelowDomain(Headers headers) {
         return label(headers).isPresent();
     }
 
-    /** Returns the bucket in the Host, or empty for path style. Throws INVALID_BUCKET_NAME. */
     public Optional<BucketName> bucket(Headers headers) {
         return label(headers).map(BucketName::new);
     }
 
     /**
-     * Returns the valid bucket names that a virtual-hosted-style client could mean by a Host outside the configured
-     * domains. For {@code a.b.example} these are {@code a} and {@code a.b}. An IP address yields none.
+     * Returns the valid bucket names that a Host outside the configured domains could refer to. For
+     * {@code a.b.example} the candidates are {@code a} and {@code a.b}. An IP address has no candidates.
      */
     public List<BucketName> candidateBuckets(Headers headers) {
         String host = name(headers.first(GuardHeaders.HOST).orElse(""));

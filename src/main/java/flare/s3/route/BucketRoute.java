@@ -1,6 +1,5 @@
 package flare.s3.route;
 
-/** The operations on a bucket. */
 @SuppressWarnings("ImmutableEnumChecker") // Rule holds immutable copies of its sets
 public enum BucketRoute implements S3Route {
     CREATE_BUCKET(

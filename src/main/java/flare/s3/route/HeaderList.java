@@ -20,7 +20,6 @@ public final class HeaderList {
     public static final String LOCK_MODE = "x-amz-object-lock-mode";
     public static final String LOCK_UNTIL = "x-amz-object-lock-retain-until-date";
     public static final String LOCK_HOLD = "x-amz-object-lock-legal-hold";
-    /** Requests that retention in governance mode is bypassed. */
     public static final String BYPASS = "x-amz-bypass-governance-retention";
 
     /** The minimum object size for lifecycle transitions. */
@@ -50,11 +49,10 @@ public final class HeaderList {
 
     private static final String PREFIX = "x-amz-";
 
-    /** Conditional headers, which can be signed into a URL. {@code If-None-Match} makes an upload URL single-use. */
+    /** Preconditions that a presigned URL can include, for example to prevent an upload from overwriting an object. */
     private static final Set<String> CONDITIONS =
             Set.of("if-match", "if-none-match", "if-modified-since", "if-unmodified-since");
 
-    /** Headers that authentication, body decoding or an operation implements. */
     private static final Set<String> SUPPORTED = Set.of(
             "x-amz-acl",
             "x-amz-algorithm",
@@ -99,9 +97,9 @@ public final class HeaderList {
             List.of(META_PREFIX, CHECKSUM_PREFIX, "x-amz-grant-", CUSTOMER_KEY_PREFIX, SOURCE_KEY_PREFIX);
 
     /**
-     * Headers that have no effect with any value. They concern MFA, billing and object attributes that Flare lacks, or
-     * identify a client or proxy. With {@code x-amz-te} the AWS SDK for Java offers to accept an MD5 after the body of
-     * a GET, which the server is free to omit.
+     * Headers that have no effect, regardless of their value. Some concern features that Flare lacks (MFA, billing and
+     * optional object attributes), and others identify a client or proxy. The AWS SDK for Java sends {@code x-amz-te}
+     * to accept an MD5 after the body of a GET response, but the server may omit that MD5.
      */
     private static final Set<String> HARMLESS = Set.of(
             "x-amz-cf-id",
@@ -112,7 +110,10 @@ public final class HeaderList {
             "x-amz-te",
             "x-amz-user-agent");
 
-    /** Response headers. When s3cmd modifies metadata, it sends back every header of the HEAD response. */
+    /**
+     * Response headers. They are accepted in requests because s3cmd sends back every header of a HEAD response when it
+     * modifies metadata.
+     */
     private static final Set<String> RESPONSE_HEADERS = Set.of(
             "x-amz-access-point-alias",
             "x-amz-bucket-arn",
@@ -131,17 +132,17 @@ public final class HeaderList {
 
     /** Headers that are accepted only with these lower-case values, which request the default behavior. */
     private static final Map<String, Set<String>> DEFAULT_VALUES = Map.of(
-            // The AWS SDK for C++ sends the only API version with every request.
+            // The AWS SDK for C++ sends this header with every request. S3 has only one API version.
             "x-amz-api-version", Set.of("2006-03-01"),
-            // Objects have no annotations. AWS CLI 2 excludes them on every copy; minio-go uses the second name.
+            // Flare has no object annotations. AWS CLI 2 sends the first header, and minio-go sends the second.
             "x-amz-object-annotation-directive", Set.of("copy", "exclude"),
             "x-amz-annotation-directive", Set.of("copy", "exclude"),
             "x-amz-bucket-namespace", Set.of("global"),
             "x-amz-object-lock-event-hold", Set.of("off"),
-            // Bucket keys concern only KMS keys, which are rejected.
+            // Bucket keys only affect KMS encryption, which Flare does not support.
             "x-amz-server-side-encryption-bucket-key-enabled", Set.of("false", "true"));
 
-    /** Headers that are ignored if blank, because clients fill them from unset options. */
+    /** Headers that are ignored if they are blank, because some clients send blank headers for unset options. */
     private static final Set<String> IGNORED_IF_BLANK = Set.of(
             "x-amz-acl",
             "x-amz-grant-full-control",
@@ -164,7 +165,6 @@ public final class HeaderList {
             "x-amz-tagging-directive",
             REDIRECT);
 
-    /** Advice for the error message about an unsupported header, by header prefix. */
     private static final Map<String, String> ADVICE = Map.of(
             ENCRYPTION,
             "KMS keys are not supported. Use only AES256",
@@ -208,7 +208,7 @@ public final class HeaderList {
                 .orElse("Remove it");
     }
 
-    /** Returns the headers without the blank ones that count as absent. */
+    /** Removes the blank headers that are treated as absent. */
     public static Headers withoutBlank(Headers headers) {
         boolean all = true;
         for (String name : headers.names()) {

@@ -1,6 +1,5 @@
 package flare.s3.route;
 
-/** The operations on an object. */
 @SuppressWarnings("ImmutableEnumChecker") // Rule holds immutable copies of its sets
 public enum ObjectRoute implements S3Route {
     PUT_OBJECT("PutObject", Rule.plain("PUT", "s3:PutObject").conditional().encrypting()),

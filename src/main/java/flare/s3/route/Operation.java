@@ -14,7 +14,6 @@ public sealed interface Operation {
         return route().operation();
     }
 
-    /** Returns the bucket that the operation addresses, if any. */
     default Optional<BucketName> inBucket() {
         if (this instanceof OfBucket of) {
             return Optional.of(of.bucket());
@@ -26,7 +25,6 @@ public sealed interface Operation {
 
     record OfBucket(BucketRoute route, BucketName bucket) implements Operation {}
 
-    /** A CORS preflight request, which is never signed. */
     record OfPreflight(PreflightRoute route, BucketName bucket) implements Operation {}
 
     record OfObject(ObjectRoute route, BucketName bucket, ObjectKey key) implements Operation {}

@@ -19,7 +19,6 @@ public enum PreflightRoute implements S3Route {
         this.operation = operation;
     }
 
-    /** Returns a rule that requires no permission. */
     @Override
     public Rule rule() {
         return Rule.plain(METHOD, "");

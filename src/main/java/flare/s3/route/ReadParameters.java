@@ -4,8 +4,9 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * Decides which unknown query parameters a read ignores. Links often carry cache busters or tracking parameters, and
- * clients add hints to listings. Flare ignores them as S3 does, unless they select a different operation or result.
+ * Decides which unknown query parameters are ignored in a read request. Links often carry cache busters or tracking
+ * parameters, and clients add hints to listings. Like S3, Flare ignores such parameters, unless they would select a
+ * different operation or result.
  */
 final class ReadParameters {
 
@@ -17,7 +18,7 @@ final class ReadParameters {
             BucketRoute.LIST_VERSIONS,
             BucketRoute.LIST_UPLOADS);
 
-    /** S3 subresources that a plain read must not ignore, and MinIO's {@code events} for bucket notifications. */
+    /** Parameters that select another operation and cannot be ignored: S3 subresources and MinIO's {@code events}. */
     private static final Set<String> SUBRESOURCES = Set.of(
             "abac",
             "accelerate",
@@ -45,7 +46,7 @@ final class ReadParameters {
 
     private ReadParameters() {}
 
-    /** Returns true if the route ignores this parameter, which its rule does not list. */
+    /** Returns true if the route ignores a parameter that is not listed in its rule. */
     static boolean isIgnored(S3Route route, String parameter) {
         return READS.contains(route)
                 && !SUBRESOURCES.contains(parameter)
@@ -54,7 +55,10 @@ final class ReadParameters {
                         .noneMatch(other -> belongsTo(parameter, other, route));
     }
 
-    /** Returns true if the other route uses the parameter. Ignoring another listing's marker would loop forever. */
+    /**
+     * Returns true if the other route uses the parameter. Such a parameter must be rejected. For example, a client that
+     * sends the marker of a different kind of listing would otherwise get the first page forever.
+     */
     private static boolean belongsTo(String parameter, S3Route other, S3Route route) {
         boolean sameLevel = other.getClass() == route.getClass();
         return other.rule().selector().filter(parameter::equals).isPresent()

@@ -3,7 +3,7 @@ package flare.s3.route;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The resource types that S3 error documents name, each with the HTTP methods that it allows. */
+/** The resource types that appear in S3 error documents, each with the HTTP methods that it allows. */
 public enum Resource {
     SERVICE(ServiceRoute.values()),
     BUCKET(BucketRoute.values(), PreflightRoute.OF_BUCKET),

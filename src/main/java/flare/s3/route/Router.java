@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Maps a request's method, target and headers to an {@link Operation}. Each query parameter must be known to the route
- * or safe to ignore ({@link ReadParameters}). An unknown subresource causes NOT_IMPLEMENTED, so that the request is
- * never mistaken for the plain operation.
+ * or safe to ignore ({@link ReadParameters}). An unknown subresource causes NOT_IMPLEMENTED, so that
+ * {@code PUT /bucket/key?unknown}, for example, is never mistaken for PutObject.
  */
 public final class Router {
 
@@ -61,7 +61,7 @@ public final class Router {
         return target.query().stream().anyMatch(parameter -> parameter.name().equalsIgnoreCase(header));
     }
 
-    /** Selects the route. A route whose selector matches takes precedence over the plain route of the method. */
+    /** Selects the route. A route whose selector parameter is present takes precedence over one without a selector. */
     private static <R extends S3Route> R select(R[] routes, String method, RawTarget target, boolean copies) {
         @Nullable R plain = null;
         for (R route : routes) {

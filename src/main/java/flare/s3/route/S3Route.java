@@ -18,7 +18,7 @@ public sealed interface S3Route permits ServiceRoute, BucketRoute, ObjectRoute, 
     /**
      * The criteria that match a request to a route.
      *
-     * @param selector the required query parameter; empty for the method's plain route
+     * @param selector the query parameter that selects the route, or empty for the default route of the HTTP method
      * @param copies true if {@code x-amz-copy-source} is required, false if it is forbidden
      * @param parameters the accepted query parameters, including the selector
      * @param headers the accepted operation-specific headers (see {@link AmzHeaders})
@@ -32,7 +32,10 @@ public sealed interface S3Route permits ServiceRoute, BucketRoute, ObjectRoute, 
             Set<String> headers,
             String action) {
 
-        /** Write preconditions. Reads may ignore them. If-Modified-Since applies only to reads (RFC 9110 13.1.3). */
+        /**
+         * The preconditions of a write. GET and HEAD requests always accept these headers, but may ignore them.
+         * If-Modified-Since is not listed because it applies only to reads (RFC 9110 section 13.1.3).
+         */
         static final Set<String> CONDITIONS = Set.of("if-match", "if-none-match", "if-unmodified-since");
 
         private static final Set<String> SOURCE_HEADERS = Set.of(
@@ -81,7 +84,6 @@ public sealed interface S3Route permits ServiceRoute, BucketRoute, ObjectRoute, 
             return and(CONDITIONS);
         }
 
-        /** Returns a rule that also accepts the encryption headers. */
         Rule encrypting() {
             return and(ENCRYPTION_HEADERS);
         }

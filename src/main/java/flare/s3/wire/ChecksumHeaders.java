@@ -54,7 +54,6 @@ public final class ChecksumHeaders {
         return declaration.checks(declaration.algorithm().or(() -> named), content.trailers());
     }
 
-    /** Returns the checks for the file of a POST form. */
     public static BodyChecks ofForm(Headers fields) {
         Declaration declaration = Declaration.of(declared(fields), List.of());
         return declaration.checks(declaration.algorithm().or(() -> algorithm(fields)), Map::of);
@@ -65,12 +64,10 @@ public final class ChecksumHeaders {
         return Declaration.of(headers, content).checks(stored, content.trailers());
     }
 
-    /** Returns true if the request declares a checksum of its body. */
     public static boolean hasChecksum(Headers headers, RequestContent content) {
         return !Declaration.of(headers, content).isNone();
     }
 
-    /** Returns the algorithm in {@code x-amz-checksum-algorithm}. Throws INVALID_REQUEST if it is unknown. */
     public static Optional<ChecksumAlgorithm> algorithm(Headers headers) {
         return parseAlgorithm(headers, ALGORITHM);
     }
@@ -84,7 +81,6 @@ public final class ChecksumHeaders {
         return declared.stream().map(BodyChecks.Expected::value).findFirst();
     }
 
-    /** Returns the requested checksum type. Throws INVALID_REQUEST if it is unknown. */
     public static Optional<Checksum.Type> type(Headers headers) {
         return headers.first(TYPE).map(text -> switch (text) {
             case "FULL_OBJECT" -> Checksum.Type.FULL_OBJECT;
@@ -138,7 +134,10 @@ public final class ChecksumHeaders {
                         .addHeader(RawHeader.create(TYPE, type.name()));
     }
 
-    /** The checksums that a client declares before the body: values in headers, or the algorithms of trailers. */
+    /**
+     * The checksums that a client declares before the body. For a checksum in a header, the value is known. For a
+     * checksum in a trailer, only the algorithm is known.
+     */
     private record Declaration(List<BodyChecks.Expected> declared, List<ChecksumAlgorithm> trailing) {
 
         static Declaration of(Headers headers, RequestContent content) {
@@ -187,7 +186,10 @@ public final class ChecksumHeaders {
             return expected;
         }
 
-        /** Requires a checksum with the algorithm in the SDK header. As in S3, a different one causes BadDigest. */
+        /**
+         * Checks that the request has a checksum with the algorithm in {@code x-amz-sdk-checksum-algorithm}. As in S3,
+         * a checksum with a different algorithm causes BadDigest.
+         */
         private void requireSdkAlgorithm(Headers headers) {
             Optional<ChecksumAlgorithm> named = ChecksumHeaders.parseAlgorithm(headers, SDK_ALGORITHM);
             if (named.isEmpty() || algorithm().equals(named)) {

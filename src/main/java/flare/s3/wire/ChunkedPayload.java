@@ -19,7 +19,8 @@ import org.apache.pekko.util.ByteString;
  * </pre>
  *
  * Bytes are emitted before their chunk's signature is verified, because a chunk may not fit in memory. This is safe:
- * the stream completes only if every signature is valid, and nothing is committed before that. It can run only once.
+ * the stream completes only if every signature is valid, and nothing is committed before it completes.
+ * The stream can be run only once.
  */
 final class ChunkedPayload {
 
@@ -37,9 +38,8 @@ final class ChunkedPayload {
         return decoder.decodedBytes();
     }
 
-    /** Returns the decoded data. Decoding errors are translated by {@link SignatureErrors}. */
     Source<ByteString, ?> bytes() {
-        // An empty element marks the end, so that the final check is skipped if the body fails.
+        // Append an empty element to mark the end, so that the final check runs only if the body completes normally.
         return body.map(Optional::of).concat(Source.single(Optional.empty())).mapConcat(this::step);
     }
 

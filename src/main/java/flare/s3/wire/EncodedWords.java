@@ -14,10 +14,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Encodes user metadata for responses as S3 does: in ASCII, which all HTTP clients read the same way. Non-ASCII text is
- * sent as RFC 2047 encoded words, such as {@code =?UTF-8?Q?Jos=C3=A9?=}. Encoded words in the stored value are decoded
- * first, so the result does not depend on how the client sent the text. Stored values are never changed, so old and new
- * objects behave the same.
+ * Encodes user metadata for responses. Like S3, Flare sends only ASCII, which all HTTP clients read the same way.
+ * Non-ASCII text is sent as RFC 2047 encoded words, such as {@code =?UTF-8?Q?Jos=C3=A9?=}. Encoded words in the stored
+ * value are decoded first, so the result does not depend on how the client sent the text. The stored value itself is
+ * never changed.
  *
  * @see <a href="https://docs.aws.amazon.com/AmazonS3/latest/userguide/UsingMetadata.html#UserMetadata">User-defined
  *     metadata</a>
@@ -97,7 +97,7 @@ final class EncodedWords {
         return bytes.toByteArray();
     }
 
-    /** Encodes the text as one word. Like S3, splits it in halves recursively if the word would be too long. */
+    /** Encodes the text as one encoded word. If the word would be too long, halves the text recursively, as S3 does. */
     private static String encodeWords(String text, boolean quoted) {
         byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
         String coded = quoted ? quoted(bytes) : Base64.getEncoder().encodeToString(bytes);

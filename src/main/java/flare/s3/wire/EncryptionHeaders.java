@@ -77,7 +77,7 @@ public final class EncryptionHeaders {
         }
     }
 
-    /** Returns the customer key of a request that reads an object. Such a request cannot choose an encryption. */
+    /** Returns the customer key of a read. Rejects the SSE-S3 and SSE-KMS headers, which apply only to writes. */
     public static Optional<CustomerKey> keyForRead(Headers headers, Origin origin) {
         if (headers.has(HeaderList.ENCRYPTION)) {
             throw FlareException.ofArgument(
@@ -93,7 +93,6 @@ public final class EncryptionHeaders {
         return key(headers, HeaderList.CUSTOMER_KEY_PREFIX, origin);
     }
 
-    /** Returns the customer key of the source of a copy. */
     public static Optional<CustomerKey> sourceKey(Headers headers, Origin origin) {
         return key(headers, HeaderList.SOURCE_KEY_PREFIX, origin);
     }
@@ -146,7 +145,6 @@ public final class EncryptionHeaders {
                 + " X-Forwarded-Proto, or the header that flare.http.proxy-header names";
     }
 
-    /** Returns true for an object or upload under SSE-C. */
     public static boolean needsCustomerKey(ObjectExtras extras) {
         return extras.encryption()
                 .filter(key -> key.mode() == WrappedKey.Mode.SSE_C)
@@ -154,8 +152,9 @@ public final class EncryptionHeaders {
     }
 
     /**
-     * Checks the SSE-S3 header of a request that continues a multipart upload. S3 rejects the header there, but minio-go sends it
-     * to every other server, so it is accepted if it matches the upload. Throws {@link FlareException} with INVALID_ARGUMENT.
+     * Checks the SSE-S3 header of a request that uploads a part or completes a multipart upload. Amazon S3 rejects the
+     * header in these requests, but minio-go sends it to all servers other than Amazon's. Flare therefore accepts the
+     * header if the upload uses SSE-S3, and otherwise throws {@link FlareException} with INVALID_ARGUMENT.
      */
     public static void requireMatch(Headers headers, ObjectExtras upload) {
         if (headers.has(HeaderList.ENCRYPTION) && (upload.encryption().isEmpty() || needsCustomerKey(upload))) {
@@ -168,7 +167,6 @@ public final class EncryptionHeaders {
         }
     }
 
-    /** Returns the requested encryption, or the bucket's default if none was requested. */
     public static Optional<Encryption> orBucketDefault(BucketInfo bucket, Optional<Encryption> requested) {
         return requested.isPresent() || bucket.document(DocumentKind.ENCRYPTION).isEmpty()
                 ? requested

@@ -17,9 +17,12 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Collects the elements of an error document other than the code and message. SDKs display them and act on some. They
- * come from the exception ({@link FlareException#with}) and from the parts of the request that {@link ErrorMapping}
- * lists. The exception takes precedence, because it knows which of a copy's two buckets is meant.
+ * Collects the elements of an error document other than the code and message. SDKs display these details and act on
+ * some of them.
+ *
+ * <p>The details come from the exception ({@link FlareException#with}) and from the parts of the request that
+ * {@link ErrorMapping} lists. The exception takes precedence. For example, only the exception says whether the source
+ * or the target bucket of a copy is missing.
  */
 final class ErrorDetails {
 
@@ -111,7 +114,10 @@ final class ErrorDetails {
         return conditions.size() == 1 ? Optional.of(conditions.get(0)) : Optional.empty();
     }
 
-    /** AWS CRT clients always start with a range request, and recognize an empty object by this size. */
+    /**
+     * Adds the requested range and the object's size. AWS CRT clients start every download with a range request, and
+     * need the size to recognize an empty object.
+     */
     private void range(ObjectInfo object) {
         add("RangeRequested", request.headers().first("range"));
         add("ActualObjectSize", Long.toString(object.size()));
@@ -127,7 +133,7 @@ final class ErrorDetails {
                         .findFirst());
     }
 
-    /** Returns the parsed target. It is known to be valid only if the request was routed. */
+    /** Returns the parsed request target. If the request was not routed, its target may be invalid, so "/" is used. */
     private RawTarget query() {
         return RawTarget.parse(request.operation().isPresent() ? request.target() : "/");
     }

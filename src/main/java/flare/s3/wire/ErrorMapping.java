@@ -18,7 +18,6 @@ public final class ErrorMapping {
         }
     }
 
-    /** Parts of a request that {@link ErrorDetails} can include. */
     enum RequestPart {
         BUCKET,
         KEY,

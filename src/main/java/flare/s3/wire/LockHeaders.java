@@ -25,7 +25,6 @@ public final class LockHeaders {
 
     private LockHeaders() {}
 
-    /** Returns the lock that the headers request for a new version. Throws INVALID_ARGUMENT. */
     public static VersionLock of(Headers headers) {
         Optional<String> mode = headers.first(HeaderList.LOCK_MODE);
         Optional<String> until = headers.first(HeaderList.LOCK_UNTIL);
@@ -60,7 +59,6 @@ public final class LockHeaders {
                 .findFirst();
     }
 
-    /** Parses an ISO 8601 timestamp, with or without fractional seconds. */
     public static Optional<Instant> parseDate(String text) {
         try {
             return Optional.of(OffsetDateTime.parse(text.strip()).toInstant());
@@ -69,7 +67,10 @@ public final class LockHeaders {
         }
     }
 
-    /** Keeps fractional seconds, so that a client that waits until the returned time can then delete the version. */
+    /**
+     * Formats a retention date with its fractional seconds. If they were dropped, a client that waits until the
+     * returned time could find the version still locked.
+     */
     public static String formatDate(Instant until) {
         return until.toString();
     }

@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 /** Converts between an object's attributes and the headers or form fields that carry them. */
 public final class ObjectHeaders {
 
-    /** As in S3, the number of metadata entries that cannot be returned as headers. */
+    /** The header that reports how many metadata entries could not be returned as headers, as in S3. */
     private static final String MISSING_META = "x-amz-missing-meta";
 
     /** A valid header name (RFC 9110 section 5.6.2). */
@@ -55,7 +55,7 @@ public final class ObjectHeaders {
 
     /**
      * Parses the attributes of a new object. Throws METADATA_TOO_LARGE, or INVALID_ARGUMENT if a name or value is not
-     * valid in a header. Form fields and query parameters can contain any character.
+     * valid in a header. This check is needed because form fields and query parameters can contain any character.
      */
     public static ObjectAttributes attributes(Headers fields, Optional<String> contentType, ByteSize maxUserMetadata) {
         Map<String, String> stored = new HashMap<>();
@@ -85,7 +85,7 @@ public final class ObjectHeaders {
         return new ObjectAttributes(contentType, stored, metadata);
     }
 
-    /** Returns a function from the source's attributes to those of a copy that keeps the source's metadata. */
+    /** Returns a function that derives a copy's attributes from the source's, for the metadata directive COPY. */
     public static UnaryOperator<ObjectAttributes> copiedAttributes(Headers fields) {
         Map<String, String> requested = attributes(fields.only(NOT_COPIED::contains), Optional.empty(), new ByteSize(0))
                 .headers();
@@ -105,7 +105,7 @@ public final class ObjectHeaders {
         }
     }
 
-    /** Throws {@link FlareException} with INVALID_DIGEST unless it is the base64 of 16 bytes. */
+    /** Decodes the Content-MD5 header, if any. Throws INVALID_DIGEST unless its value is 16 bytes in base64. */
     public static Optional<byte[]> contentMd5(Headers headers) {
         Optional<String> value = headers.first("content-md5");
         if (value.isEmpty()) {
@@ -128,7 +128,7 @@ public final class ObjectHeaders {
         }
     }
 
-    /** The headers of a GET or HEAD response that need no further permission, except the length. */
+    /** Returns the headers of a GET or HEAD response, except Content-Length and headers that need extra permissions. */
     static List<HttpHeader> of(ObjectInfo info) {
         List<HttpHeader> headers = validators(info);
         headers.add(RawHeader.create("Accept-Ranges", "bytes"));
@@ -137,7 +137,10 @@ public final class ObjectHeaders {
         return headers;
     }
 
-    /** Counts but omits invalid entries that older versions stored, because they could inject headers. */
+    /**
+     * Returns the user metadata headers. Older Flare versions could store entries that are not valid in a header. These
+     * entries would allow header injection, so they are omitted and counted in {@code x-amz-missing-meta}.
+     */
     private static List<HttpHeader> metadata(Map<String, String> entries) {
         List<HttpHeader> headers = new ArrayList<>();
         entries.forEach((name, value) -> {
@@ -152,7 +155,6 @@ public final class ObjectHeaders {
         return headers;
     }
 
-    /** Returns the version id header, if the response should have one. */
     public static List<HttpHeader> version(ObjectInfo info) {
         return version(Optional.of(info.versionId()).filter(id -> info.mark().idVisible()));
     }
@@ -189,7 +191,6 @@ public final class ObjectHeaders {
         return left.isEmpty() ? null : left;
     }
 
-    /** Returns the value. Throws INVALID_ARGUMENT if it contains a control character. */
     public static String requireValidValue(String name, String value) {
         if (hasControlCharacters(value)) {
             throw FlareException.ofArgument(name, value, name + " must not contain control characters");

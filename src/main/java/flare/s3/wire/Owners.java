@@ -57,7 +57,6 @@ public final class Owners {
         });
     }
 
-    /** @param storedId the stored owner id, which is empty for root */
     public String id(String storedId) {
         return withoutLookup(Optional.of(storedId)).id();
     }

@@ -19,12 +19,12 @@ import org.apache.pekko.stream.javadsl.Sink;
 import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 
-/** A request body, readable once through the {@link UploadGuard}. Every code path must read or settle it. */
+/** A request body that can be read only once. Every code path must either read it or call {@link #settle}. */
 public final class RequestBody {
 
     /**
-     * The minimum allowance for aws-chunked framing. It exceeds the size of one socket read, so that a framing error is
-     * reported by the decoder and not as an oversized body.
+     * The minimum number of extra bytes allowed for aws-chunked framing. It exceeds the size of one socket read, so
+     * that the decoder can report a framing error before the body is rejected as too large.
      */
     private static final long FRAMING_BYTES = 512 * 1024;
 
@@ -37,7 +37,7 @@ public final class RequestBody {
     private final AtomicBoolean opened = new AtomicBoolean();
     private final CompletableFuture<Done> settled = new CompletableFuture<>();
 
-    /** @param underPressure returns true if other uploads need the memory that slow uploads hold */
+    /** @param underPressure returns true if memory for uploads is scarce */
     public RequestBody(
             HttpEntity entity, Headers headers, HttpSettings limits, long maxBytes, BooleanSupplier underPressure) {
         this.entity = entity;
@@ -60,7 +60,6 @@ public final class RequestBody {
         return declaredLength().map(this::requireWithinLimit);
     }
 
-    /** Returns the length. Throws ENTITY_TOO_LARGE if it exceeds the limit. */
     long requireWithinLimit(long length) {
         if (length > maxBytes) {
             throw tooLarge(length, maxBytes);
@@ -68,22 +67,22 @@ public final class RequestBody {
         return length;
     }
 
-    /** Returns the content type as Pekko parsed it. Only forms need it. */
     ContentType parsedContentType() {
         return entity.getContentType();
     }
 
-    /** Returns the Content-Type as sent. Pekko's default for a missing header would break signature verification. */
+    /**
+     * Returns the Content-Type as the client sent it. Pekko substitutes a default if the header is missing, which would
+     * break signature verification.
+     */
     public Optional<String> contentType() {
         return headers.first(GuardHeaders.CONTENT_TYPE).or(() -> headers.first("content-type"));
     }
 
-    /** Returns true if the client expects "100 Continue" for an empty body. */
     public boolean expectsContinueWithoutBody() {
         return headers.has("expect") && entity.isKnownEmpty();
     }
 
-    /** Returns the number of body bytes received so far. */
     public long received() {
         return received.get();
     }
@@ -98,8 +97,9 @@ public final class RequestBody {
     }
 
     /**
-     * Returns an aws-chunked body. The size limit applies to the decoded length ({@link #requireWithinLimit}). The framing may add
-     * as many bytes again, which is enough for signed chunks of 128 bytes.
+     * Returns the raw bytes of an aws-chunked body. The size limit applies to the decoded length
+     * ({@link #requireWithinLimit}). The raw body may be twice as long, which leaves room for the framing of signed
+     * chunks as small as 128 bytes.
      */
     Source<ByteString, ?> framed(long decodedBytes) {
         return bytes(decodedBytes + Math.max(decodedBytes, FRAMING_BYTES));
@@ -114,7 +114,7 @@ public final class RequestBody {
         if (whole.isPresent()) {
             return whole.get().isEmpty() ? Source.empty() : Source.single(whole.get());
         }
-        // The first materialization gets the body. A consumer can race with {@link #settle}.
+        // A consumer can race with {@link #settle}, so only the first materialization gets the body.
         return Source.fromMaterializer((materializer, attributes) -> {
             if (!opened.compareAndSet(false, true)) {
                 return Source.<ByteString>failed(new FlareException(
@@ -132,7 +132,7 @@ public final class RequestBody {
                 .via(new UploadGuard(limits, underPressure, body, received, settled));
     }
 
-    /** Discards the body if nobody has opened it. Completes when the response may be sent. */
+    /** Discards the body if it has not been opened. The returned stage completes when the response may be sent. */
     public CompletionStage<Done> settle(Materializer materializer) {
         if (entity.isStrict()) {
             return CompletableFuture.completedFuture(Done.getInstance());

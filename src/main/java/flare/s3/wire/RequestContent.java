@@ -15,8 +15,8 @@ import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 
 /**
- * The payload of a request, with aws-chunked framing removed. It can be read once. The stream fails instead of
- * completing if the payload does not match the signature, so a handler must commit nothing before it completes.
+ * The payload of a request, with aws-chunked framing removed. It can be read once. If the payload does not match the
+ * signature, the stream fails at the end, so a handler must not commit anything until the stream has completed.
  */
 public final class RequestContent {
 
@@ -53,7 +53,6 @@ public final class RequestContent {
         return new RequestContent(body, new Binding.Hash(sha256));
     }
 
-    /** Returns the content of an aws-chunked body. Decoding errors are translated by {@link SignatureErrors}. */
     public static RequestContent chunked(RequestBody body, ChunkedBody decoder) {
         return new RequestContent(
                 body, new Binding.Chunks(new ChunkedPayload(body.framed(decoder.decodedBytes()), decoder)));
@@ -75,7 +74,6 @@ public final class RequestContent {
         return body.contentType();
     }
 
-    /** Returns true if trailers can follow the payload. */
     boolean hasTrailers() {
         return binding instanceof Binding.Chunks;
     }
@@ -100,7 +98,7 @@ public final class RequestContent {
 
     public Source<ByteString, ?> bytes() {
         if (binding instanceof Binding.Hash hash) {
-            // An empty element marks the end, so that the final check is skipped if the body fails.
+            // Append an empty element to mark the end, so that the hash is checked only if the body completes normally.
             return body.bytes()
                     .map(Optional::of)
                     .concat(Source.single(Optional.<ByteString>empty()))

@@ -19,7 +19,6 @@ import org.apache.pekko.http.javadsl.model.headers.RawHeader;
 import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 
-/** Builds HTTP responses. */
 public final class Responses {
 
     public static final HttpHeader DELETE_MARKER = RawHeader.create("x-amz-delete-marker", "true");
@@ -27,7 +26,10 @@ public final class Responses {
     /** Carries the S3 error code of a response to the access log, which does not parse response bodies. */
     public static final AttributeKey<ErrorCode> CODE = AttributeKey.create("error code", ErrorCode.class);
 
-    /** Evaluated after the response has ended, because a keep-alive response reports its error last. */
+    /**
+     * Supplies the error code. It is called only after the response has ended, because a keep-alive response reports an
+     * error at the end of its body.
+     */
     @FunctionalInterface
     public interface ErrorCode {
 
@@ -35,7 +37,7 @@ public final class Responses {
         String text();
     }
 
-    /** The failure behind an error response, for callers in this process. */
+    /** Attaches the exception to an error response, so that in-process callers need not parse the XML. */
     public static final AttributeKey<FlareException> ERROR = AttributeKey.create("error", FlareException.class);
 
     private Responses() {}
@@ -52,8 +54,8 @@ public final class Responses {
     }
 
     /**
-     * Returns a response with an object or a range of it. It always has a Content-Length, so a body that fails midway
-     * closes the connection and cannot be mistaken for a complete one (I10).
+     * Returns a response with an object or a range of it. The response always has a Content-Length. If the stream fails
+     * midway, the connection is closed, and the client can tell that the body is incomplete (I10).
      */
     public static HttpResponse object(ObjectInfo info, Optional<ByteRange> range, Source<ByteString, ?> bytes) {
         long length = range.map(ByteRange::length).orElse(info.size());
@@ -63,7 +65,6 @@ public final class Responses {
                 : response.withEntity(HttpEntities.create(ContentTypes.NO_CONTENT_TYPE, length, bytes));
     }
 
-    /** Returns a response with an object or a range that is already in memory. */
     public static HttpResponse object(ObjectInfo info, Optional<ByteRange> range, ByteString bytes) {
         return head(info, range).withEntity(HttpEntities.create(ContentTypes.NO_CONTENT_TYPE, bytes));
     }

@@ -31,12 +31,11 @@ public final class S3Errors {
         return new FlareException(fault, "Bucket " + bucket + " has no " + configuration);
     }
 
-    /** Returns an INVALID_ARGUMENT error that says what the header, parameter or element must be. */
     public static FlareException invalid(String name, String value, String expected) {
         return FlareException.ofArgument(name, value, name + " must be " + expected + ", but is '" + value + "'");
     }
 
-    /** Returns the message of an error response. A missing bucket is reported in S3's words, which clients compare. */
+    /** Returns the message for the client. A missing bucket gets S3's exact wording, because clients match on it. */
     public static String message(FlareException error) {
         if (error.fault() == Fault.NO_SUCH_BUCKET) {
             return "The specified bucket does not exist";
@@ -47,7 +46,8 @@ public final class S3Errors {
     public static void log(String requestId, FlareException error) {
         switch (error.fault()) {
             case INTERNAL, DATA_DAMAGED, NO_SUCH_NODE -> LOG.error("Request {} failed", requestId, error);
-            // The client may show only "403". The request id comes last, because repeats are detected by prefix.
+            // Log a warning, because the client may show only "403". The request id comes last, because repeated
+            // messages are detected by their prefix.
             case SIGNATURE_MISMATCH ->
                 LOG.warn(LogMarkers.REPEATING, "Wrong signature: {} (request {})", error.getMessage(), requestId);
             case UNAVAILABLE -> LOG.warn("Request {} failed: {}", requestId, withCause(error));

@@ -13,10 +13,10 @@ import java.util.Locale;
 import java.util.Optional;
 
 /**
- * The head of a request: everything except the body that authentication and the handlers need.
+ * The head of a request, which is everything except its body.
  *
  * @param info the request as it was sent, for error responses
- * @param arrived the arrival time, by this process's clock
+ * @param arrived the arrival time, according to the local clock
  * @param hostBucket the bucket in the Host header of a virtual-hosted-style request
  * @param formSignature the signature algorithm of a signed POST form; empty for all other requests
  */
@@ -46,11 +46,11 @@ public record S3Request(
     }
 
     /**
-     * Returns a copy in which header-like query parameters are headers, unless the request already has that header.
-     * Blank headers that mean nothing ({@link HeaderList#withoutBlank}) are removed.
+     * Returns a copy in which the query parameters that stand for headers are added as headers. An existing header
+     * takes precedence, unless it is a precondition. Blank headers are removed as in {@link HeaderList#withoutBlank}.
      *
-     * <p>The checksum of an empty body is ignored, as in S3, because aws-sdk-js adds it to every presigned PUT URL
-     * before the body is known.
+     * <p>As in S3, a parameter with the checksum of an empty body is ignored, because aws-sdk-js adds one to every
+     * presigned PUT URL before the body is known.
      */
     public S3Request withSignedParameters() {
         boolean bodyUnknown = target.query().stream().anyMatch(p -> ChecksumHeaders.isOfEmptyBody(p.name(), p.value()));
@@ -58,7 +58,8 @@ public record S3Request(
         for (RawTarget.Parameter parameter : target.query()) {
             String name = parameter.name().toLowerCase(Locale.ROOT);
             boolean relevant = !bodyUnknown || !ChecksumHeaders.describesBody(name);
-            // A condition in the URL overrides the header, or the URL's holder could replace the signed condition.
+            // A precondition in the URL overrides the header. Otherwise anyone with the URL could replace the signed
+            // precondition.
             boolean overridable = HeaderList.isCondition(name) || !all.has(name);
             if (relevant && HeaderList.isHeader(name) && overridable) {
                 all = all.with(name, parameter.value());

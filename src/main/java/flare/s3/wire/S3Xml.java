@@ -13,7 +13,6 @@ public final class S3Xml {
 
     private S3Xml() {}
 
-    /** @param details additional elements of the error document, by name */
     public static byte[] error(String code, String message, Map<String, String> details, RequestInfo requested) {
         return XmlWriter.document(out -> {
             out.open("Error");
@@ -38,7 +37,7 @@ public final class S3Xml {
     /**
      * One page of ListBuckets.
      *
-     * @param region returned with each bucket; as in S3, empty if the request had no parameters
+     * @param region the region to report for each bucket. As in S3, it is omitted if the request had no parameters.
      * @param token the continuation token for the next page
      */
     public record BucketPage(

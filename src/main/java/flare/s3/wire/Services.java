@@ -5,5 +5,4 @@ import flare.object.BucketService;
 import flare.object.MultipartService;
 import flare.object.ObjectService;
 
-/** The services that the S3 endpoint calls. */
 public record Services(ObjectService objects, BucketService buckets, MultipartService uploads, UserService users) {}

@@ -37,7 +37,6 @@ public final class TagSet {
         return requireAtMost(tags, ObjectExtras.MAX_TAGS);
     }
 
-    /** Formats tags as a value of the header {@code x-amz-tagging}. */
     public static String header(Map<String, String> tags) {
         StringBuilder header = new StringBuilder();
         tags.forEach((key, value) -> header.append(header.isEmpty() ? "" : "&")
@@ -52,7 +51,6 @@ public final class TagSet {
         return ofDocument(document, ObjectExtras.MAX_TAGS);
     }
 
-    /** Parses a {@code Tagging} document with a different limit, such as that of a bucket. */
     public static Map<String, String> ofDocument(byte[] document, int maxTags) {
         return of(XmlElement.parse(document, "Tagging").allowOnly("TagSet").only("TagSet"), maxTags);
     }
@@ -88,7 +86,7 @@ public final class TagSet {
 
     private static Map<String, String> requireAtMost(Map<String, String> tags, int maxTags) {
         if (tags.size() > maxTags) {
-            // We do not know which code S3 returns for too many bucket tags.
+            // Use INVALID_TAG for buckets, because it is not known which code S3 returns for too many bucket tags.
             throw new FlareException(
                     maxTags == ObjectExtras.MAX_TAGS ? Fault.TOO_MANY_TAGS : Fault.INVALID_TAG,
                     "At most " + maxTags + " tags are allowed, but the request has " + tags.size());

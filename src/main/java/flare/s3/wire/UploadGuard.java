@@ -55,7 +55,7 @@ final class UploadGuard extends GraphStage<FlowShape<ByteString, ByteString>> {
     record Body(long length, boolean waitsForContinue, long maxBytes) {}
 
     /**
-     * @param underPressure returns true under memory pressure, when slow uploads get only a quarter of the timeout
+     * @param underPressure returns true if memory is scarce, in which case the stall timeout is reduced to a quarter
      * @param settled completed when nothing more will be read, so that the response may be sent
      */
     UploadGuard(
@@ -125,7 +125,8 @@ final class UploadGuard extends GraphStage<FlowShape<ByteString, ByteString>> {
             boolean isLate = now - checkedAt > check.toNanos() * 5 / 4;
             checkedAt = now;
             if (isLate) {
-                // This process was paused and read nothing meanwhile, so the delay is not the client's fault.
+                // The timer fired late, so this process was paused. Restart the measurement, because the client did not
+                // cause the delay.
                 pulledAt = now;
                 silentSince = now;
                 waitedNanos = 0;

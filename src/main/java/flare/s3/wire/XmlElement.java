@@ -17,11 +17,12 @@ import javax.xml.stream.XMLStreamReader;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An element of an XML document from a client. As in S3, namespaces are ignored. DTDs and custom entities are rejected, and depth
- * and element count are limited; the caller limits the size in bytes.
+ * An element of an XML document from a client. As in S3, namespaces are ignored. DTDs and custom entities are rejected,
+ * and the depth and element count are limited. The caller must limit the size in bytes.
  *
- * <p>An element holds either text or child elements. Reading it as the other kind throws MALFORMED_XML, because content that was
- * silently dropped could widen a rule: {@code <Filter>logs/</Filter>} must not be read as a filter for all objects.
+ * <p>An element holds either text or child elements. Asking for the children of an element with text, or the reverse,
+ * throws MALFORMED_XML, because silently dropping content could widen a rule. For example,
+ * {@code <Filter>logs/</Filter>} must not be read as a filter that matches all objects.
  */
 public final class XmlElement {
 
@@ -58,7 +59,6 @@ public final class XmlElement {
         return parse(document, root, MAX_ELEMENTS);
     }
 
-    /** Parses a document with a different limit on the number of elements. */
     public static XmlElement parse(byte[] document, String root, int maxElements) {
         requireUtf8(document);
         try {
@@ -82,7 +82,6 @@ public final class XmlElement {
         return name;
     }
 
-    /** Returns true if the element holds child elements instead of text. */
     public boolean hasChildren() {
         return !children.isEmpty();
     }
@@ -149,7 +148,10 @@ public final class XmlElement {
         return new FlareException(Fault.MALFORMED_XML, message, cause);
     }
 
-    /** No-break spaces count as white space: examples that are copied from web pages are often indented with them. */
+    /**
+     * Rejects any text other than white space. No-break spaces count as white space, because examples copied from web
+     * pages are often indented with them.
+     */
     private void requireNoText() {
         if (!text.chars().allMatch(c -> Character.isWhitespace(c) || Character.isSpaceChar(c))) {
             String quoted = text.strip()
@@ -230,8 +232,9 @@ public final class XmlElement {
         }
 
         /**
-         * S3 has no data in attributes. Attributes with a namespace, such as {@code xsi:type}, only describe the schema, and some
-         * clients write a grantee's type without its namespace.
+         * Rejects attributes, because S3 documents never carry data in them. Attributes with a namespace, such as
+         * {@code xsi:type}, are allowed because they only describe the schema. Grantee may have any attribute, because
+         * some clients write its type without the namespace.
          */
         private void rejectAttributes(String name) {
             for (int i = 0; i < reader.getAttributeCount(); i++) {

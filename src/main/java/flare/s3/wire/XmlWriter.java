@@ -88,7 +88,6 @@ public final class XmlWriter {
         close();
     }
 
-    /** Opens a Grantee element with its {@code xsi:type} attribute. */
     public void grantee(String type) {
         open("Grantee");
         write(() -> xml.writeNamespace("xsi", SCHEMA_INSTANCE));
@@ -134,7 +133,6 @@ public final class XmlWriter {
         }
     }
 
-    /** Returns the encoder for keys and prefixes, depending on whether {@code encoding-type=url} was requested. */
     public static UnaryOperator<String> encoder(boolean urlEncoded) {
         return urlEncoded ? PercentCode::encodePath : UnaryOperator.identity();
     }
