@@ -51,7 +51,7 @@ final class BucketCommand extends CommandGroup {
         boolean counted = space.totals().counted();
         Text.table(
                 out,
-                List.of("BUCKET", "OBJECTS", "ALL VERSIONS", "QUOTA", "TOTAL SIZE", "QUOTA"),
+                List.of("BUCKET", "OBJECTS", "ALL VERSIONS", "OBJECT QUOTA", "TOTAL SIZE", "SIZE QUOTA"),
                 space.buckets().stream()
                         .map(bucket -> List.of(
                                 bucket.name(),
