@@ -28,7 +28,7 @@ final class HelpCommand implements Runnable {
         CommandLine command = spec.root().commandLine();
         for (String name : names) {
             if (command.getSubcommands().isEmpty()) {
-                break; // The rest are the command's arguments.
+                break; // The remaining words are arguments, not subcommands.
             }
             CommandLine subcommand = command.getSubcommands().get(name);
             if (subcommand == null) {

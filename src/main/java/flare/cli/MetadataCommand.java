@@ -77,8 +77,8 @@ final class MetadataCommand extends CommandGroup {
             mixinStandardHelpOptions = true,
             description = {
                 "Write a verified backup of the metadata while the cluster is online.",
-                "The backup includes all writes acknowledged before it started. FILE must not exist, and "
-                        + "appears only when the backup is complete and synced to disk."
+                "The backup includes all writes acknowledged before it started. FILE must not exist yet. It"
+                        + " appears only when the backup is complete and synced to disk."
             })
     void export(
             @Mixin AdminConnection server,
@@ -107,7 +107,7 @@ final class MetadataCommand extends CommandGroup {
             name = "reset-time",
             mixinStandardHelpOptions = true,
             description = {
-                "Reset the metadata's time after a wrong clock moved it ahead.",
+                "Reset the metadata's time if an incorrect server clock has moved it into the future.",
                 "The time is set back to the servers' clocks, so check those first. Objects written while "
                         + "the clocks are behind get dates that are too early, and expire too early."
             })
@@ -184,9 +184,10 @@ final class MetadataCommand extends CommandGroup {
                     boolean repair,
             @Option(
                             names = "--lower-counts",
-                            description = "With --repair, also lower reference counts that are too high. This is "
-                                    + "skipped if the content of any object version is missing. Blobs that "
-                                    + "become unreferenced are deleted after 'flare repair resume --orphans'.")
+                            description = "With --repair, also lower reference counts that are too high. No count"
+                                    + " is lowered if the content of any object version is missing. Blobs "
+                                    + "that become unreferenced are deleted after 'flare repair resume "
+                                    + "--orphans'.")
                     boolean lowerCounts,
             @Parameters(paramLabel = "FILE", description = "Backup file.") Path file) {
         CommandSpec command = subcommand("import");
@@ -211,8 +212,9 @@ final class MetadataCommand extends CommandGroup {
         if (json) {
             Text.json(out, imported);
         } else {
-            out.println("Restored the metadata of " + imported.backup().header().taken() + " to " + directory
-                    + " as peer " + imported.peer() + ", epoch " + imported.epoch());
+            out.println(
+                    "Restored the backup taken at " + imported.backup().header().taken() + " to " + directory
+                            + " as peer " + imported.peer() + ", epoch " + imported.epoch());
             out.println("log       Continues after entry " + imported.index() + "; " + imported.sessions()
                     + " sessions were closed");
             MetadataImport.Repaired repaired = imported.repaired();

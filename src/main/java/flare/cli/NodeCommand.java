@@ -97,7 +97,7 @@ final class NodeCommand extends CommandGroup {
     @Command(
             name = "drain",
             mixinStandardHelpOptions = true,
-            description = "Move all copies off a node. It serves reads but receives no new copies.")
+            description = "Move all copies off a node. The node still serves reads but receives no new copies.")
     void drain(
             @Mixin AdminConnection server,
             @Parameters(paramLabel = "ID", description = NUMBER) int id,
@@ -189,7 +189,7 @@ final class NodeCommand extends CommandGroup {
     private static String nextStep(NodeStatus node) {
         return node.state().equals(NodeState.DRAINING.name().toLowerCase(Locale.ROOT))
                 ? ". Follow the progress with 'flare status', and run 'flare node remove " + node.id()
-                        + "' when it has none."
+                        + "' when the node is empty."
                 : "";
     }
 

@@ -82,7 +82,7 @@ final class ObjectCommand extends CommandGroup {
         LocatedObject page(@Nullable Long from);
     }
 
-    /** Fetches an object's pieces page by page, because those of a large object may not fit in memory. */
+    /** Fetches an object's pieces page by page, because the full list may not fit in memory. */
     private static final class Pieces implements Iterator<Piece> {
         private final Pages pages;
         private final LocatedObject first;

@@ -44,7 +44,7 @@ final class ProgressLine implements LongConsumer, AutoCloseable {
         this.enabled = enabled;
     }
 
-    /** Returns true if standard error is a terminal. {@code System.console()} only checks input and output. */
+    /** Returns true if stderr is a terminal. {@code System.console()} would check only stdin and stdout. */
     static boolean onTerminal() {
         try {
             Path file = Files.readSymbolicLink(Path.of("/proc/self/fd/2"));
@@ -91,7 +91,7 @@ final class ProgressLine implements LongConsumer, AutoCloseable {
         if (enabled && now - nextNanos >= 0) {
             nextNanos = now + PERIOD_NANOS;
             written = true;
-            // Turn off line wrapping, because only the last row of a wrapped line would be erased.
+            // Turn off line wrapping, because a redraw would erase only the last row of a wrapped line.
             out.print("\r\033[K\033[?7l" + label + ": " + state.get() + "\033[?7h");
             out.flush();
         }

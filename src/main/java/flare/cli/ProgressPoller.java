@@ -25,9 +25,9 @@ final class ProgressPoller {
     }
 
     /**
-     * Waits until the work is done. Throws if it is stuck.
+     * Waits until the work is done. Throws if the work is stuck.
      *
-     * @param left returns the remaining work in any unit, or 0 when it is done
+     * @param left returns the amount of remaining work in any unit, or 0 when the work is done
      * @param progress describes the progress
      */
     <T> void until(String path, Class<T> type, ToLongFunction<T> left, Function<T, String> progress) {

@@ -27,7 +27,8 @@ final class RaftCommand extends CommandGroup {
 
     private static final String PEERS = "Peer ids, as shown by 'flare raft status'. The random suffix may be omitted.";
     private static final String EVEN =
-            "Allow an even number of voters. This adds no fault tolerance: 4 voters tolerate one failure, as 3 do.";
+            "Allow an even number of voters. This adds no fault tolerance: both 3 and 4 voters tolerate "
+                    + "only one failure.";
 
     private static final String STOPS =
             "Removing a peer stops its process, including any data nodes that the process runs. To keep "

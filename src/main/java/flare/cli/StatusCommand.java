@@ -42,7 +42,7 @@ final class StatusCommand implements Callable<Integer> {
      */
     private record Work(List<WorkerStatus> workers, Optional<String> unknown) {
 
-        /** Returns the fields that replace those in the queried server's response. */
+        /** Returns the JSON fields about workers, which override those in the server's status response. */
         Map<String, Object> fields() {
             return unknown.isEmpty()
                     ? Map.of("workers", workers)
@@ -69,9 +69,7 @@ final class StatusCommand implements Callable<Integer> {
         return work.unknown.isEmpty() ? 0 : ExitCode.UNREACHABLE;
     }
 
-    /**
-     * Returns the server's problems. Older servers send only {@code problem}; newer ones list it in {@code obstacles}.
-     */
+    /** Returns the server's problems from {@code obstacles}, or from {@code problem} on older servers. */
     private static List<String> problems(Status status) {
         List<String> obstacles = status.obstacles() == null ? List.of() : status.obstacles();
         return obstacles.isEmpty() && status.problem() != null ? List.of(status.problem()) : obstacles;
@@ -144,8 +142,7 @@ final class StatusCommand implements Callable<Integer> {
         }
         return unknown(
                 own,
-                "the token is not sent to the leader automatically over an unencrypted connection; add --admin "
-                        + leaderUrl);
+                "the connection to the leader is not encrypted; to send the token anyway, add --admin " + leaderUrl);
     }
 
     private static Work unknown(List<WorkerStatus> own, String why) {

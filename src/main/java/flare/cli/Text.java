@@ -54,14 +54,14 @@ final class Text {
                         .toList());
     }
 
-    /** Shows the free space of a shared disk once, with the first node on it. */
+    /** Formats a node's free space. If nodes share a disk, only the first node shows the amount. */
     private static String free(NodeStatus node, List<NodeStatus> nodes) {
         NodeStatus first = nodes.stream()
                 .filter(other -> !other.wasRemoved() && node.sharesDiskWith(other))
                 .findFirst()
                 .orElse(node);
         if (first.id() != node.id()) {
-            return "same disk as " + first.id();
+            return "same disk as node " + first.id();
         }
         return node.freeBytes() < 0 ? "?" : bytes(node.freeBytes());
     }
@@ -71,7 +71,7 @@ final class Text {
         if (!node.usable() && node.reason() != null) {
             notes.add(node.reason());
         } else if (node.lags() != null) {
-            notes.add("slow in " + node.lags() + "; other nodes are preferred");
+            notes.add("slow " + node.lags() + "; other nodes are preferred");
         }
         if (node.stuck() != null) {
             notes.add(node.stuck());
@@ -106,7 +106,6 @@ final class Text {
         return new ByteSize(bytes).format();
     }
 
-    /** Encodes a query parameter value. */
     static String encoded(String text) {
         return URLEncoder.encode(text, StandardCharsets.UTF_8);
     }

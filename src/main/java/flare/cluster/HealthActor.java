@@ -19,8 +19,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Probes one data node periodically and reports the results to the parent actor. The node's health changes after a
- * configured number of consecutive failures or successes. A wrong identity, an older incarnation or a failed disk makes
- * the node unhealthy immediately, so that no more copies are placed on it.
+ * configured number of consecutive failures or successes. The node becomes unhealthy immediately if it reports a wrong
+ * identity, a failed disk, or a start count (incarnation) lower than the recorded one.
  */
 final class HealthActor extends AbstractBehavior<HealthActor.Command> {
 
@@ -41,8 +41,8 @@ final class HealthActor extends AbstractBehavior<HealthActor.Command> {
     /**
      * The result that is sent to the parent after each probe.
      *
-     * @param responding true if the expected node responds, even with an error; false only after repeated failed
-     *     probes, a response from another node, or before the first response
+     * @param responding true if the expected node responds, even with an error. It is false before the first response,
+     *     after repeated failed probes, and if a different node responds.
      * @param disk the last reported disk state
      */
     record Finding(Health health, boolean responding, Probe.Disk disk, String reason, DiskSpace space) {
@@ -75,7 +75,7 @@ final class HealthActor extends AbstractBehavior<HealthActor.Command> {
         this.prober = prober;
         this.settings = settings;
         this.parent = parent;
-        // Reset the parent's result, which may be stale if the supervisor has restarted this actor.
+        // If the supervisor has restarted this actor, the parent still holds an old probe result. Reset it.
         parent.tell(new NodeMapActor.Found(node.id(), finding));
         timers.startTimerWithFixedDelay(Tick.PROBE, Tick.PROBE, Duration.ZERO, settings.interval());
     }
@@ -168,7 +168,7 @@ final class HealthActor extends AbstractBehavior<HealthActor.Command> {
             markUnhealthy(
                     probe,
                     true,
-                    "restored disk: incarnation " + probe.incarnation() + " is below the recorded "
+                    "restored disk: incarnation " + probe.incarnation() + " is lower than the recorded value "
                             + node.incarnation());
         } else if (probe.disk() == Probe.Disk.FAILED) {
             markUnhealthy(probe, true, "disk failed");

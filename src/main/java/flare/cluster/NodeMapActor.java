@@ -138,7 +138,7 @@ public final class NodeMapActor extends AbstractBehavior<NodeMapActor.Command> {
     }
 
     private Behavior<Command> probeEnded(ProbeEnded ended) {
-        // Health actors restart on failure, so this happens only after a bug. The next NodesListed starts a new one.
+        // Only a bug stops a health actor, because failures restart it. The next NodesListed starts a new actor.
         if (probes.remove(ended.node(), ended.probe())) {
             findings.remove(ended.node());
             publish();

@@ -10,12 +10,12 @@ import java.util.Optional;
  */
 public record AdminSettings(int port, @Secret Optional<String> token, int bucketMetrics) {
 
-    /** Limits metric cardinality, because each bucket adds several time series. */
+    /** The upper limit of {@code bucket-metrics}. It is needed because each bucket adds several time series. */
     private static final int MAX_BUCKET_METRICS = 10_000;
 
     public AdminSettings {
         Allowed.port("port", port);
-        // Files and orchestrator secrets often end with a newline, which cannot be sent in a header.
+        // Secrets from files or orchestrators often end with a newline, which cannot be sent in a header.
         token = token.map(SecretFile::clean);
         token.ifPresent(text -> Allowed.notBlank("token", text, "a token of visible characters"));
         Allowed.between("bucket-metrics", bucketMetrics, 0, MAX_BUCKET_METRICS);

@@ -6,7 +6,8 @@ import java.util.Optional;
 /**
  * Settings for encryption at rest.
  *
- * @param keyFile the file with the key that unwraps the master keys; if empty, encryption-key in the data directory
+ * @param keyFile the file with the key that unwraps the master keys (default: {@code encryption-key} in the data
+ *     directory)
  * @param newBuckets true if new buckets encrypt objects by default
  */
 public record EncryptionSettings(Optional<Path> keyFile, boolean newBuckets) {
@@ -18,8 +19,8 @@ public record EncryptionSettings(Optional<Path> keyFile, boolean newBuckets) {
     }
 
     /**
-     * Returns the marker file that records the location of a key file outside the data directory. The marker lets the
-     * startup tell whether the key's disk is not mounted or this process never had the key.
+     * Returns the marker file that records the location of a key file outside the data directory. If the key file is
+     * missing at startup, the marker distinguishes an unmounted disk from a process that never had the key.
      */
     public Optional<Path> markerIn(Path dataDir) {
         return keyFile.map(elsewhere -> dataDir.resolve(FILE + ".location"));

@@ -25,7 +25,7 @@ final class Exposure {
         }
     }
 
-    /** Checks that the data nodes' URLs match the TLS setting. A node would never respond to the wrong scheme. */
+    /** Checks that the scheme of each data node URL matches the TLS setting. Otherwise the node is unreachable. */
     static void checkUrls(NodeSettings node, NodeTlsSettings tls) {
         for (URI url : node.dataNodes()) {
             if (!tls.scheme().equals(url.getScheme())) {

@@ -80,7 +80,7 @@ public record ObjectSettings(
         return uploadMemory.bytes() > 0 ? uploadMemory : new ByteSize(Math.max(MIN_UPLOAD_MEMORY.bytes(), quarter));
     }
 
-    /** Returns the memory budget for connections, uploads and downloads together. It exceeds the download budget. */
+    /** Returns the total memory budget for connections, uploads and downloads. */
     public ByteSize clientBudget() {
         return new ByteSize(Math.max(heapForClients(), downloadBudget().bytes() + MIN_UPLOAD_MEMORY.bytes()));
     }
@@ -91,7 +91,7 @@ public record ObjectSettings(
         return downloadMemory.bytes() > 0 ? downloadMemory : new ByteSize(Math.max(MIN_DOWNLOAD_MEMORY.bytes(), share));
     }
 
-    /** Returns the heap available to clients, assuming that long-lived objects may fill three quarters of the heap. */
+    /** Returns the heap available for client requests: three quarters of the heap, minus the server's own share. */
     private static long heapForClients() {
         return Runtime.getRuntime().maxMemory() / 4 * 3 - SERVER_HEAP.bytes();
     }

@@ -8,10 +8,10 @@ import java.util.Optional;
 /**
  * Settings of the Raft log. Each is described under {@code flare.raft} in reference.conf.
  *
- * @param peer this process's peer id. If empty, it is {@code {host}_{port}} of its own entry in {@code peers}, or
- *     {@code api-1} if there are no peers
+ * @param peer this process's peer id. The default is {@code {host}_{port}}, taken from this process's entry in
+ *     {@code peers}, or {@code api-1} if there are no peers.
  * @param peers {@code id@host:port} of each initial peer, including this one; empty for a single process
- * @param join true if this process is not one of {@code peers} and joins their group
+ * @param join true if this process is not listed in {@code peers} and joins the existing Raft group
  */
 public record RaftSettings(
         int port,
@@ -34,7 +34,7 @@ public record RaftSettings(
         ByteSize stateWriteBuffer,
         ByteSize stateBlockCache) {
 
-    /** With less memory, RocksDB would spend its time flushing and rereading the same blocks. */
+    /** The minimum memory for RocksDB. With less, it would constantly flush and reread the same blocks. */
     private static final ByteSize MIN_STATE_MEMORY = ByteSize.mebibytes(1);
 
     public RaftSettings {

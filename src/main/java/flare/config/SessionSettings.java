@@ -3,7 +3,7 @@ package flare.config;
 import flare.model.ByteSize;
 import java.time.Duration;
 
-/** Settings for the sessions of API nodes, and limits on reads that delay reclaiming space. */
+/** Settings for the sessions of API nodes, and limits on how long a read may keep space from being reclaimed. */
 public record SessionSettings(Duration renewEvery, Duration expireAfter, Duration maxReadAge, ByteSize minReadRate) {
 
     public SessionSettings {

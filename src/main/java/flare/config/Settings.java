@@ -36,7 +36,7 @@ public record Settings(
 
     /**
      * The minimum commit timeout, which is twice the timeout of one Raft proposal. With a shorter timeout, a write
-     * could take effect after the client saw that it failed.
+     * could take effect after the client was told that the write had failed.
      */
     private static final Duration MIN_COMMIT_TIMEOUT = Duration.ofSeconds(6);
 
@@ -67,8 +67,8 @@ public record Settings(
     }
 
     /**
-     * Layers all configuration sources. The environment variables are added explicitly, because they are mapped in
-     * application.conf, and {@code -Dconfig.file} replaces that file.
+     * Merges all configuration sources. The environment variables are added explicitly, because their mapping to
+     * settings is in application.conf, which is not read if {@code -Dconfig.file} is set.
      */
     private static Config stack(Config top) {
         try {

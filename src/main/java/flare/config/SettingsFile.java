@@ -19,9 +19,9 @@ import java.util.TreeMap;
 import java.util.regex.Pattern;
 
 /**
- * Finds the lines of a server's settings file that have no effect: settings outside the block {@code flare}, and settings
- * that wrong line endings turn into a comment. An embedded Flare is not checked, because it shares its configuration with
- * the application.
+ * Finds lines in a server's settings file that have no effect: settings outside the {@code flare} block, and settings
+ * that are parsed as part of a comment because of incorrect line endings. An embedded Flare is not checked, because it
+ * shares its configuration with the application.
  */
 public final class SettingsFile {
 
@@ -55,12 +55,13 @@ public final class SettingsFile {
     }
 
     /**
-     * Returns a warning for each ignored setting. A file that cannot be read is left for {@link Settings#load} to report.
+     * Returns a warning for each ignored setting. If the file is unreadable, {@link Settings#load} reports that later.
      *
-     * @throws InvalidSettingException if credentials or TLS settings would be ignored, or the line endings hide settings
+     * @throws InvalidSettingException if credentials or TLS settings would be ignored, or if incorrect line endings
+     *     hide settings
      */
     static List<String> check(Path file) {
-        // A pipe can be read only once.
+        // Skip pipes, because they can be read only once and Settings.load still needs the content.
         if (!Files.isRegularFile(file)) {
             return List.of();
         }
@@ -82,7 +83,7 @@ public final class SettingsFile {
         try {
             text = Files.readString(file, StandardCharsets.ISO_8859_1);
         } catch (IOException e) {
-            return; // Settings.load reports it.
+            return; // Settings.load reports the error later.
         }
         if (symptom.matcher(text).find()) {
             throw new InvalidSettingException("Cannot read the settings in " + file
@@ -94,7 +95,7 @@ public final class SettingsFile {
         Config reference = ConfigFactory.defaultReference();
         Set<String> settings = leaves(reference.getObject(Settings.ROOT)).keySet();
         ConfigObject outside = written.root();
-        // Besides flare, these are the blocks of libraries, such as pekko.
+        // Skip the known top-level blocks: "flare" and the blocks of libraries, such as "pekko".
         for (String block :
                 ConfigFactory.parseResources("reference.conf").root().keySet()) {
             outside = outside.withoutKey(block);
@@ -120,7 +121,7 @@ public final class SettingsFile {
         return warnings;
     }
 
-    /** Returns the paths that substitutions refer to. Such paths are variables and may be outside the flare block. */
+    /** Returns the paths that HOCON substitutions refer to. They may be defined outside the {@code flare} block. */
     private static List<String> variables(Config written) {
         String text = written.root().render(ConfigRenderOptions.concise())
                 + Settings.environment().root().render(ConfigRenderOptions.concise());

@@ -9,7 +9,7 @@ import java.time.Duration;
  */
 public record WarmUpSettings(When when, Duration limit) {
 
-    /** The limit must stay below the 15 minutes for which a signature is valid, as requests are signed only once. */
+    /** The upper bound of {@code limit}. Warm-up requests are signed only once, and expire after 15 minutes. */
     private static final Duration MAX_LIMIT = Duration.ofMinutes(5);
 
     public enum When {

@@ -35,7 +35,7 @@ final class ConsoleAuth {
         return logins.isEmpty();
     }
 
-    /** Returns the login. Fails with 401 if there is none, or 409 for a write from a page loaded for another user. */
+    /** Returns the login. Fails with 401 if there is none, or with 409 if a write comes from another user's page. */
     CompletionStage<Login> authenticate(ConsoleRequest request) {
         return findLogin(request).thenApply(found -> {
             Login login = found.orElseThrow(() -> new ConsoleException(

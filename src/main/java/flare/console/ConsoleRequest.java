@@ -26,8 +26,8 @@ record ConsoleRequest(HttpRequest http, Headers headers, RawTarget target, Strin
     static final String PREFIX = "/console/";
 
     /**
-     * The header in which the page sends the access key that was logged in when the page was loaded. It also prevents
-     * request forgery, because forms cannot send it and scripts of other origins would need a CORS preflight.
+     * The header that carries the access key of the user who loaded the page. It also prevents request forgery, because
+     * HTML forms cannot set headers and scripts from other origins would need a CORS preflight.
      */
     static final String OPENED_FOR = "x-flare-console";
 
@@ -59,7 +59,11 @@ record ConsoleRequest(HttpRequest http, Headers headers, RawTarget target, Strin
         return READ_METHODS.contains(method());
     }
 
-    /** Rejects cross-origin and unencrypted remote requests. If {@code open}, rejects all remote requests. */
+    /**
+     * Rejects cross-origin requests, and remote requests that are not encrypted.
+     *
+     * @param open true if the server has no credentials, in which case all remote requests are rejected
+     */
     void requireSameOrigin(boolean open) {
         if (method().equals("OPTIONS")) {
             throw new ConsoleException(405, "The console does not support cross-origin requests");
@@ -92,7 +96,7 @@ record ConsoleRequest(HttpRequest http, Headers headers, RawTarget target, Strin
         }
     }
 
-    /** Rejects changes from a page that was loaded for another user, for example before a login in another tab. */
+    /** Rejects a write if a different user has logged in since the page was loaded, for example in another tab. */
     void requireOpenedFor(String accessKey) {
         if (!isReadOnly() && !headers.first(OPENED_FOR).orElse("").equals(accessKey)) {
             throw new ConsoleException(

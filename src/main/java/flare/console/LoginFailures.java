@@ -12,8 +12,8 @@ import java.util.Optional;
  * Counts failed logins for each pair of access key and client address. After a few failures the client is locked out,
  * and each further failure doubles the lockout.
  *
- * <p>When the table is full, its oldest counter is evicted and becomes the default for that address. An attacker
- * therefore cannot end a lockout by filling the table with other access keys.
+ * <p>When the table is full, the oldest counter is evicted, and new counters for the same address start at its value.
+ * An attacker therefore cannot end a lockout by filling the table with other access keys.
  */
 final class LoginFailures {
 

@@ -27,12 +27,12 @@ final class PageFiles {
     private static final String LIBRARIES = "lib/";
     private static final String INDEX = "index.html";
 
-    /** Limits the cache, because on a case-insensitive file system clients can request a file under many names. */
+    /** The maximum number of cached files. On a case-insensitive file system, one file has many possible names. */
     private static final int MAX_CACHED = 512;
 
     /**
-     * No segment may start with a dot, which prevents path traversal. The match is possessive so that a long path
-     * cannot overflow the stack.
+     * Matches a valid file path. No segment may start with a dot, which prevents path traversal. The quantifier is
+     * possessive so that a long path cannot overflow the stack.
      */
     private static final Pattern NAME =
             Pattern.compile("([A-Za-z0-9@_-][A-Za-z0-9._-]*/)*+[A-Za-z0-9_-][A-Za-z0-9._-]*");

@@ -16,8 +16,8 @@ import org.apache.pekko.stream.javadsl.Keep;
 import org.apache.pekko.util.ByteString;
 
 /**
- * Tracks the console's S3 requests in flight. The admin port stays open until the process exits, so shutdown uses this
- * class to wait for these requests before it closes the services that they use.
+ * Tracks the console's S3 requests in flight. The admin port stays open until the process exits, so requests can still
+ * be running during shutdown. The server waits for them before it closes its services.
  */
 final class Transfers {
 
@@ -35,7 +35,7 @@ final class Transfers {
         return request.get().thenApply(this::trackBody).whenComplete((response, failure) -> end());
     }
 
-    /** Counts the body as in flight once it starts streaming. It never starts if the client has disconnected. */
+    /** Counts the body as in flight only once it streams, because it never streams if the client has disconnected. */
     private HttpResponse trackBody(HttpResponse response) {
         Flow<ByteString, ByteString, NotUsed> watch = Flow.of(ByteString.class).watchTermination((used, sent) -> {
             inFlight.incrementAndGet();

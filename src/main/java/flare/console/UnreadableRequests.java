@@ -10,8 +10,8 @@ import org.apache.pekko.http.scaladsl.model.StatusCode;
 import org.apache.pekko.http.scaladsl.settings.ServerSettings;
 
 /**
- * Responds to unparsable requests on the admin port. Their path is unknown and might belong to the console, so the
- * response has the console's security headers. Pekko instantiates this class by name.
+ * Responds to unparsable requests on the admin port. Such a request might be meant for the console, so the response
+ * includes the console's security headers. Pekko instantiates this class by name.
  */
 public final class UnreadableRequests extends ParsingErrorHandler {
 

@@ -28,7 +28,7 @@ import org.apache.pekko.util.ByteString;
  */
 final class ZipRoute {
 
-    /** Limits memory use, because all entry names are kept until the archive is complete. */
+    /** The maximum number of objects per archive. All entry names stay in memory until the archive is complete. */
     static final int MAX_OBJECTS = 100_000;
 
     private final LocalClient s3;

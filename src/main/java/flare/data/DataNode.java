@@ -101,7 +101,7 @@ public interface DataNode {
         }
     }
 
-    /** A request to fetch a copy from another node. The generation is the log index at which the copy was planned. */
+    /** A request to fetch a copy from another node. The generation is the log index of the copy's PENDING row. */
     record PullRequest(UUID sourceUuid, URI sourceUrl, long length, int crc32c, long generation) {}
 
     /**
@@ -109,7 +109,7 @@ public interface DataNode {
      *
      * @param clusterId empty if the node has not joined a cluster yet
      * @param incarnation a counter that increases at each start
-     * @param process a random id per start, which distinguishes one node with two addresses from a cloned disk
+     * @param process a random id per start; it shows whether two addresses reach the same node or a clone of its disk
      * @param clockMillis the node's wall clock; token expiry uses a separate monotonic clock
      * @param setAside the number of quarantined copies
      * @param reserveBytes the part of the free space that new copies may not use, or -1 if not reported

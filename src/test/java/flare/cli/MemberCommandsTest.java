@@ -26,7 +26,7 @@ class MemberCommandsTest extends FlareCommandFixture {
                         .replace("\"reason\":\"full\"", "\"reason\":null,\"lags\":\"reads and writes\"")
                 + "]";
         assertThat(run("node", "list")).isZero();
-        assertThat(out.toString()).contains("  slow in reads and writes; other nodes are preferred");
+        assertThat(out.toString()).contains("  slow reads and writes; other nodes are preferred");
     }
 
     @Test
@@ -57,7 +57,7 @@ class MemberCommandsTest extends FlareCommandFixture {
         assertThat(out.toString())
                 .isEqualToNormalizingNewlines(
                         "Node 3 is draining and holds 12 copies."
-                                + " Follow the progress with 'flare status', and run 'flare node remove 3' when it has none.\n");
+                                + " Follow the progress with 'flare status', and run 'flare node remove 3' when the node is empty.\n");
     }
 
     @Test
@@ -66,7 +66,7 @@ class MemberCommandsTest extends FlareCommandFixture {
 
         assertThat(run("node", "drain", "3", "--force")).isZero();
         assertThat(requests).containsExactly("POST /admin/nodes/3/draining?force=true null");
-        assertThat(out.toString()).endsWith("when it has none.\nWARNING   3 copies need as many nodes\n");
+        assertThat(out.toString()).endsWith("when the node is empty.\nWARNING   3 copies need as many nodes\n");
         response = "[" + response + "]";
         assertThat(run("node", "list")).isZero();
         assertThat(out.toString()).endsWith("  full; 3 copies need as many nodes\n");

@@ -51,7 +51,7 @@ class StatusCommandTest extends FlareCommandFixture {
         assertThat(out.toString())
                 .containsPattern("\n1 .* 10 bytes ")
                 .containsPattern("\n2 .* 10 bytes ")
-                .containsPattern("\n3 .* same disk as 1 ");
+                .containsPattern("\n3 .* same disk as node 1 ");
     }
 
     @Test

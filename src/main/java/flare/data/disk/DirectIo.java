@@ -20,14 +20,14 @@ final class DirectIo {
 
     private volatile Support support = Support.UNKNOWN;
 
-    /** Support is unknown until the first write, because some file systems allow the open but reject the writes. */
+    /** Whether direct I/O works. Only a write can tell, because some file systems accept O_DIRECT but fail writes. */
     private enum Support {
         UNKNOWN,
         SUPPORTED,
         UNSUPPORTED
     }
 
-    /** Looks up the O_DIRECT option by reflection, because some runtimes lack it and naming it causes a warning. */
+    /** Looks up O_DIRECT by reflection. Some runtimes lack it, and a direct reference causes a compiler warning. */
     private static Optional<OpenOption> direct() {
         try {
             return Arrays.stream(Class.forName("com.sun.nio.file.ExtendedOpenOption")
@@ -58,7 +58,7 @@ final class DirectIo {
         }
     }
 
-    /** Returns true if a direct write has succeeded, so that later failures are real disk errors. */
+    /** Returns true if a direct write has succeeded. Any later failure is then a real disk error. */
     boolean isSupported() {
         return support == Support.SUPPORTED;
     }

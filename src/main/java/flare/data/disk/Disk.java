@@ -67,7 +67,7 @@ public interface Disk {
     /** An open file. One thread at a time may modify it, while any number of threads read it. */
     interface DiskFile extends Closeable {
 
-        /** Appends bytes from the buffer and returns their number, which may be less than the buffer holds. */
+        /** Appends bytes from the buffer, possibly not all of them, and returns the number of bytes written. */
         int write(ByteBuffer bytes) throws IOException;
 
         default void writeFully(ByteBuffer bytes) throws IOException {
@@ -79,7 +79,7 @@ public interface Disk {
         /** Overwrites existing bytes with the whole buffer. The change is durable after the next sync. */
         void overwrite(ByteBuffer bytes, long position) throws IOException;
 
-        /** Reads bytes at the given position and returns their number, or -1 at the end of the file. */
+        /** Reads at the given position and returns the number of bytes read, or -1 at the end of the file. */
         int read(ByteBuffer into, long position) throws IOException;
 
         long size() throws IOException;

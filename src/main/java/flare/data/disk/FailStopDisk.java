@@ -30,7 +30,7 @@ public final class FailStopDisk implements Disk {
     /** If less space than this is free, every write error is treated as "disk full", whatever its message. */
     private static final long NO_SPACE_BYTES = 64 * 1024;
 
-    /** Read errors in a file are counted once per region of this size, so a large pack can count several times. */
+    /** The size of a file region. Read errors count once per region, so one large pack can add several errors. */
     private static final long FAULT_BYTES = 1024 * 1024;
 
     private final Disk disk;
@@ -96,7 +96,7 @@ public final class FailStopDisk implements Disk {
         return new FailStopFile(reading(file, () -> disk.open(file)), file);
     }
 
-    /** Opens a file that holds many chunks. Unlike in {@link #open}, one I/O error marks the disk as failed. */
+    /** Opens a file that holds many chunks. Unlike {@link #open}, marks the disk as failed on the first I/O error. */
     public DiskFile openLarge(Path file) throws IOException {
         try {
             return open(file);

@@ -61,7 +61,7 @@ public final class SerialExecutor implements Executor {
         }
     }
 
-    /** Returns the thread to its pool. Returns false during shutdown, when this thread must run the remaining tasks. */
+    /** Yields the thread to other work. Returns false during shutdown; the caller must then run the remaining tasks. */
     private boolean tryYield() {
         borrowed = null;
         try {

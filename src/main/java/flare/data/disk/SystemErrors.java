@@ -51,7 +51,7 @@ public final class SystemErrors {
     private final Set<String> outOfSpace;
     private final Set<String> damage;
 
-    /** @param translations maps from English to localized texts; a missing text stays in English */
+    /** @param translations maps of English error texts to localized texts; untranslated texts stay in English */
     private SystemErrors(List<Map<String, String>> translations) {
         this.outOfFiles = translated(OUT_OF_FILES, translations);
         this.outOfSpace = translated(OUT_OF_SPACE, translations);

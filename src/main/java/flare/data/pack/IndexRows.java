@@ -43,7 +43,7 @@ public interface IndexRows extends AutoCloseable {
             return new FailedException(message, true, null);
         }
 
-        /** Returns true if the stored rows are wrong, so that reopening them cannot help. */
+        /** Returns true if the stored rows are corrupt, in which case reopening the index does not help. */
         boolean isCorrupt() {
             return corrupt;
         }

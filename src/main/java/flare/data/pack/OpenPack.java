@@ -128,7 +128,7 @@ final class OpenPack {
     /**
      * Erases the records of a group whose write failed because the disk was full. Otherwise a later recovery would find
      * the records and could undo newer writes or deletes of their chunks. A failed disk needs no rollback, because it
-     * accepts no such writes or deletes before the next recovery.
+     * is read-only until the next recovery, so there can be no newer changes.
      */
     private void rollBack(int from, List<Located> written) {
         if (disk.failure().isPresent()) {

@@ -30,7 +30,7 @@ final class OpenPacks implements Closeable {
     private static final class CachedFile {
         final Disk.DiskFile file;
         int readers;
-        /** True if the pack has left the cache, so that its last reader must close it. */
+        /** True if the pack was evicted from the cache. The last reader must then close the file. */
         boolean dropped;
 
         CachedFile(Disk.DiskFile file) {
@@ -47,7 +47,7 @@ final class OpenPacks implements Closeable {
         try {
             return readOnce(pack, reading);
         } catch (ClosedChannelException e) {
-            // The channel is shared, so an interrupt of another reader may have closed it. Reopen it and retry.
+            // Interrupting another reader closes the shared channel. Reopen the file and retry.
             drop(pack);
             return readOnce(pack, reading);
         }

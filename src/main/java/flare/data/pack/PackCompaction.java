@@ -80,7 +80,7 @@ final class PackCompaction {
                 }
             } finally {
                 if (freed) {
-                    // Tombstones that refer to the freed packs are no longer needed, so the counts are stale.
+                    // Discard the cached tombstone counts, because tombstones for the freed packs are no longer needed.
                     packs.neededTombstones.clear();
                 }
             }
@@ -95,7 +95,7 @@ final class PackCompaction {
             }
             long number = chosen.get();
             if (!packs.neededTombstones.containsKey(number)) {
-                // The index has no tombstone counts. Count them now and choose again, as the choice may change.
+                // Count this pack's tombstones, which the index does not track. Then repeat the selection.
                 packs.neededTombstones.put(number, countNeededTombstones(records(number)));
             } else if (free(number, throttle)) {
                 deferred.clear();
@@ -114,7 +114,7 @@ final class PackCompaction {
 
         boolean shouldStop();
 
-        /** Returns true if packs with a larger share of live data should be freed too. */
+        /** Returns true if free space is so low that compaction should also rewrite packs with more live data. */
         boolean isShortOfSpace();
 
         /** Returns true if moving this many bytes leaves enough free space for other writers. */
@@ -247,7 +247,7 @@ final class PackCompaction {
             PackedCopy copy = found.copy();
             if (copy == null) {
                 if (live.isEmpty()) {
-                    // The copy is corrupt and not indexed, but may be the chunk's last copy, so quarantine the pack.
+                    // This corrupt copy is not in the index, but it may be the chunk's last copy. Keep the pack.
                     packs.index.markDamaged(located.location().pack());
                 }
                 return tombstone.thenApply(done -> live.isEmpty());
@@ -287,7 +287,7 @@ final class PackCompaction {
                 store.quarantine(chunk).toCompletableFuture().join();
             }
         }
-        // Also check the rows themselves, because the live count is too high if the index has lost rows.
+        // Also search the index for the pack's chunks, because the counter is too high if the index has lost rows.
         return liveCopies(number) == 0 || packs.index.chunksIn(number).isEmpty();
     }
 
@@ -300,8 +300,8 @@ final class PackCompaction {
     }
 
     /**
-     * Removes the pack file durably, and then its index rows. The rows that mark the pack's copies as dead are needed
-     * for as long as the file exists.
+     * Durably removes the pack file, and only then its index rows. The order matters, because the rows that mark the
+     * pack's copies as dead are needed as long as the file exists.
      */
     private boolean remove(long number) throws IOException {
         packs.index.flush();

@@ -22,7 +22,7 @@ import java.util.Optional;
  */
 record PackContents(List<Located> records, int end, int tail, boolean isClosed, boolean isDamaged) {
 
-    /** The read size when searching invalid bytes for the next record. */
+    /** The number of bytes per read when the scan searches a damaged region for the next valid record. */
     private static final int WINDOW_BYTES = 256 * 1024;
     /** The read size for a single header, and the amount that is skipped after a read error. */
     private static final int SECTOR_BYTES = 4096;
@@ -98,7 +98,7 @@ record PackContents(List<Located> records, int end, int tail, boolean isClosed, 
                         || PackReader.isIntact(format, file, located)) {
                     valid.add(located);
                 } else {
-                    // Usually a torn write. After a read error, mark the pack as damaged so that it is preserved.
+                    // This is usually a torn write. If it is a read error, mark the pack as damaged to preserve it.
                     damaged |= at(located) + located.record().bytes() <= size
                             && read(file, at(located), located.record().bytes()).isEmpty();
                 }

@@ -28,7 +28,7 @@ final class PackFolder {
     private final UUID salt;
     private final AtomicLong last;
 
-    /** @param lastUsed an upper bound for the numbers of all packs that have been removed from the directory */
+    /** @param lastUsed a number at least as high as that of any pack that was removed from the directory */
     PackFolder(Disk disk, Path directory, UUID cluster, UUID salt, long lastUsed) throws IOException {
         this.disk = disk;
         this.directory = directory;

@@ -101,7 +101,7 @@ final class PackIndex implements AutoCloseable {
      * @param mark the offset up to which records are indexed; later bytes are ignored unless the pack is open
      * @param liveBytes the size of the live copies
      * @param deadBytes the size of the deleted and replaced copies
-     * @param isDamaged true if a copy was unreadable, so that the pack must be kept for an operator
+     * @param isDamaged true if a copy was unreadable; the pack must then be kept for an operator to inspect
      */
     record PackStats(int mark, State state, int liveCopies, long liveBytes, long deadBytes, boolean isDamaged) {
 
@@ -209,7 +209,7 @@ final class PackIndex implements AutoCloseable {
         rows.flush();
     }
 
-    /** Removes a deleted pack's statistics and dead locations. Needs no lock, because the pack is no longer in use. */
+    /** Removes all index rows of a deleted pack. No lock is needed, because the pack is no longer in use. */
     void removePack(long pack) throws IOException {
         List<byte[]> dead = new ArrayList<>();
         rows.scan(key(new PackLocation(pack, 0)), key(new PackLocation(pack + 1, 0)), (key, value) -> dead.add(key));

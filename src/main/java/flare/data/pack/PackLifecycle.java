@@ -81,9 +81,9 @@ final class PackLifecycle {
     }
 
     /**
-     * Discards the index if it is corrupt or has failed for the second time. Any second failure counts, because RocksDB
-     * reports a bad sector as an I/O error and not as corruption. I/O errors on a full disk do not count, because the
-     * lack of space explains them and a rebuilt index might not fit.
+     * Discards the index if it is corrupt or has failed twice. The second failure may be of any kind, because RocksDB
+     * reports a bad sector as an I/O error and not as corruption. I/O errors on a full disk are ignored, because they
+     * are probably caused by the lack of space, and a rebuilt index might not fit.
      */
     private void discardIndexIfBad(Failure last) throws IOException {
         boolean discard = last.isCorrupt
@@ -95,9 +95,7 @@ final class PackLifecycle {
         }
     }
 
-    /**
-     * Takes a failed pack set out of service and reopens the packs in the background, unless it was already replaced.
-     */
+    /** Takes a failed pack set out of service and reopens the packs in the background. Ignores an outdated set. */
     void failed(PackSet set, IOException cause) {
         synchronized (this) {
             if (current != set) {

@@ -4,7 +4,8 @@ package flare.data.pack;
  * The maximum size of a pack, and the rate limit of compaction.
  *
  * @param records the maximum number of records, which bounds the memory for the table of contents
- * @param compactionBytesPerSecond the compaction rate, which is exceeded to keep up with deletes or when the disk is full
+ * @param compactionBytesPerSecond the normal rate limit; compaction may exceed it if deletes pile up or the disk is
+ *     full
  */
 public record PackLimits(int bytes, int records, long compactionBytesPerSecond) {
 

@@ -25,7 +25,7 @@ final class PackRecovery {
     private static final Logger LOG = LoggerFactory.getLogger(PackRecovery.class);
     private static final int PIECE_BYTES = 64 * 1024;
     private static final int SECTOR_BYTES = 4096;
-    /** The maximum number of records cached between the two passes, enough for the packs left open by a crash. */
+    /** The maximum number of records cached between the two recovery passes. It is enough for a typical crash. */
     private static final int MAX_CACHED_RECORDS = 200_000;
 
     private final FailStopDisk disk;
@@ -117,9 +117,7 @@ final class PackRecovery {
         return index.packs().getOrDefault(number, PackStats.NEW);
     }
 
-    /**
-     * Throws if the index refers to data that the packs lack, for example after the packs were restored from a backup.
-     */
+    /** Throws if the index refers to data that is missing from the packs, as after a restore from a backup. */
     private void checkPacksMatchIndex(List<Long> numbers, Set<Long> missing) throws IOException {
         for (long number : missing) {
             if (stats(number).liveCopies() > 0) {

@@ -10,12 +10,11 @@ final class PackSet {
     final OpenPacks open;
     /** The writer for new records. */
     final PackWriter writer;
-    /** The writer for compaction. It is separate so that uploads never wait for it, and old and new data do not mix. */
+    /** The writer for compaction. A separate writer does not delay uploads, and keeps old and new data apart. */
     final PackWriter mover;
     /**
-     * Maps each pack that compaction has read to an upper bound on its tombstones that are still needed. The counts are
-     * kept between runs, so that an idle node does not read the same packs repeatedly. Used only by the compaction
-     * thread.
+     * For each pack that compaction has read, an upper bound on the number of tombstones that are still needed. The
+     * counts are kept between runs, so that an idle node does not reread the packs. Used only by the compaction thread.
      */
     final Map<Long, Long> neededTombstones = new HashMap<>();
 

@@ -59,9 +59,9 @@ final class PackWriter {
     private @Nullable ByteBuffer buffer;
 
     /**
-     * The executors that write the groups.
+     * The executors that write groups of records.
      *
-     * @param disk writes a group that formed while another group was being written
+     * @param disk writes a group that was queued while another group was being written
      * @param first writes a group that arrives while the writer is idle; it may defer the write so that more records
      *     can join
      */
@@ -202,7 +202,7 @@ final class PackWriter {
         }
     }
 
-    /** Fails the group if the index failed while the group was queued. */
+    /** Throws if the index has failed since the current group of records was queued. */
     private void checkIndexUsable() {
         synchronized (queue) {
             if (stopReason != null && indexHasFailed) {

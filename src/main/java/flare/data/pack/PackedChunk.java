@@ -8,9 +8,7 @@ import java.util.Optional;
 import java.util.zip.CRC32C;
 import org.apache.pekko.util.ByteString;
 
-/**
- * A small chunk that is ready to be appended to a pack. It is checksummed in advance to keep the writer thread free.
- */
+/** A small chunk that is ready to be appended to a pack. Its checksums are precomputed to offload the writer thread. */
 public final class PackedChunk {
 
     public static final int MAX_LENGTH = PackFile.MAX_LENGTH;

@@ -42,7 +42,7 @@ public final class Packs implements AutoCloseable {
     private static final long START_SECONDS = 20;
 
     private static final int RESERVE_DIVISOR = 16;
-    /** Compaction leaves (pack size / this value) bytes free, so that deletes can still write tombstones. */
+    /** Compaction leaves a quarter of a pack's size free on the disk, so that deletes can still write tombstones. */
     private static final int HEADROOM_DIVISOR = 4;
 
     private final FailStopDisk disk;
@@ -84,7 +84,7 @@ public final class Packs implements AutoCloseable {
      * The location and settings of the packs.
      *
      * @param directory an existing directory
-     * @param numbersAbove new packs get higher numbers than this; no pack removed from the directory may have had one
+     * @param numbersAbove new packs are numbered above this value; it must be at least the number of any removed pack
      */
     public record Config(
             Path directory, UUID cluster, UUID salt, long numbersAbove, PackLimits limits, IndexRows.Source rows) {}
@@ -101,7 +101,7 @@ public final class Packs implements AutoCloseable {
         /** Throws if the data directory has disappeared, for example because the disk was unmounted. */
         void checkDirectoryExists();
 
-        /** Returns true if free space is low, so that compaction should also free packs with more live data. */
+        /** Returns true if free space is so low that compaction should also rewrite packs with more live data. */
         boolean isLowOnSpace();
 
         /** Returns true if the store rejects writes because it is full. Compaction is then not throttled. */
@@ -173,7 +173,8 @@ public final class Packs implements AutoCloseable {
     }
 
     /**
-     * Reads a copy. Throws {@link NoSuchFileException} if compaction has moved it; hold the chunk's lock to avoid that.
+     * Reads a copy. Throws {@link NoSuchFileException} if compaction has moved the copy. The caller can prevent that by
+     * holding the chunk's lock.
      */
     public PackedCopy read(LiveRecord live) throws NoSuchFileException, CorruptChunkException {
         PackReader.ReadResult found;
@@ -199,8 +200,8 @@ public final class Packs implements AutoCloseable {
 
     /**
      * Returns the data and block checksums of a corrupt copy, with zeros in place of unreadable bytes. If any bytes are
-     * unreadable, the pack is marked so that compaction quarantines it instead of deleting it. The read error may be
-     * temporary, for example because of a bad cable.
+     * unreadable, marks the pack so that compaction quarantines it instead of deleting it. This preserves the data in
+     * case the read error is temporary, for example because of a bad cable.
      */
     public ByteBuffer salvage(LiveRecord live) {
         ByteBuffer record = ByteBuffer.allocate(PackFile.copyBytes(live.length));
@@ -328,7 +329,7 @@ public final class Packs implements AutoCloseable {
                         disk, folder, reserve, index, limits, new PackWriter.Threads(threads, threads), indexFailed));
     }
 
-    /** One run of compaction. The {@code unthrottled} flag is stored here so that it ends with the run. */
+    /** One run of compaction. It holds the {@code unthrottled} flag, so that the flag does not affect later runs. */
     private static final class Run {
         final CompletableFuture<Void> done = new CompletableFuture<>();
         volatile boolean unthrottled;
@@ -437,7 +438,7 @@ public final class Packs implements AutoCloseable {
         }
     }
 
-    /** Closes the packs. Call this after all users have stopped. */
+    /** Closes the packs. Call this only after all other operations have finished. */
     @Override
     public void close() {
         lifecycle.beginClosing();

@@ -38,14 +38,14 @@ import org.rocksdb.WriteOptions;
 public final class RocksRows implements IndexRows {
 
     private static final double FILTER_BITS_PER_KEY = 10;
-    /** The memtable size. At about 30 bytes per row, it bounds the number of records to recover after a crash. */
+    /** The memtable size. It limits how many rows (about 30 bytes each) must be recovered after a crash. */
     private static final long WRITE_BUFFER_BYTES = 8L * 1024 * 1024;
 
-    /** The fraction of the memtable used for a Bloom filter, which speeds up the lookup misses of each new chunk. */
+    /** The fraction of the memtable used for a Bloom filter. It speeds up the check that a new chunk does not exist. */
     private static final double MEMORY_FILTER_SHARE = 0.02;
 
     private static final long CACHE_BYTES = 32L * 1024 * 1024;
-    /** RocksDB compacts files with many deletes in a window of this many keys, which keeps inventory scans fast. */
+    /** RocksDB compacts a file if this many consecutive keys include many deletes. This keeps scans fast. */
     private static final long DELETES_WINDOW = 16_384;
 
     private static final long DELETES_TRIGGER = 8_192;
@@ -186,7 +186,7 @@ public final class RocksRows implements IndexRows {
                 while (found.isValid() && visitor.row(found.key(), found.value())) {
                     found.next();
                 }
-                // Check the status, because a corrupt block ends the iteration in the same way as the last row.
+                // A corrupt block ends the iteration silently, so check the iterator's status.
                 found.status();
                 return true;
             }

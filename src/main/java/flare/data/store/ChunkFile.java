@@ -20,7 +20,7 @@ import java.util.zip.CRC32C;
  * footer   length:8  crc32c of the data:4  of the table:4  of the header:4  of the footer so far:4  "FLAREEND"
  * </pre>
  *
- * <p>Every bit is verified, and the data length determines the file size. The header holds the chunk and cluster ids,
+ * <p>All bytes are verified, and the file size must match the data length. The header holds the chunk and cluster ids,
  * so a misnamed file or a file from another cluster is detected as corrupt.
  */
 public final class ChunkFile {

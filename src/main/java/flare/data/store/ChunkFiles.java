@@ -47,7 +47,7 @@ final class ChunkFiles {
         return disk.exists(layout.file(chunk));
     }
 
-    /** Quarantines the file if it is still corrupt. It may have been replaced since a reader found the corruption. */
+    /** Quarantines the file if it is still corrupt. A good copy may have replaced it since the failed read. */
     void quarantineIfStillCorrupt(ChunkId chunk) {
         try (ChunkReader reader = open(chunk)) {
             reader.verify();
@@ -143,7 +143,7 @@ final class ChunkFiles {
         disk.syncDirectory(fanOut(chunk));
     }
 
-    /** Saves what could be read of a bad packed copy (data and block checksums) as a quarantined chunk file. */
+    /** Saves the readable parts of a corrupt packed copy (data and block checksums) as a quarantined chunk file. */
     void quarantineRemains(ChunkFile.Header header, int length, ByteBuffer content, Exception reason)
             throws IOException {
         ChunkId chunk = header.chunk();

@@ -151,7 +151,7 @@ final class ChunkReader implements Closeable {
         }
     }
 
-    /** Syncs the file, in case its writer crashed before the fsync. */
+    /** Syncs the file, in case the process that wrote it crashed before its own fsync. */
     void sync() throws IOException {
         file.sync();
     }

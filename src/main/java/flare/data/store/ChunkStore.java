@@ -1,6 +1,5 @@
 package flare.data.store;
 
-import flare.data.DataNode;
 import flare.data.DataNode.CopyContent;
 import flare.data.DataNode.CopyReceipt;
 import flare.data.DataNode.NodeHealth;
@@ -46,16 +45,12 @@ public interface ChunkStore extends AutoCloseable {
 
     CompletionStage<CopyReceipt> write(ChunkId chunk, WriteSpec spec, ByteString whole);
 
-    /** See {@link DataNode#get}. */
     CompletionStage<CopyContent> read(ChunkId chunk, int firstBlock, int blocks);
 
-    /** See {@link DataNode#verify}. */
     CompletionStage<CopyReceipt> verify(ChunkId chunk);
 
-    /** See {@link DataNode#delete}. */
     CompletionStage<Boolean> delete(ChunkId chunk, long freedIndex);
 
-    /** See {@link DataNode#inventory}. */
     CompletionStage<List<ChunkId>> inventory(Optional<ChunkId> after, int limit);
 
     /** Counts the chunks by listing all directories. */

@@ -43,8 +43,8 @@ final class ChunkWriter {
     private static final int BUFFER_BYTES = 2 * WRITE_BYTES + 64 * 1024;
 
     /**
-     * A pool of idle buffers, at most one per disk thread. It is LIFO because the most recently used buffer is likely
-     * to be in the CPU cache. Thread-local buffers would not be, because successive writes run on different threads.
+     * A pool of idle buffers, at most one per disk thread. It is LIFO so that the next buffer is likely to be in the
+     * CPU cache. Thread-local buffers would often miss the cache, because successive writes run on different threads.
      */
     private static final Deque<ByteBuffer> IDLE_BUFFERS = new ConcurrentLinkedDeque<>();
 
@@ -66,7 +66,7 @@ final class ChunkWriter {
     /** The path of the temporary file, set just before the file is created. */
     private @Nullable Path temporary;
 
-    /** True while the store is installing the copy, during which the write cannot be aborted. */
+    /** True while the store is installing the copy. The write cannot be aborted during that time. */
     private boolean installing;
 
     private boolean ended;

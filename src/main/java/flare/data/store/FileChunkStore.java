@@ -51,7 +51,10 @@ public final class FileChunkStore implements ChunkStore {
     private static final Logger LOG = LoggerFactory.getLogger(FileChunkStore.class);
     private static final int INVENTORY_WINDOW = 64 * 1024;
     private static final long HOUSEKEEPING_MILLIS = 10_000;
-    /** The low bits of a pack number are a sequence. The high bits are the incarnation, so no number is ever reused. */
+    /**
+     * The number of low bits of a pack number that hold a counter. The high bits hold the node's start count
+     * (incarnation), so pack numbers are never reused.
+     */
     private static final int PACK_SEQUENCE_BITS = 32;
 
     private final FailStopDisk disk;
@@ -336,7 +339,7 @@ public final class FileChunkStore implements ChunkStore {
                 && copies.packs().filter(packs -> !packs.isReady()).isPresent();
     }
 
-    /** Returns the disk state. A failed disk is not measured, because an error there would hide the FAILED state. */
+    /** Returns the disk state. Does not measure free space on a failed disk, because the measurement could throw. */
     private DiskState diskState() {
         if (disk.failure().isEmpty()) {
             space.measure(threads);
@@ -373,7 +376,7 @@ public final class FileChunkStore implements ChunkStore {
                 .thenCompose(freed -> trash.empty(threads));
     }
 
-    /** Runs the measurement in the temporary directory, which is emptied at startup in case a file is left behind. */
+    /** Measures in the temporary directory, because any file left behind there is removed at the next start. */
     @Override
     public CompletionStage<SyncTimes> measureSyncs() {
         if (!measuring.compareAndSet(false, true)) {
@@ -423,7 +426,6 @@ public final class FileChunkStore implements ChunkStore {
         }
     }
 
-    /** Returns a name that is unique across restarts. */
     private String uniqueName() {
         return String.format("%x-%x", directory.identity().incarnation(), names.incrementAndGet());
     }

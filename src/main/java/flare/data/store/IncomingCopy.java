@@ -39,6 +39,7 @@ record IncomingCopy(Header header, CopyReceipt receipt, BlockCrcs crcs) {
     }
 
     CorruptChunkException difference() {
-        return new CorruptChunkException("the content differs from that of generation " + header.generation());
+        return new CorruptChunkException(
+                "the content differs from the incoming copy of generation " + header.generation());
     }
 }

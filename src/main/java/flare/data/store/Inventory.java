@@ -24,7 +24,7 @@ import java.util.function.LongConsumer;
  */
 final class Inventory {
 
-    /** The expected number of concurrent listings, each of which needs a window of up to 4 MiB. */
+    /** The maximum number of cached windows, one per concurrent listing. Each window takes up to 4 MiB. */
     private static final int MAX_WINDOWS = 3;
 
     private final Disk disk;
@@ -131,7 +131,7 @@ final class Inventory {
         }
     }
 
-    /** A run of consecutive ids that follow {@code after}. If {@code isLast} is true, no further ids existed. */
+    /** A sorted batch of the ids that follow {@code after}. {@code isLast} is true if the scan found no more ids. */
     private record Window(Optional<ChunkId> after, List<ChunkId> ids, boolean isLast) {
 
         boolean covers(Optional<ChunkId> id) {

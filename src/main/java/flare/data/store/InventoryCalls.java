@@ -19,7 +19,7 @@ import java.util.function.LongSupplier;
  */
 final class InventoryCalls {
 
-    /** Results that take this long are cached, because the client may have timed out. */
+    /** A result that takes at least this long to compute is cached, because the client may have timed out. */
     private static final Duration SLOW = Duration.ofSeconds(1);
 
     private record Call(Optional<ChunkId> after, int limit) {}
@@ -63,11 +63,11 @@ final class InventoryCalls {
                 .toCompletableFuture();
         last = page;
         results.put(call, new Result(page));
-        // Complete only after ended() has run, so that the caller's next request does not join this finished one.
+        // Return the page only after ended() has run. Otherwise the caller's next request could reuse this result.
         return page.whenComplete((ids, failure) -> ended(call, failure == null, now));
     }
 
-    /** Caches a slow result for as long as it took to compute, so that its age at most doubles. Drops other results. */
+    /** Caches the result if the request was slow. The result is kept for as long as it took to compute. */
     private synchronized void ended(Call call, boolean succeeded, long calledNanos) {
         long now = nanoTime.getAsLong();
         Result result = results.get(call);

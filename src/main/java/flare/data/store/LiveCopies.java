@@ -227,9 +227,7 @@ final class LiveCopies implements Packs.Store {
         });
     }
 
-    /**
-     * Writes a tombstone. If the disk is full, empties the trash and retries, then frees the reserve file and retries.
-     */
+    /** Writes a tombstone. If the disk is full, frees space and retries: first the trash, then the reserve file. */
     private CompletionStage<Void> writeTombstone(Packs all, LiveRecord existing, long freedIndex) {
         return retryIfFull(
                 () -> retryIfFull(() -> all.delete(existing, freedIndex), () -> space.trash.empty(() -> {})),

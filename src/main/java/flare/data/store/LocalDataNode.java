@@ -128,7 +128,7 @@ public final class LocalDataNode implements DataNode, AutoCloseable {
 
     @Override
     public CompletionStage<Done> emptyTrash() {
-        // Anything still in the trash was added after the request.
+        // Ignore any files that remain in the trash, because they were added after this request.
         return store.emptyTrash().thenApply(left -> Done.getInstance());
     }
 

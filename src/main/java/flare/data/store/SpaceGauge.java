@@ -13,12 +13,12 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * Tracks free space. It measures periodically and subtracts the bytes written in between, so that admitting a write
- * needs no system call. Writes that would use the reserve are rejected, and the trash is emptied to free space.
+ * needs no system call. When only the reserved space is left, it rejects writes and empties the trash.
  */
 final class SpaceGauge {
 
     private static final long MAX_AGE_NANOS = TimeUnit.SECONDS.toNanos(1);
-    /** Below this fraction of free space, compaction also rewrites packs that hold more live data. */
+    /** If less than this fraction of the disk is free, compaction also rewrites packs with more live data. */
     private static final double LOW_SPACE_FRACTION = 0.2;
 
     private final Disk disk;
@@ -26,7 +26,7 @@ final class SpaceGauge {
     private final double reserve;
     private final Trash trash;
     private final AtomicLong writtenSince = new AtomicLong();
-    /** The total length of the writes in flight. It includes bytes already on disk, so free space is underestimated. */
+    /** The total size of the writes in flight, including the bytes that they have already written. */
     private final AtomicLong inFlightBytes = new AtomicLong();
     /** The size of the largest rejected write. The disk is reported as full until a write of that size fits. */
     private final AtomicLong largestRejected = new AtomicLong();
@@ -54,9 +54,7 @@ final class SpaceGauge {
         return System.nanoTime() - measuredAtNanos > MAX_AGE_NANOS;
     }
 
-    /**
-     * Returns true if there is no space outside the reserve for the writes in flight and the largest rejected write.
-     */
+    /** Returns true if the writes in flight plus the largest rejected write would need reserved space. */
     boolean isFull() {
         return isShortOf(largestRejected.get());
     }
@@ -104,7 +102,7 @@ final class SpaceGauge {
         try {
             refresh();
             if (isFull() && trash.usage().files() > 0) {
-                // Emptying can take minutes. Keep measuring meanwhile, so that writes resume once there is space.
+                // Emptying the trash can take minutes. Keep measuring, so that writes resume as soon as they fit.
                 trash.empty(this::refreshIfStale);
                 refresh();
             }
@@ -113,7 +111,7 @@ final class SpaceGauge {
         }
     }
 
-    /** Like {@link #measure()}, but empties the trash on the given executor, because that can be slow. */
+    /** Like {@link #measure()}, but runs the slow step of emptying the trash on the given executor. */
     void measure(Executor emptying) {
         if (measuring.compareAndSet(false, true)) {
             try {

@@ -16,8 +16,8 @@ import java.util.UUID;
 import java.util.stream.Stream;
 
 /**
- * An exclusively locked data directory. Opening it formats it if it is new, increments its incarnation, and removes
- * leftover temporary files.
+ * An exclusively locked data directory. On open, a new directory is formatted, the start count (incarnation) is
+ * incremented, and leftover temporary files are removed.
  */
 final class StoreDirectory implements Closeable {
 
@@ -115,8 +115,8 @@ final class StoreDirectory implements Closeable {
     }
 
     /**
-     * Writes the identity file, emptying the trash if the disk is full. A full node must start to serve reads and
-     * deletes.
+     * Writes the identity file. If the disk is full, empties the trash and retries, because the node must still be able to
+     * start and serve reads and deletes.
      */
     private static void writeIdentity(StoreIdentity identity, FailStopDisk disk, StoreLayout layout)
             throws IOException {
@@ -170,7 +170,7 @@ final class StoreDirectory implements Closeable {
     }
 
     /**
-     * Durably enables packs and returns their salt. Versions of Flare without pack support then reject the directory.
+     * Durably enables packs and returns their checksum salt. Releases without pack support then reject the directory.
      */
     synchronized UUID enablePacks() throws IOException {
         if (identity.salt().isEmpty()) {

@@ -56,7 +56,6 @@ record StoreLayout(Path root) {
         return root.resolve("index");
     }
 
-    /** The directory for RocksDB's native library. */
     Path library() {
         return root.resolve("native");
     }

@@ -43,7 +43,7 @@ final class Trash {
     private final AtomicLong files = new AtomicLong();
 
     private final AtomicLong bytes = new AtomicLong();
-    /** True while a thread is removing files. Other disk threads skip the removal, so that they stay free for I/O. */
+    /** True while a thread is removing files. Only one thread does so, which leaves the others free for I/O. */
     private final AtomicBoolean removing = new AtomicBoolean();
     /** The pending request to empty the trash. Later callers share this request until a thread starts to run it. */
     private final AtomicReference<@Nullable CompletableFuture<TrashUsage>> pendingEmpty = new AtomicReference<>();
@@ -72,7 +72,7 @@ final class Trash {
         disk.syncDirectory(directory);
     }
 
-    /** Returns the highest pack number in the trash, so that it is not reused. */
+    /** Returns the highest pack number in the trash. New packs must not reuse that number. */
     long newestPack() throws IOException {
         AtomicLong newest = new AtomicLong();
         disk.list(

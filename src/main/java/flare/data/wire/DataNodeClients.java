@@ -48,8 +48,8 @@ public final class DataNodeClients implements AutoCloseable {
     }
 
     /**
-     * Returns the identity and health of the node at a URL, before the node is added to the node map. If the node has a
-     * different cluster secret, logs an error and fails. The secret is not checked for a node of another cluster.
+     * Returns the identity and health of a node that is not in the node map yet. Logs an error and fails if the node
+     * has a different cluster secret. Skips that check if the node belongs to another cluster.
      */
     public CompletionStage<NodeHealth> identify(URI url) {
         return client(UNKNOWN, url).observedHealth().thenCompose(health -> {
@@ -66,7 +66,7 @@ public final class DataNodeClients implements AutoCloseable {
         });
     }
 
-    /** Returns the URL with the current scheme, because TLS may have been turned on or off since it was recorded. */
+    /** Returns the URL with the current scheme, because TLS may have been turned on or off since the URL was stored. */
     public URI withCurrentScheme(URI url) {
         String address = url.toString();
         return URI.create((tls.isPresent() ? "https" : "http") + address.substring(address.indexOf(':')));

@@ -72,8 +72,8 @@ final class DataNodeRoutes extends AllDirectives {
     private static final int BODY_STALLS = 2;
 
     /**
-     * The time that an error response waits for the rest of the request body. Responding earlier closes the
-     * connection, and a sender that is still writing could miss the response.
+     * How long the server waits for the rest of the request body before it sends an error response. Responding earlier
+     * closes the connection, and a client that is still sending could miss the response.
      */
     private static final Duration REJECTED_BODY_WAIT = Duration.ofSeconds(1);
 
@@ -89,7 +89,7 @@ final class DataNodeRoutes extends AllDirectives {
         this.clock = clock;
     }
 
-    /** Builds the route. Alternatives are tried in order, so the PUT and GET of a chunk come first. */
+    /** Builds the route. Alternatives are tried in order, so the most frequent requests come first. */
     Route route() {
         Route inventory = serve((request, target) -> inventory(target), "after", "limit");
         Route health = serve((request, target) -> node.health().thenApply(this::health));
@@ -146,7 +146,7 @@ final class DataNodeRoutes extends AllDirectives {
         });
     }
 
-    /** Streams the body into {@link DataNode#put}. On a real node, that sink is a {@code ChunkSink}. */
+    /** Streams the body into {@link DataNode#put}, which writes it to disk through a {@code ChunkSink}. */
     private CompletionStage<CopyReceipt> store(ChunkId chunk, HttpRequest request) {
         long length = request.entity().getContentLengthOption().orElse(-1);
         long max = ObjectSettings.MAX_CHUNK.bytes();
@@ -245,7 +245,7 @@ final class DataNodeRoutes extends AllDirectives {
                         ContentTypes.APPLICATION_OCTET_STREAM, to - from, cancelIfUnused(content.bytes()))));
     }
 
-    /** Cancels the source unless it is run within the stall timeout. It is never run if the client has disconnected. */
+    /** Cancels the source if it is not run within the stall timeout, which happens when the client disconnects. */
     private Source<ByteString, NotUsed> cancelIfUnused(Source<ByteString, NotUsed> bytes) {
         Cancellable timer = system.classicSystem()
                 .scheduler()

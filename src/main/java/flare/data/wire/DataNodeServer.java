@@ -55,16 +55,16 @@ import scala.concurrent.ExecutionContextExecutor;
 public final class DataNodeServer {
 
     /**
-     * The idle timeout, which only cleans up after dead peers. It is long because a connection is idle while a
-     * prefetched chunk waits to be read. Stalled transfers are ended by {@code flare.data.stall-timeout} instead.
+     * The idle timeout, whose only purpose is to close the connections of dead peers. It is long because a connection
+     * is idle while a prefetched chunk waits to be read. {@code flare.data.stall-timeout} ends stalled transfers.
      */
     private static final Duration IDLE_TIMEOUT = Duration.ofMinutes(10);
     /** The timeout for a connection's first bytes. It is short because nodes connect only to send a request. */
     private static final Duration FIRST_BYTE_TIMEOUT = Duration.ofSeconds(10);
-    /** At most this many bytes of a rejected request's body are read and discarded. More closes the connection. */
+    /** The maximum number of body bytes to discard for a rejected request. A larger body closes the connection. */
     private static final long DISCARDED_BYTES = 64 * 1024;
 
-    /** The longest accepted token lifetime, in multiples of {@code token-ttl}. This allows for clock offset errors. */
+    /** The longest accepted token lifetime, in multiples of {@code token-ttl}. The margin allows for clock skew. */
     private static final int MAX_TTL_FACTOR = 2;
 
     private final ActorSystem<?> system;
@@ -76,8 +76,8 @@ public final class DataNodeServer {
 
     /**
      * @param adoptCluster receives the cluster id and feature level (0 if unknown) of each authenticated request. It
-     *     durably joins a new node to that cluster, and throws {@link DataNodeException} if the node belongs to
-     *     another.
+     *     durably assigns a new node to that cluster, or throws {@link DataNodeException} if the node is in another
+     *     cluster.
      * @param clock the monotonic clock for token expiry
      */
     public DataNodeServer(
@@ -144,12 +144,12 @@ public final class DataNodeServer {
             rejectIfMarked(request, GuardHeaders.VIOLATION, NodeError.MALFORMED);
             rejectIfMarked(request, GuardHeaders.OVERLOAD, NodeError.BUSY);
             String target = NodeWire.header(request, GuardHeaders.RAW_TARGET);
-            // A health check needs no token. If it has one, verify it, so that callers can test their secret.
+            // A health check needs no token. If one is sent anyway, verify it, so that callers can test their secret.
             if (!target.equals(NodeCall.HEALTH.target())
                     || request.getHeader(NodeToken.HEADER).isPresent()) {
                 checkToken(request, new NodeToken.Call(request.method().name(), target, node.uuid()));
             }
-            // Route by the raw path, which the token signs. Pekko's own path is decoded and has ".." resolved.
+            // Route by the raw path, because the token signs it. Pekko would decode the path and resolve "..".
             String rawPath = NodeTarget.parse(target).path().replace("%", "%25");
             return mapUnmatchedPath(normalized -> rawPath, () -> routes);
         });
