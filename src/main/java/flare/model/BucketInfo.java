@@ -40,7 +40,7 @@ public record BucketInfo(
         REQUEST_PAYMENT(1, 1024),
         /** While this document exists, the state machine rejects unencrypted objects. */
         ENCRYPTION(4, 1024),
-        /** Reserved for future use. The S3 layer validates each document; the state machine only stores bytes. */
+        /** Reserved for future kinds of documents. */
         OTHER(1, 64 * 1024);
 
         private final int since;

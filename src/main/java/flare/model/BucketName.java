@@ -3,8 +3,8 @@ package flare.model;
 import java.util.regex.Pattern;
 
 /**
- * A bucket name by S3's rules for general purpose buckets: 3 to 63 characters of {@code a-z0-9.-}, labels that neither
- * start nor end with a hyphen, not shaped like an IPv4 address.
+ * A bucket name that follows S3's rules for general purpose buckets. It has 3 to 63 characters from {@code a-z0-9.-}
+ * and must not look like an IPv4 address. No dot-separated label may start or end with a hyphen.
  *
  * @see <a href="https://docs.aws.amazon.com/AmazonS3/latest/userguide/bucketnamingrules.html">Bucket naming rules</a>
  */

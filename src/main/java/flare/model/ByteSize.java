@@ -3,7 +3,6 @@ package flare.model;
 import java.util.List;
 import java.util.Locale;
 
-/** A number of bytes. */
 public record ByteSize(long bytes) {
 
     private static final List<String> UNITS = List.of("bytes", "KiB", "MiB", "GiB", "TiB", "PiB");

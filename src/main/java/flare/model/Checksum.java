@@ -9,7 +9,7 @@ import java.util.Objects;
  */
 public record Checksum(ChecksumAlgorithm algorithm, String value, Type type) {
 
-    /** Fits the longest value: SHA-512 in base64, followed by a hyphen and the number of parts. */
+    /** Large enough for the longest value: SHA-512 in base64, followed by a hyphen and the number of parts. */
     public static final int MAX_VALUE_LENGTH = 96;
 
     /** A checksum covers either the bytes of the whole object or the checksums of its parts. */

@@ -2,7 +2,7 @@ package flare.model;
 
 import java.util.Comparator;
 
-/** The id of a chunk: its blob and its zero-based position in it. The text form is {@code {blob}/{ordinal}}. */
+/** A chunk's id: the blob id and the chunk's zero-based index in the blob, written as {@code {blob}/{ordinal}}. */
 public record ChunkId(BlobId blob, int ordinal) implements Comparable<ChunkId> {
 
     private static final Comparator<ChunkId> ORDER =

@@ -7,7 +7,7 @@ public final class Durations {
 
     private Durations() {}
 
-    /** Returns the two largest units, rounded down: "250 ms", "1.5 s", "2 s", "1 min 30 s", "400 d". */
+    /** Formats a duration in at most two units, rounded down: "250 ms", "1.5 s", "2 s", "1 min 30 s", "400 d". */
     public static String format(Duration duration) {
         if (duration.isNegative()) {
             return "-" + format(duration.negated());

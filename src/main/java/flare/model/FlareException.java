@@ -65,8 +65,9 @@ public final class FlareException extends RuntimeException {
     }
 
     /**
-     * Returns the message for callers who are not administrators. A server-side failure gets a fixed text by default, because its
-     * message may quote a disk, a database or another node.
+     * Returns the message to show to callers who are not administrators. By default, the message of a server-side
+     * failure is replaced with a fixed text, because it may contain internal errors from a disk, a database or another
+     * node.
      */
     public String clientMessage() {
         return replacementMessage().orElse(String.valueOf(getMessage()));

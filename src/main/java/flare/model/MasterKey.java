@@ -4,11 +4,11 @@ import java.time.Instant;
 import java.util.Objects;
 
 /**
- * A cluster-wide key that wraps the keys of objects. It is itself wrapped by a file key, which every API node keeps in
- * a file outside the metadata.
+ * A cluster-wide key that wraps the data keys of objects. The master key is itself wrapped by a file key, which every
+ * API node keeps in a file outside the metadata.
  *
  * @param id the id by which objects refer to this key
- * @param fileKey the fingerprint of the file key that unwraps it
+ * @param fileKey the fingerprint of the file key that wraps this key
  * @param wrapped the wrapped key in hexadecimal
  */
 public record MasterKey(String id, String fileKey, String wrapped, Instant created) {

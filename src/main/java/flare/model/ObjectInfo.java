@@ -6,7 +6,7 @@ import java.util.Objects;
 /**
  * The metadata of an object version or a delete marker.
  *
- * @param version the unique, increasing internal version: the log index and position of the command that created it
+ * @param version a unique, increasing internal number, derived from the creating command's position in the log
  * @param size in bytes
  * @param etag without quotes
  * @param lastModified with millisecond precision

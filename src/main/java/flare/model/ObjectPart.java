@@ -12,8 +12,8 @@ import java.util.Optional;
 public record ObjectPart(int number, long offset, long size, Optional<Checksum> checksum) {
 
     /**
-     * Finds a part by number, or throws {@link FlareException} with NO_SUCH_PART. A single-part object is its own part
-     * 1.
+     * Finds a part by number, or throws {@link FlareException} with NO_SUCH_PART. An object that was not uploaded in
+     * parts is treated as a single part with number 1.
      *
      * @param known all or some of the object's parts
      */

@@ -40,8 +40,8 @@ public final class PercentCode {
         return encode(text.getBytes(StandardCharsets.UTF_8), false);
     }
 
-    // Lenient methods, for computing signatures. They treat a malformed escape as literal text, because request parsing
-    // rejects it anyway.
+    // Lenient methods, for computing signatures. They treat a malformed escape as literal text, because such a request
+    // is rejected anyway when it is parsed.
 
     /** Re-encodes a path in the canonical form of SigV4's {@code UriEncode}. */
     public static String canonicalizePath(String raw) {
@@ -64,7 +64,8 @@ public final class PercentCode {
             char c = raw.charAt(i);
             if (c <= ' ' || c >= 0x7F) {
                 throw new FlareException(
-                        Fault.INVALID_URI, "Character " + (int) c + " must be percent-encoded in the request URI");
+                        Fault.INVALID_URI,
+                        "The character with code " + (int) c + " must be percent-encoded in the request URI");
             }
         }
         byte[] bytes = raw.getBytes(StandardCharsets.US_ASCII);

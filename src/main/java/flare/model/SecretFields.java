@@ -6,7 +6,7 @@ import java.util.Locale;
 /** The S3 headers, query parameters and form fields whose values must never appear in an error response. */
 public final class SecretFields {
 
-    /** Replaces a secret value. */
+    /** The placeholder that is shown instead of a secret value. */
     public static final String REDACTED = "REDACTED";
 
     private static final List<String> NAMES = List.of(
@@ -17,7 +17,7 @@ public final class SecretFields {
 
     private SecretFields() {}
 
-    /** Returns true for a session token or an SSE-C key, in any letter case. */
+    /** Returns true if the field holds a session token or an SSE-C key. The name is case-insensitive. */
     public static boolean isSecret(String name) {
         return NAMES.contains(name.toLowerCase(Locale.ROOT));
     }

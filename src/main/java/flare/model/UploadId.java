@@ -5,7 +5,7 @@ import java.util.regex.Pattern;
 /**
  * The id of a multipart upload. Clients see it as 16 hex digits.
  *
- * @param number unique and increasing: the log index and position of the command that created the upload
+ * @param number a unique, increasing number, derived from the log position of the command that created the upload
  */
 public record UploadId(long number) implements Comparable<UploadId> {
 

@@ -53,7 +53,7 @@ public record VersionLock(Optional<Retention> retention, Optional<Boolean> legal
         return equals(NONE);
     }
 
-    /** Returns true if the version is locked. {@code bypass} means that the caller bypasses governance mode. */
+    /** Returns true if the version is locked. If {@code bypass} is true, governance retention is ignored. */
     public boolean preventsDeletion(Instant now, boolean bypass) {
         return hasLegalHold()
                 || retention.filter(one -> one.isActive(now, bypass)).isPresent();

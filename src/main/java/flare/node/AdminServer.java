@@ -46,9 +46,7 @@ import org.jspecify.annotations.Nullable;
 final class AdminServer {
 
     private static final Duration BIND_TIMEOUT = Duration.ofSeconds(20);
-    /**
-     * The limit is high because proxies and monitors keep connections open, and health checks must still get through.
-     */
+    /** A high limit, so that health checks still get through while proxies and monitors keep connections open. */
     private static final int MAX_CONNECTIONS = 2048;
 
     private static final Duration SILENCE_TIMEOUT = Duration.ofSeconds(10);
@@ -151,7 +149,7 @@ final class AdminServer {
         return Objects.requireNonNull(port.get());
     }
 
-    /** Reports the process as not ready from now on. */
+    /** Makes the admin port report this process as not ready from now on. */
     void stopping() {
         routes().stopping();
     }

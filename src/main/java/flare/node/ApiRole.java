@@ -121,13 +121,14 @@ final class ApiRole {
             }
         }
 
-        /** Logs the status warnings once at startup. */
+        /** Logs the cluster's status warnings once at startup. */
         void warn() {
             List<String> warnings = Await.started(
                             "Reading the status", admin.status().status(), START_LIMIT)
                     .warnings();
             if (warnings != null) {
-                // A single disk is the default setup, so only the status reports that risk.
+                // Do not log the disk-loss warning, because a single disk is the default. The status output still shows
+                // it.
                 warnings.stream()
                         .filter(warning -> !DiskLossRisk.isSubjectOf(warning))
                         .forEach(LOG::warn);

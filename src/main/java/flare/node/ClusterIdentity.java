@@ -34,8 +34,8 @@ final class ClusterIdentity {
     }
 
     /**
-     * Returns the cluster id. Throws {@link IllegalStateException} if it is not known yet. Requests to other nodes can
-     * rely on the id, because it is always known before the nodes are.
+     * Returns the cluster id. Throws {@link IllegalStateException} if the id is not known yet. This cannot happen in a
+     * request to another node, because a process learns the cluster id before it learns about any node.
      */
     UUID get() {
         UUID known = id.get();

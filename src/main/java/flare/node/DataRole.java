@@ -99,7 +99,7 @@ final class DataRole {
         return role;
     }
 
-    /** Stops all ports in parallel, because each port may need the entire shutdown limit. */
+    /** Stops all ports in parallel, because each port may take the entire shutdown timeout to stop. */
     private void stopPorts(Duration limit) throws Exception {
         CompletableFuture<?>[] stopped = ports.stream()
                 .map(port -> port.stop(limit).toCompletableFuture())
@@ -144,7 +144,7 @@ final class DataRole {
         return List.copyOf(urls);
     }
 
-    /** Returns the data nodes' URLs for other processes, which reach this one at {@code host}. */
+    /** Returns the URLs at which other processes reach the data nodes, given this process's {@code host}. */
     List<URI> urlsAt(String host) {
         return urls.stream()
                 .map(url -> URI.create(url.getScheme() + "://" + Hosts.reachable(host) + ":" + url.getPort()))

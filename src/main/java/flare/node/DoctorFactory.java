@@ -44,7 +44,7 @@ final class DoctorFactory {
     private static final Duration CHECK_TIMEOUT = Duration.ofSeconds(20);
     private static final Path SELF = Path.of("/proc/self");
 
-    /** An allowance for libraries, logs, metadata tables and chunk files that are open for reading. */
+    /** File descriptors to allow for libraries, logs, metadata tables and chunk files that are being read. */
     private static final int OTHER_FILES = 4096;
 
     private DoctorFactory() {}
@@ -158,9 +158,7 @@ final class DoctorFactory {
                 : cause;
     }
 
-    /**
-     * Returns the disk state. A local disk is never reported as filling, because {@link DiskCheck} covers that case.
-     */
+    /** Returns the disk state. Only remote disks are reported as filling up; {@link DiskCheck} covers local ones. */
     private static String disk(DataNode.NodeHealth health, boolean local) {
         if (!health.packsReady()) {
             return DataNodeReport.PACKS_NOT_READY;

@@ -2,7 +2,6 @@ package flare.node;
 
 import java.util.Set;
 
-/** Helpers for bind addresses. */
 final class Hosts {
 
     private static final Set<String> ANY = Set.of("0.0.0.0", "::", "[::]");

@@ -53,8 +53,7 @@ public final class Node implements AutoCloseable {
     /**
      * Starts a process's components.
      *
-     * @param shutdown an empty stack. Closing it from another thread aborts the startup, which may otherwise wait hours
-     *     for other processes
+     * @param shutdown an initially empty stack that collects the started components. Another thread can close it to abort the startup, which may otherwise wait hours for other processes
      * @param onFailure called on a fatal error, after which this process's state cannot be trusted
      */
     public static Node start(Settings settings, ShutdownStack shutdown, Consumer<Throwable> onFailure) {
@@ -131,8 +130,8 @@ public final class Node implements AutoCloseable {
     }
 
     /**
-     * Calls {@code onFailure} if a fatal error in an actor terminates the actor system. The call happens when the
-     * termination begins, because the termination never completes: it waits forever for the failed actor to stop.
+     * Calls {@code onFailure} if a fatal error in an actor terminates the actor system. The call is made as soon as
+     * termination begins, because the actor system then waits forever for the failed actor to stop.
      */
     private static void reportTermination(
             ActorSystem<Void> system, ShutdownStack shutdown, Consumer<Throwable> onFailure) {

@@ -66,8 +66,8 @@ final class OpenedMetadata {
             throw new StartFailedException("The data directories of this process belong to cluster " + cluster
                     + ", but the metadata in " + metaDirectory()
                     + (createdCluster ? " was empty" : " belongs to cluster " + state.clusterId())
-                    + ". No chunk was changed. Put the right metadata directory back, or move this one away and import a"
-                    + " backup ('flare metadata import').");
+                    + ". No chunk was changed. Restore the correct metadata directory, or move the current "
+                    + "one away and import a backup ('flare metadata import').");
         });
         return state;
     }
@@ -102,8 +102,8 @@ final class OpenedMetadata {
     }
 
     /**
-     * Fails the startup if this process belongs to a cluster but would bootstrap new, empty metadata. The existing
-     * peers would mistake the empty peer for the one that lost its metadata.
+     * Fails the startup if this process belongs to a cluster but would bootstrap new, empty metadata. The other peers
+     * would not notice that this peer has lost its metadata, and would treat it as the original peer.
      */
     private void rejectSecondBootstrap(UUID cluster) {
         if (settings.raft().bootstrapsAlone() && !RaftMetadata.isUsed(metaDirectory())) {
@@ -120,8 +120,8 @@ final class OpenedMetadata {
 
     private RaftMetadata start(Consumer<Throwable> onFailure) {
         if (!settings.raft().peers().isEmpty()) {
-            step = "is opening its metadata. The first start waits for all of flare.raft.peers, "
-                    + settings.raft().peers() + "; the log shows which are missing";
+            step = "is opening its metadata. The first start waits for every peer in flare.raft.peers, "
+                    + settings.raft().peers() + ". The log shows which peers are missing";
         }
         ListenPort.RAFT.requireFree(raftBind(), settings.raft().port());
         // The S3 port is bound last. Check it now, so that a conflict is not buried under the metadata's log messages.
@@ -180,9 +180,9 @@ final class OpenedMetadata {
         int copies = state.settings().wantedCopies();
         if (seed.wantedCopies() > copies) {
             LOG.warn(
-                    "Ignoring flare.copies = {}: it only applies when a cluster is created, and this "
-                            + "cluster keeps {}. To change that for new and existing objects, run 'flare settings set"
-                            + " copies={}'.",
+                    "Ignoring flare.copies = {}, which applies only when a cluster is created. This cluster"
+                            + " uses copies={}. To change the number of copies for new and existing objects, run "
+                            + "'flare settings set copies={}'.",
                     seed.wantedCopies(),
                     copies,
                     seed.wantedCopies());

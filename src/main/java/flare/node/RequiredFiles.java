@@ -27,7 +27,7 @@ final class RequiredFiles {
 
     private record Setting(String name, Function<Settings, Object> value) {}
 
-    /** Settings that determine where the data is and how it is protected, so that changing them is risky. */
+    /** Settings that are risky to change, because they determine where data is stored and how it is protected. */
     private static final List<Setting> CRITICAL = List.of(
             new Setting("flare.data-dir", settings -> settings.node().dataDir()),
             new Setting("flare.data.dirs", settings -> settings.data().dirs()),

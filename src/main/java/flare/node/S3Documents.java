@@ -16,7 +16,7 @@ import java.util.concurrent.CompletionStage;
 /** Reads and changes bucket settings through the S3 endpoint, so that the admin API applies the same validation. */
 final class S3Documents implements BucketDocuments {
 
-    /** S3 subresources by the setting names that operators use. */
+    /** Maps the setting names that operators use to S3 subresources. */
     private static final Map<String, String> RESOURCES = new TreeMap<>(Map.of(
             "cors", "cors",
             "encryption", "encryption",

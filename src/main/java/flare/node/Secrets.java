@@ -133,21 +133,23 @@ final class Secrets {
     }
 
     /**
-     * Warns if the root secret file contains a byte order mark or several lines, because clients may then have been
-     * configured with a different secret. Older versions treated the mark as part of the secret, and additional lines
-     * are still part of it.
+     * Warns if the root secret file contains a byte order mark or several lines, because clients may then be using a
+     * different secret than the server. Older versions of Flare treated the byte order mark as part of the secret.
+     * Additional lines are still part of the secret.
      */
     static void warnOfUnexpectedContent(Path rootSecretFile) {
         try {
             String text = Files.isRegularFile(rootSecretFile) ? SecretFile.readWithMarks(rootSecretFile) : "";
             if (SecretFile.clean(text).lines().count() > 1) {
                 LOG.warn(
-                        "{} has several lines, and together they are the secret key. Remove all but the key.",
+                        "{} has several lines, and all of them are used as the secret key. Remove every "
+                                + "line except the key.",
                         rootSecretFile);
             }
             if (text.contains(SecretFile.BYTE_ORDER_MARK)) {
                 LOG.warn(
-                        "{} has a byte order mark, which is not part of the secret key. Clients must sign without it.",
+                        "{} contains a byte order mark, which is ignored. Clients must not include the mark"
+                                + " in the secret key.",
                         rootSecretFile);
             }
         } catch (IOException e) {
@@ -194,7 +196,7 @@ final class Secrets {
                 && settings.raft().peers().isEmpty();
     }
 
-    /** Generates the secret and syncs it to disk before it is used, because data nodes reject any other secret. */
+    /** Generates the secret and syncs it to disk, so that a crash cannot lose a secret that is already in use. */
     private static void create(Path file) throws IOException {
         String text = ClusterSecret.randomText(new SecureRandom()) + "\n";
         DurableFiles.replacePrivate(file, text.getBytes(StandardCharsets.US_ASCII));

@@ -73,7 +73,7 @@ public final class ServerCommand implements Callable<Integer> {
             err.println("flare: " + e.getMessage());
             return e.isMisconfiguration() ? ExitCode.MISCONFIGURED : ExitCode.FAILURE;
         } catch (Error e) {
-            // Rethrowing would end only this thread, and other threads would keep a useless process alive.
+            // Return an exit code. Rethrowing would end only this thread, and other threads would keep the JVM alive.
             LOG.error("Flare cannot start", e);
             return ExitCode.FAILURE;
         }
@@ -85,7 +85,7 @@ public final class ServerCommand implements Callable<Integer> {
         Runtime.getRuntime().halt(ExitCode.HALTED);
     }
 
-    /** Removes the shutdown hook, which would exit with status 0. Returns false if shutdown has already begun. */
+    /** Removes the shutdown hook, so that it cannot force exit status 0. Returns false if shutdown has begun. */
     private static boolean removeHook(Thread stop) {
         try {
             return Runtime.getRuntime().removeShutdownHook(stop);

@@ -18,8 +18,8 @@ public final class ShutdownStack implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ShutdownStack.class);
 
     /**
-     * Guarded by its own lock instead of {@code this}. Closing holds {@code this} and may wait for the startup thread,
-     * so that thread must be able to access the steps without deadlocking.
+     * Guarded by its own lock instead of {@code this}. {@link #close} holds the lock on {@code this} and may wait for
+     * the startup thread, which would deadlock if it needed the same lock to add a step.
      */
     private final Deque<Step> steps = new ArrayDeque<>();
 
@@ -53,8 +53,8 @@ public final class ShutdownStack implements AutoCloseable {
     }
 
     /**
-     * Runs a startup step that may wait hours for other processes and has nothing to close yet. Closing the stack
-     * interrupts the calling thread while the step runs.
+     * Runs a startup step that may wait hours for other processes and has no resource to close yet. If the stack is
+     * closed while the step is running, the thread that runs the step is interrupted.
      */
     <T> T runInterruptibly(Supplier<T> wait) {
         AtomicReference<@Nullable Thread> waiting = new AtomicReference<>(Thread.currentThread());

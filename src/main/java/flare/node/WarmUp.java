@@ -34,7 +34,7 @@ final class WarmUp {
 
     private static final Logger LOG = LoggerFactory.getLogger(WarmUp.class);
 
-    /** The length of one burst, which is the longest time that clients share the CPUs with the warm-up. */
+    /** The length of one burst of warm-up requests. It bounds how long the warm-up competes with clients for CPU. */
     private static final Duration SLICE = Duration.ofMillis(250);
 
     /** The idle time that is required before the warm-up starts or resumes. */
@@ -43,14 +43,14 @@ final class WarmUp {
     /** The longest wait for the server to become idle. After this time, client traffic has warmed up the JVM anyway. */
     private static final Duration MAX_WAIT = Duration.ofMinutes(5);
 
-    /** Up to this rate the server counts as idle, which allows for health checks and manual requests. */
+    /** The request rate up to which the server counts as idle. It allows for health checks and manual requests. */
     private static final int IDLE_REQUESTS_PER_SECOND = 20;
 
     /** The longest time that shutdown waits for the warm-up thread. */
     private static final Duration STOP_LIMIT = Duration.ofSeconds(10);
 
     private static final ByteSize MIN_HEAP = ByteSize.mebibytes(600);
-    /** The free space required above the reserve, so that the warm-up never makes a client's write fail. */
+    /** The free space required beyond the disk reserve, so that the warm-up never makes a client's write fail. */
     private static final ByteSize MIN_FREE_SPACE = ByteSize.mebibytes(4096);
 
     private final Settings settings;
@@ -111,7 +111,7 @@ final class WarmUp {
         } catch (IOException | InterruptedException | RuntimeException e) {
             if (stopping.getCount() > 0) {
                 LOG.warn(
-                        "Warm-up aborted; this only affects speed in the first few minutes: {}",
+                        "Warm-up aborted, so requests may be slower in the first few minutes: {}",
                         FlareException.rootMessage(e));
             }
         }

@@ -42,7 +42,7 @@ public record BodyChecks(
         }
     }
 
-    /** Returns checks that store a checksum with the given algorithm, or this instance if it already stores one. */
+    /** Returns a copy that stores a checksum with this algorithm, unless a checksum to store is already chosen. */
     public BodyChecks orStoring(ChecksumAlgorithm algorithm) {
         if (stored.isPresent()) {
             return this;

@@ -56,7 +56,7 @@ public interface BucketService {
 
     CompletionStage<Optional<LifecycleRules>> lifecycle(BucketId bucket);
 
-    /** Returns the rules of revision {@code number} ({@link flare.model.VersionMark#rulesRevision}), using a cache. */
+    /** Returns the lifecycle rules with the given {@link flare.model.VersionMark#rulesRevision}, using a cache. */
     CompletionStage<Optional<LifecycleRules>> lifecycle(BucketRef bucket, long number);
 
     /** Replaces or removes the rules. Fails with NOT_IMPLEMENTED if the cluster's feature level is too low. */

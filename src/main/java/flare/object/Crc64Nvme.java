@@ -2,7 +2,10 @@ package flare.object;
 
 import java.util.zip.Checksum;
 
-/** CRC-64/NVME, reflected, with all ones as initial and final XOR. The check value is AE8B14860A799888. */
+/**
+ * The CRC-64/NVME checksum. It is reflected, its initial value and final XOR are all ones, and its standard check value
+ * is AE8B14860A799888.
+ */
 final class Crc64Nvme implements Checksum {
 
     private static final long POLYNOMIAL = 0x9A6C9329AC4BC9B5L;

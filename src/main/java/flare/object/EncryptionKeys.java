@@ -40,8 +40,8 @@ public interface EncryptionKeys {
     CompletionStage<State> state();
 
     /**
-     * Rereads the key file if the cluster has master keys. SSE-S3 writes fail while their key is missing from the file.
-     * This method blocks, and should be called periodically.
+     * Rereads the key file if the cluster has master keys. While a required key is missing from the file, SSE-S3 writes
+     * fail. This method blocks, and should be called periodically.
      */
     void checkFile();
 

@@ -23,7 +23,7 @@ import org.apache.pekko.util.ByteString;
 
 /**
  * Operations on multipart uploads. A bucket is identified by the id that the request was authorized for (I5). The
- * returned stages fail with {@link flare.model.FlareException}. Its fault is NO_SUCH_UPLOAD if the upload is not in
+ * returned stages fail with {@link flare.model.FlareException}, whose fault is NO_SUCH_UPLOAD if the upload is not in
  * progress.
  */
 public interface MultipartService {
@@ -76,7 +76,7 @@ public interface MultipartService {
             Optional<Encryption> encryption,
             WriteCondition condition) {}
 
-    /** A request to upload a part. For SSE-C, {@code customerKey} must be the key that created the upload. */
+    /** A request to upload a part. For SSE-C, {@code customerKey} must be the key the upload was created with. */
     record PartRequest(
             UploadRef upload,
             int number,
@@ -98,7 +98,7 @@ public interface MultipartService {
             Function<ObjectInfo, Optional<ByteRange>> range,
             Optional<CustomerKey> customerKey) {}
 
-    /** A copied part, the source as it was when it was copied, and the upload's encryption mode. */
+    /** A copied part, the source object's metadata at the time of the copy, and the upload's encryption mode. */
     record CopiedPart(PartInfo part, ObjectInfo source, Optional<WrappedKey.Mode> encryption) {}
 
     /** A part that the client lists in its completion request, with an optional base64 checksum. */

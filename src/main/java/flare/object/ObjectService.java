@@ -39,7 +39,7 @@ public interface ObjectService {
         return put(request, body.isEmpty() ? Source.empty() : Source.single(body));
     }
 
-    /** Returns true if the number or memory use of uploads is near its limit, so that slow uploads block others. */
+    /** Returns true if uploads are close to their count or memory limit. Slow uploads may then block other uploads. */
     default boolean isUnderPressure() {
         return false;
     }
@@ -62,8 +62,8 @@ public interface ObjectService {
     }
 
     /**
-     * Opens one part of an object, like {@link #get}. An object that was not uploaded in parts has the single part 1.
-     * Fails with NO_SUCH_PART if the part does not exist.
+     * Opens one part of an object, like {@link #get}. An object that was not uploaded in parts is treated as a single
+     * part with number 1. Fails with NO_SUCH_PART if the part does not exist.
      *
      * @param check called once the object is found; throws to reject the request
      */
@@ -139,7 +139,7 @@ public interface ObjectService {
             return key.isEmpty() ? this : new VersionRef(bucket, this.key, version, key);
         }
 
-        /** Returns this reference bound to the bucket that was authorized. */
+        /** Returns a copy of this reference that is bound to the bucket for which the request was authorized. */
         public VersionRef in(BucketInfo authorized) {
             return new VersionRef(BucketRef.of(authorized), key, version, customerKey);
         }
@@ -237,7 +237,7 @@ public interface ObjectService {
             Optional<Encryption> encryption,
             WriteCondition condition) {}
 
-    /** The new object, and the source as it was when it was copied. */
+    /** The metadata of the new object, and of the source object at the time of the copy. */
     record Copied(ObjectInfo copy, ObjectInfo source) {}
 
     record PartsPage(ObjectInfo info, List<ObjectPart> parts, boolean truncated) {}
@@ -246,7 +246,7 @@ public interface ObjectService {
      * An object that has been opened for reading.
      *
      * @param range the range that is returned, or empty for the whole object
-     * @param buffered the same bytes if they are in memory; {@code bytes} then holds no resources and need not be run
+     * @param buffered the content, if it is already in memory. The {@code bytes} stream then need not be run
      * @param part the part, if it was requested by number
      */
     record ObjectRead(

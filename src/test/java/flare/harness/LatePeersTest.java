@@ -38,7 +38,8 @@ class LatePeersTest {
             topology.data(1).start().awaitLive();
             Awaitility.await()
                     .atMost(Duration.ofSeconds(30))
-                    .untilAsserted(() -> assertThat(reason(first)).contains("waits for all of flare.raft.peers"));
+                    .untilAsserted(
+                            () -> assertThat(reason(first)).contains("waits for every peer in flare.raft.peers"));
             topology.api(2).start();
             topology.api(3).start();
             topology.awaitReady();

@@ -91,8 +91,8 @@ public final class RocksState implements ReplicatedState {
     /**
      * {@inheritDoc}
      *
-     * <p>An entry at or below {@link #applied} is ignored. Nobody is waiting for its outcomes anymore, so all of them
-     * are UNAVAILABLE.
+     * <p>An entry at or below {@link #applied} is ignored. No caller is waiting for that entry anymore, so each of its
+     * commands is reported as UNAVAILABLE.
      */
     @Override
     public List<Outcome> apply(Position position, LogTime time, List<Envelope> commands) throws IOException {
@@ -144,7 +144,7 @@ public final class RocksState implements ReplicatedState {
         return new EntryBatch(store);
     }
 
-    /** Writes a change atomically, as if it were the entry at {@code position}. Use this only on an offline state. */
+    /** Writes a change atomically, as if it were the entry at {@code position}. Only for offline use. */
     public void change(Position position, Consumer<ApplyContext> change) throws IOException {
         try (EntryBatch batch = new EntryBatch(store)) {
             change.accept(new ApplyContext(batch, position, LogTime.of(lastStampMillis)));
@@ -175,7 +175,6 @@ public final class RocksState implements ReplicatedState {
         return read(rows -> new StateQueries(rows).execute(query));
     }
 
-    /** Runs the reader on a snapshot of all rows. */
     public <R> R read(Function<RowReader, R> reader) {
         closeLock.readLock().lock();
         try {

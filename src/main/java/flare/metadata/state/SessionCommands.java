@@ -20,7 +20,7 @@ import java.io.UncheckedIOException;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Applies commands for the sessions of API processes, and saves outcomes so that retries are not applied twice. */
+/** Applies the session commands of API processes. Saves command outcomes so that a retry is not applied twice. */
 public final class SessionCommands {
 
     static final HandlerTable<SessionCommands> HANDLERS = new HandlerTable<SessionCommands>()
@@ -99,8 +99,9 @@ public final class SessionCommands {
     }
 
     /**
-     * Frees the reported copies, except for those that are located or PENDING. If the blob is not committed yet, also
-     * records it as abandoned, so that a late commit is rejected. The write mark later takes over that role.
+     * Frees the reported copies, unless they are PENDING or listed in their chunk's record. An uncommitted blob is also
+     * recorded as abandoned, so that a late commit is rejected. That record is needed only until the session's write
+     * mark passes the blob.
      */
     private void abandon(Command.NewContent.Blob blob, long writeMark) {
         boolean committed = batch.get(Family.BLOB, Keys.blob(blob.id())) != null;

@@ -18,7 +18,7 @@ import flare.model.BucketId;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
-/** Scans the rows that predate space accounting and adds them to the totals in {@link SpaceTally}. */
+/** Scans rows written before space accounting was introduced, and adds them to the {@link SpaceTally} totals. */
 final class SpaceCommands {
 
     static final HandlerTable<SpaceCommands> HANDLERS =

@@ -91,7 +91,8 @@ final class StateQueries {
         this.lifecycles = new LifecycleQueries(rows);
     }
 
-    @SuppressWarnings("unchecked") // The table only accepts handlers that return the result type of their query.
+    @SuppressWarnings(
+            "unchecked") // The cast is safe, because each handler in the table returns the result type of its query.
     <R> R execute(Query<R> query) {
         return (R) HANDLERS.handle(query, this);
     }

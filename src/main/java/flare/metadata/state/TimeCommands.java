@@ -9,8 +9,8 @@ import flare.metadata.wire.PositionRow;
 import java.time.Instant;
 
 /**
- * Reads and resets the log time. Rows that were dated in the future keep their dates, so a reset can only delay an
- * expiry or the end of a lock (decision 0046).
+ * Reads and resets the log time. A reset does not change future timestamps that are already stored in rows. It can
+ * therefore delay an expiry or the end of a lock, but never make one happen earlier (decision 0046).
  */
 final class TimeCommands {
 
@@ -40,7 +40,7 @@ final class TimeCommands {
         if (millis < entry.nowMillis()) {
             entry.resetTime(millis);
             lifecycles.restartAll();
-            // This does not expire any session, because the coordinator treats any change of this time as a renewal.
+            // Moving the renewal time back expires no session, because the coordinator treats any change as a renewal.
             entry.batch().sessions().forEach(session -> session.setRenewedMillis(millis));
         }
         return new Command.Done();

@@ -164,8 +164,8 @@ final class UploadQueries {
     }
 
     /**
-     * If the open upload should expire, returns the number of its bucket's rule set (0 if there is none). Returns empty
-     * if the upload is too recent or is covered by a lifecycle rule.
+     * Decides whether an open upload should expire. If so, returns the revision of the bucket's lifecycle rules, or 0
+     * if there are no rules. Returns empty if the upload is too recent or is covered by a lifecycle rule.
      */
     private Optional<Long> expires(UploadIdRow row, long createdBefore) {
         byte[] found = rows.get(Family.BUCKET, Keys.bucket(new BucketId(row.getBucket())));
@@ -191,7 +191,7 @@ final class UploadQueries {
         CopyQueries.checkLimit(list.limit());
         List<Query.DueUpload> due = new ArrayList<>();
         Optional<Query.NumberedRules> rules = lifecycles.rules(list.bucket());
-        // A lifecycle pass that started before the time was set back may ask about a midnight in the future.
+        // The requested midnight can be in the future if the log time was set back during a lifecycle pass.
         boolean premature = list.midnight().toEpochMilli() > nowMillis();
         if (premature || rules.filter(known -> known.rules().abortsUploads()).isEmpty()) {
             return due;

@@ -22,7 +22,7 @@ import java.time.Instant;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Reads upload rows. Each upload has a row by id, and open uploads also have a row by bucket and key. */
+/** Reads upload rows. Every upload has a row keyed by its id. An open upload also has a row under its object key. */
 public final class UploadRows {
 
     /** The period, in log time, during which a repeated completion returns the original result. */
@@ -34,7 +34,7 @@ public final class UploadRows {
         this.rows = rows;
     }
 
-    /** Returns the row by id. Fails with NO_SUCH_UPLOAD if there is none or it belongs to another bucket or key. */
+    /** Returns the upload's id row. Fails with NO_SUCH_UPLOAD if the row is missing or has another bucket or key. */
     UploadIdRow byId(UploadRef upload) {
         UploadIdRow row = byId(upload.id());
         if (row == null

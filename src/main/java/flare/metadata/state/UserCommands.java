@@ -131,8 +131,8 @@ final class UserCommands {
         ApplyContext.require(
                 bytes <= UserInfo.MAX_ALL_POLICY_BYTES,
                 Fault.LIMIT_EXCEEDED,
-                () -> "The policies of user " + user.getProfile().getName() + " would have " + bytes
-                        + " bytes in total; the limit is " + UserInfo.MAX_ALL_POLICY_BYTES);
+                () -> "The policies of user " + user.getProfile().getName() + " would total " + bytes
+                        + " bytes, but the limit is " + UserInfo.MAX_ALL_POLICY_BYTES);
         policies.sort(Comparator.comparing(UserPolicyRow::getName));
         return save(user.clearPolicies().addAllPolicies(policies));
     }

@@ -26,7 +26,6 @@ import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Runs queries about users on one snapshot. */
 final class UserQueries {
 
     static final HandlerTable<UserQueries> HANDLERS = new HandlerTable<UserQueries>()

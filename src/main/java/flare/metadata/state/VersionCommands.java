@@ -13,8 +13,8 @@ import flare.model.ObjectKey;
 import flare.model.VersionLock;
 
 /**
- * Adds, removes and replaces the versions of a key, using the layout of {@link VersionRows}. Every change to a version
- * goes through this class, so it enforces object lock for all commands (I16).
+ * Adds, removes and replaces the versions of a key, using the layout of {@link VersionRows}. Object lock is enforced
+ * here, because every change to a version goes through this class (I16).
  */
 final class VersionCommands {
 
@@ -41,7 +41,7 @@ final class VersionCommands {
         return BucketCommands.versioning(bucket) == Versioning.ENABLED;
     }
 
-    /** Rejects a new version that would exceed the quota. A null version that it replaces is not counted. */
+    /** Rejects a new version that would exceed the quota. Space freed by replacing a null version is deducted. */
     void checkQuota(BucketRow.Builder bucket, ObjectKey key, long bytes) {
         if (!bucket.hasQuota()) {
             return;

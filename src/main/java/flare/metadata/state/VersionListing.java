@@ -19,8 +19,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads one page of a bucket's versions by merging a scan of the current versions with a scan of the others. Each row
- * is either a result or the start of a common prefix, which both scans then skip with one seek.
+ * Reads one page of a bucket's versions by merging two scans: one of the current versions and one of all other
+ * versions. When a row belongs to a common prefix, both scans skip the rest of that prefix with one seek.
  */
 final class VersionListing {
 
@@ -94,7 +94,7 @@ final class VersionListing {
         return new Query.VersionPage(found, commonPrefixes, Optional.empty());
     }
 
-    /** Returns true if the page resumes within this key's versions, so that its first row may not be the newest. */
+    /** Returns true if the page starts partway through this key's versions, possibly after the newest version. */
     private boolean isResumed(byte[] key) {
         return Arrays.equals(key, list.after().key());
     }
@@ -114,8 +114,8 @@ final class VersionListing {
     }
 
     /**
-     * Returns true if the key's current version is older than the marker and must still be listed. This happens when a
-     * client deletes the versions of each page before it requests the next page.
+     * Returns true if the key's current version is older than the pagination marker, and so has not been listed yet.
+     * This happens when a client deletes the versions of each page before it requests the next page.
      */
     private boolean isNewestAfterMarker(byte[] marker) {
         ObjectKey key = ObjectKey.of(marker);

@@ -22,13 +22,14 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Reads the versions of a key. The newest version is in the column family OBJECT, unless it is a delete marker. All
- * others are in VERSION, newest first, and NULL_VERSION points to the null version among them. Version numbers increase
- * with every write.
+ * other versions are in the column family VERSION, newest first. If the null version is in VERSION, a row in
+ * NULL_VERSION points to it. Version numbers increase with every write.
  */
 public final class VersionRows {
 
     /**
-     * The maximum number of rows to scan per key. If a key has more delete markers, lifecycle may keep a due version.
+     * The maximum number of rows to scan per key. If a key has more delete markers than this, lifecycle rules may fail
+     * to remove an expired version.
      */
     static final int MAX_SCANNED = 1000;
 
@@ -44,7 +45,7 @@ public final class VersionRows {
         return parse(Family.OBJECT, rows.get(Family.OBJECT, Keys.object(bucket, key)));
     }
 
-    /** Returns the key's newest row in VERSION. */
+    /** Returns the key's newest row in the column family VERSION. */
     @Nullable
     ObjectRow newestOlder(BucketId bucket, ObjectKey key) {
         byte[] from = Keys.versions(bucket, key.bytes());
@@ -134,7 +135,7 @@ public final class VersionRows {
         return count;
     }
 
-    /** Returns the null version if it is in VERSION. */
+    /** Returns the key's null version if it is stored in the column family VERSION. */
     public @Nullable ObjectRow olderNull(BucketId bucket, ObjectKey key) {
         byte[] number = rows.get(Family.NULL_VERSION, Keys.object(bucket, key));
         ObjectRow row = number == null

@@ -50,7 +50,7 @@ public final class WorkerCommands {
         put(WorkerCursor.POLICY, row(WorkerCursor.POLICY).setStarted(entry.version()));
     }
 
-    /** Returns true if the wanted number of copies was ever changed. If not, no process can have an outdated value. */
+    /** Returns true if the {@code copies} setting was ever changed. Only then can a process have a stale value. */
     boolean haveCopiesChanged() {
         return batch.get(Family.META, Keys.worker(WorkerCursor.POLICY)) != null;
     }

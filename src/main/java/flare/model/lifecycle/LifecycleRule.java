@@ -30,9 +30,7 @@ public record LifecycleRule(
 
     public static final int MAX_ID_LENGTH = 255;
 
-    /**
-     * The XML form of the filter. It is preserved because clients compare the rule they read with the one they wrote.
-     */
+    /** The XML form of the filter. It is stored because clients expect to read back exactly what they wrote. */
     public enum Form {
         /** The legacy form: a {@code Prefix} element without an enclosing {@code Filter}. */
         BARE_PREFIX,
@@ -43,7 +41,7 @@ public record LifecycleRule(
     /**
      * Selects the versions and uploads that match all of its conditions.
      *
-     * @param prefix empty if the client sent none, which matches like an empty prefix
+     * @param prefix the required key prefix, or empty if the client sent none, in which case every key matches
      * @param tags the tags that a version must have, in the order in which the client wrote them
      */
     public record Filter(

@@ -18,7 +18,7 @@ import java.util.stream.Stream;
  * A bucket's lifecycle rules. Computes when a version or upload expires, without reading a clock or any state. If
  * several rules match, the earliest time wins.
  *
- * @param minimumSize the client's minimum object size for transitions. Flare has no transitions and only returns it
+ * @param minimumSize the minimum object size for transitions. It has no effect and is only returned to clients
  */
 public record LifecycleRules(List<LifecycleRule> rules, String minimumSize) {
 
@@ -75,9 +75,7 @@ public record LifecycleRules(List<LifecycleRule> rules, String minimumSize) {
                         .stream()));
     }
 
-    /**
-     * Returns the expiration time. If the rule's date is before the write, the version expires at the next midnight.
-     */
+    /** Returns the expiration time. A version written after the rule's date expires at the next midnight. */
     private static Optional<Instant> at(Expiration expiration, Instant written, LifecycleDays days) {
         if (expiration.date().isPresent()) {
             Instant next = days.after(written, 0);

@@ -8,9 +8,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Computes the time windows in which the versions that became due since the last run were written. Each number of days
- * in a rule yields one window, which is as long as the time since the last run. A daily run therefore reads only one
- * day's versions per window instead of scanning the whole bucket.
+ * Computes the ranges of write times (windows) that a lifecycle run must scan to find the versions that expired since
+ * the last run. Each day count in a rule yields one window, which is as long as the time since the last run. A daily
+ * run therefore reads only one day's versions per window instead of scanning the whole bucket.
  */
 public final class LifecycleWindows {
 
@@ -37,8 +37,8 @@ public final class LifecycleWindows {
                 rule.expiration().ifPresent(expiration -> windows.add(of(expiration, handled, midnight, days)));
                 rule.noncurrent().ifPresent(noncurrent -> {
                     windows.add(of(noncurrent.days().orElse(0), handled, midnight, days));
-                    // A new version can make an old one exceed the number of versions to keep, so check recent writes
-                    // too.
+                    // Also scan recent writes, because a new version can push an older version out of the N noncurrent
+                    // versions that the rule keeps.
                     noncurrent.newerKept().ifPresent(kept -> windows.add(of(0, handled, midnight, days)));
                 });
             }

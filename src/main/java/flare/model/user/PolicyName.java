@@ -1,6 +1,5 @@
 package flare.model.user;
 
-/** The name of one of a user's policies. */
 public record PolicyName(String value) implements Comparable<PolicyName> {
 
     public static final int MAX_LENGTH = 128;

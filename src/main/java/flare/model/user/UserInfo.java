@@ -12,7 +12,7 @@ import java.util.TreeMap;
 /**
  * A user with its access keys and policies.
  *
- * @param enabled false if all of the user's keys are rejected
+ * @param enabled whether the user is enabled; if false, all of the user's keys are rejected
  * @param revision increases with each change and is unique across users, so it can serve as a cache key
  * @param keys indexed by access key
  * @param policies JSON documents, which the metadata layer does not parse
@@ -28,7 +28,7 @@ public record UserInfo(
     public static final int MAX_KEYS = 16;
     public static final int MAX_POLICIES = 16;
     public static final int MAX_POLICY_BYTES = 20 * 1024;
-    /** The limit for all of a user's policies together, because they are read on every request. */
+    /** The maximum total size of a user's policies. It is limited because the policies are read on every request. */
     public static final int MAX_ALL_POLICY_BYTES = 64 * 1024;
 
     public UserInfo {

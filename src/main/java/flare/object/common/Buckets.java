@@ -40,8 +40,8 @@ public final class Buckets {
     }
 
     /**
-     * Like {@link #with}, but for writes. Bypasses the cache if the bucket encrypts by default, because no error would
-     * reveal that default encryption has since been disabled.
+     * Like {@link #with}, but for writes. Bypasses the cache if the cached entry has default encryption enabled. If
+     * that setting were stale, the write would still succeed, so the stale entry would never be detected.
      */
     public <R> CompletionStage<R> withTarget(BucketRef bucket, Function<WriteTarget, CompletionStage<R>> action) {
         return with(bucket, true, action);
@@ -66,7 +66,7 @@ public final class Buckets {
         });
     }
 
-    /** Returns the bucket that was authorized, or else looks up the name without the cache. */
+    /** Returns the bucket for which the request was authorized, if any. Otherwise looks up the name, uncached. */
     public CompletionStage<WriteTarget> current(BucketRef bucket) {
         return bucket.authorized()
                 .<CompletionStage<WriteTarget>>map(authorized -> CompletableFuture.completedFuture(target(authorized)))

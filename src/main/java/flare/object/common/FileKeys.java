@@ -92,7 +92,7 @@ final class FileKeys {
         }
     }
 
-    /** Writes all keys that are in memory to the key file. Call this only at an operator's request. */
+    /** Writes all in-memory keys to the key file. Call this only at an operator's request. */
     void store(SecretKey256 last) {
         try {
             file.restore(last);
@@ -106,7 +106,7 @@ final class FileKeys {
         }
     }
 
-    /** Throws UNAVAILABLE unless the file key is in the key file, because a restart would otherwise lose it. */
+    /** Throws UNAVAILABLE if the master key's file key is not in the key file and would be lost on restart. */
     void requireStored(MasterKey key) {
         if (!file.contents().stored().contains(key.fileKey())) {
             throw new FlareException(
@@ -126,7 +126,9 @@ final class FileKeys {
         }
         lastLogged = memoryOnly;
         if (memoryOnly.isEmpty()) {
-            LOG.info("The encryption key file {} has its keys again. Encrypted writes are accepted.", file.path());
+            LOG.info(
+                    "The encryption key file {} contains all required keys again. Encrypted writes are accepted.",
+                    file.path());
         } else {
             LOG.error(
                     "The encryption key {} is only in memory: {}. Do not restart this process. Encrypted writes are"

@@ -30,8 +30,8 @@ import java.util.concurrent.TimeUnit;
 /**
  * Wraps and unwraps the data keys of objects. Each data key is wrapped with a master key, or with the client's key for
  * SSE-C. The master keys are stored in the metadata, wrapped with a file key that exists only in the key file of each
- * API process. A process that lacks the file key fetches it from the others. Without it, the process still serves
- * unencrypted objects. Thread-safe.
+ * API process. A process that lacks the file key fetches it from the other processes. If that fails, the process can
+ * still serve unencrypted objects. Thread-safe.
  */
 public final class KeyRing implements EncryptionKeys {
 
@@ -118,14 +118,14 @@ public final class KeyRing implements EncryptionKeys {
                 });
     }
 
-    /** Throws UNAVAILABLE if this data key could not be unwrapped after a restart. */
+    /** Throws UNAVAILABLE if a restart would lose the file key that is needed to unwrap this data key. */
     public void requireDurable(WrappedKey key) {
         ring.known().keys().stream()
                 .filter(master -> master.id().equals(key.masterKey()))
                 .forEach(fileKeys::requireStored);
     }
 
-    /** Returns an unwrapper for these keys, which throws UNAVAILABLE if a required master key is not available. */
+    /** Returns an unwrapper for these keys. The unwrapper throws UNAVAILABLE if it lacks a required master key. */
     public CompletionStage<Unwrapper> unwrapper(Collection<WrappedKey> keys, Optional<CustomerKey> customer) {
         Ring now = ring;
         return (keys.stream()
@@ -228,8 +228,8 @@ public final class KeyRing implements EncryptionKeys {
     }
 
     /**
-     * Stores the master keys. If {@code acceptConcurrent} is true and another process has updated them first, that
-     * process's keys are used instead of failing with CONFLICT.
+     * Stores the master keys. Fails with CONFLICT if another process has updated them first, unless
+     * {@code acceptConcurrent} is true, in which case the other process's keys are used.
      */
     private CompletionStage<Ring> set(List<MasterKey> keys, long revision, boolean acceptConcurrent) {
         return metadata.submit(new Command.SetMasterKeys(keys, revision))
@@ -289,7 +289,7 @@ public final class KeyRing implements EncryptionKeys {
         return fileKeys.state(found.known().keys());
     }
 
-    /** Uses only the keys in memory, so that it also works while there is no Raft leader. */
+    /** Does not read the metadata, so that the key file can be restored even while there is no Raft leader. */
     @Override
     public State restoreFile() {
         Ring now = ring;

@@ -61,7 +61,7 @@ public final class ObjectMetrics {
         meters.counter("flare.read.hedges", "outcome", outcome).increment();
     }
 
-    /** Counts the outcome of checking a copy that a read reported as damaged. */
+    /** Counts the result of verifying a copy after a read has reported the copy as damaged. */
     public void damage(String outcome) {
         meters.counter("flare.damaged.copies", "outcome", outcome).increment();
     }

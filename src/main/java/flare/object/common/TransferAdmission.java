@@ -16,7 +16,7 @@ import java.util.Optional;
  */
 public final class TransferAdmission {
 
-    /** Number of transfers of the same size that must fit for one of them to be admitted. */
+    /** A transfer is admitted only if the budget has room for this many transfers of the same size. */
     private static final int HEADROOM_FACTOR = 32;
 
     private static final double PRESSURE_THRESHOLD = 0.75;

@@ -8,8 +8,9 @@ import javax.crypto.spec.GCMParameterSpec;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
- * Warms up AES-GCM, which HTTPS and encrypted objects use. The JVM uses the CPU's AES instructions only after several
- * thousand calls, however much data each call processes. Until then, the cipher is about fifty times slower.
+ * Warms up AES-GCM, which is used for HTTPS and encrypted objects. The JVM uses the CPU's AES instructions only after
+ * several thousand calls, regardless of how much data each call processes. Until then, the cipher is about fifty times
+ * slower.
  */
 public final class CipherWarmUp {
 

@@ -10,8 +10,8 @@ import org.apache.pekko.util.ByteString;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decrypts a sequence of {@link EncryptedRange}s from the whole frames that cover them. It returns no byte before that
- * byte's frame has been authenticated. Not thread-safe.
+ * Decrypts a sequence of {@link EncryptedRange}s. The input is the whole frames that cover those ranges. Each frame is
+ * authenticated before any of its plaintext is returned. Not thread-safe.
  */
 final class Decryptor implements CipherFlows.Converter {
 

@@ -31,7 +31,7 @@ public final class KeyFile {
      * The result of the last attempt to read the file.
      *
      * @param stored fingerprints of the keys that a restart would find
-     * @param problem the reason why the file cannot be read; empty also for a file that was never created
+     * @param problem the reason why the file cannot be read, or empty if the file is readable or was never created
      */
     public record Contents(Set<String> stored, Optional<String> problem) {}
 
@@ -52,8 +52,8 @@ public final class KeyFile {
     /**
      * Creates an instance without accessing the disk.
      *
-     * @param marker a file on the data disk that records that the key file once existed, so that its loss is detected
-     *     after a restart
+     * @param marker a file on the data disk that shows that the key file was created. It lets Flare detect a lost key
+     *     file after a restart.
      */
     public KeyFile(Path path, Optional<Path> marker, SecureRandom random) {
         this.path = path.toAbsolutePath();

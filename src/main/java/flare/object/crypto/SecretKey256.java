@@ -14,8 +14,8 @@ import javax.crypto.spec.SecretKeySpec;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A 256-bit secret: a data key, customer key, master key or file key. It has no equals or toString, so that it cannot
- * leak. A separate subkey is derived for each purpose, such as wrapping keys or encrypting data.
+ * A 256-bit secret: a data key, customer key, master key or file key. To avoid leaking the secret, this class does not
+ * override equals or toString. A separate subkey is derived for each purpose, such as wrapping keys or encrypting data.
  */
 public final class SecretKey256 {
 

@@ -40,7 +40,7 @@ public final class ChunkPages {
         return new ChunkPages(metadata, slices, known);
     }
 
-    /** A position in the slices: the index of a slice, and how many of its bytes earlier pages cover. */
+    /** A position in the slices: a slice's index, and the number of its bytes that earlier pages have covered. */
     public record Position(int slice, long doneBytes) {}
 
     public record Page(List<ChunkRange> ranges, Position next) {}
@@ -53,7 +53,7 @@ public final class ChunkPages {
         return position.slice() == slices.size();
     }
 
-    /** Returns the page at a position, which must not be the end. The page has at least one range. */
+    /** Returns the page that starts at the position, with at least one range. Must not be called at the end. */
     public CompletionStage<Page> page(Position at) {
         Slice slice = slices.get(at.slice());
         long offset = slice.offset() + at.doneBytes();

@@ -24,16 +24,16 @@ import org.jspecify.annotations.Nullable;
 /**
  * The failover state for reading one {@link ChunkRange}: the copies left to try, and the failures so far.
  *
- * <p>Every copy is tried. A copy that was unreachable or interrupted is retried once, after the other copies. It gets
- * another retry whenever it has delivered data since its last failure. If all copies fail in the middle of a download,
- * the read looks up newly created copies and retries busy nodes with backoff.
+ * <p>Every copy is tried. If a copy was unreachable or its transfer was interrupted, it is retried once, after the
+ * other copies. A copy earns another retry if it has delivered data since its last failure. If all copies fail in the
+ * middle of a download, the read looks up newly created copies and retries busy nodes with backoff.
  *
  * <p>Thread-safe, because hedged requests complete concurrently.
  */
 final class ChunkRangeRead {
 
     private static final long MIN_BACKOFF_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
-    /** Maximum number of backoff pauses. Each is twice as long as the previous one, about 13 seconds in total. */
+    /** Maximum number of backoff pauses. The pause doubles each time, and all pauses total about 13 seconds. */
     private static final int MAX_BACKOFFS = 8;
 
     private final CopyReader reader;
@@ -137,7 +137,7 @@ final class ChunkRangeRead {
         }
     }
 
-    /** Records that a copy delivered valid bytes, so that it may be retried again after its next failure. */
+    /** Records that a copy delivered valid bytes, which makes the copy eligible for another retry if it fails. */
     synchronized void recordProgress(NodeId node) {
         retried.remove(node);
     }

@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 public final class CopyDropper implements DamageReport {
 
     private static final int MAX_IN_FLIGHT = 64;
-    /** Maximum number of checks of one copy. A check is repeated only if the chunk gained a copy during it. */
+    /** Maximum number of checks of one copy. A check is repeated only if the chunk gained a copy in the meantime. */
     private static final int MAX_CHECKS = 3;
 
     private static final String DROPPED = "dropped";
@@ -63,7 +63,7 @@ public final class CopyDropper implements DamageReport {
 
     /** Verifies a copy and drops it if it is damaged. Repeats if the drop conflicts with a newly added copy. */
     private CompletionStage<String> check(ChunkRecord chunk, NodeId id, DataNode node, int checksLeft) {
-        // Read the log index before verifying, because the copy may be rewritten before the command is applied.
+        // Record the log index first, so that the command cannot drop a copy that is rewritten after the check.
         OptionalLong checkedAt = OptionalLong.of(environment.metadata().status().appliedIndex());
         Command.DropCopy drop = new Command.DropCopy(chunk.id(), id, checkedAt);
         return node.verify(chunk.id())

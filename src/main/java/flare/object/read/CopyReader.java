@@ -73,14 +73,14 @@ final class CopyReader {
     }
 
     /**
-     * Returns a pseudo-random, evenly distributed rotation distance. A simple counter would move in step with
-     * round-robin placement, so that all chunks of an object could be read from the same node.
+     * Returns a pseudo-random, evenly distributed distance by which to rotate the list of copies. A simple counter
+     * could stay in step with round-robin placement, and all chunks of an object would then be read from the same node.
      */
     private int nextRotation(int copies) {
         return ((rotation.getAndAdd(GOLDEN_RATIO) >>> Short.SIZE) * copies) >>> Short.SIZE;
     }
 
-    /** Looks up the chunk's current locations, because a long-running read may have loaded them hours ago. */
+    /** Looks up the chunk's current locations, because those that a long-running read has loaded may be hours old. */
     CompletionStage<List<NodeId>> locate(ChunkId chunk) {
         return environment
                 .metadata()

@@ -3,7 +3,7 @@ package flare.object.read;
 import flare.model.ChunkRecord;
 import flare.model.NodeId;
 
-/** Receives the copies that a read found missing or corrupt while another copy was good. Never blocks or fails. */
+/** Receives reports of missing or corrupt copies from reads that also found a good copy. Never blocks or fails. */
 public interface DamageReport {
 
     void report(ChunkRecord chunk, NodeId node);

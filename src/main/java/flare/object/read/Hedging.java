@@ -15,10 +15,10 @@ import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.actor.Cancellable;
 
 /**
- * The policy for hedged reads (Dean and Barroso, "The Tail at Scale", 2013) and for the order of copies. A second copy
- * is requested when the first takes longer than the 95th percentile latency of the second copy's node. Using the second
- * node's latency keeps a node that is always slow from raising its own threshold. A token bucket limits the share of
- * hedged reads. Thread-safe.
+ * The policy for hedged reads (Dean and Barroso, "The Tail at Scale", 2013) and for the order of copies. If the first
+ * node is slow to respond, a hedged request is sent to a second node. The delay is the second node's 95th percentile
+ * latency, because a node that is always slow would otherwise raise its own threshold. A token bucket limits the share
+ * of hedged reads. Thread-safe.
  */
 final class Hedging {
 

@@ -2,12 +2,12 @@ package flare.object.read;
 
 /**
  * Enforces a minimum download rate with a token bucket. The server sees a slow client's progress only in bursts,
- * because it sends large buffers and the client drains its own buffers before it accepts more. Bytes above the minimum
- * therefore earn credit for later intervals.
+ * because the client drains its buffers before it accepts the next large write. Bytes sent in excess of the minimum
+ * therefore count as credit for later intervals.
  */
 final class MinimumRate {
 
-    /** The largest burst that is credited in full: one server buffer, plus the same amount in the client's buffers. */
+    /** The largest burst that earns full credit: one server buffer, plus the same amount in the client's buffers. */
     static final long BURST_BYTES = 512 * 1024;
 
     private final long bytesPerInterval;

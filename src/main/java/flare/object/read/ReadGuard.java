@@ -20,7 +20,7 @@ import org.apache.pekko.util.ByteString;
 
 /**
  * Ties a download's stream to its {@link ReadLease}, and closes the lease when the stream ends. It also aborts a
- * download that takes too long or is too slow, because the download's pin blocks all space reclaim.
+ * download that takes too long or is too slow, because no space can be reclaimed while a download pins its data.
  *
  * <p>This is a custom stage because it must see every kind of termination, including an abrupt one.
  */

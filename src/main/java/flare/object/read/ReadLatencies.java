@@ -25,7 +25,7 @@ final class ReadLatencies {
                 long[] sorted = Arrays.copyOf(latest, Math.min(count, WINDOW));
                 Arrays.sort(sorted);
                 high = sorted[(int) Math.ceil(sorted.length * PERCENTILE) - 1];
-                // Keep the counter from overflowing, but at or above WINDOW, which marks the window as full.
+                // Prevent overflow. The counter must stay at or above WINDOW, because that means the window is full.
                 count = count >= 2 * WINDOW ? count - WINDOW : count;
             }
         }

@@ -52,7 +52,7 @@ final class ReadLease {
         return started;
     }
 
-    /** Sets the timer that closes the lease if the stream never starts. Call this before handing out the stream. */
+    /** Sets the timer that closes the lease if the stream never starts. Call this before returning the stream. */
     void expireWith(Cancellable timer) {
         expiry = timer;
     }

@@ -37,7 +37,7 @@ import org.apache.pekko.util.ByteString;
  */
 final class SegmentReader {
 
-    /** Decryption takes about as long as I/O, so ranges of at least this size are decrypted in parallel with it. */
+    /** Ranges of at least this size are decrypted in parallel with the I/O, because both take about equally long. */
     private static final int ASYNC_DECRYPT_BYTES = 1024 * 1024;
 
     private static final int BUFFERED_FRAMES = 4;

@@ -108,7 +108,7 @@ public final class MetadataBucketService implements BucketService {
 
     @Override
     public CompletionStage<Void> setLifecycle(BucketId bucket, Optional<LifecycleRules> rules) {
-        // Skip the command if there is nothing to remove, because older processes may not support it.
+        // When removing rules, skip the command if the bucket has none, because older processes may not support it.
         return rules.isPresent()
                 ? done(new Command.SetLifecycle(bucket, rules))
                 : lifecycle(bucket)

@@ -193,8 +193,8 @@ final class MultipartCompletion {
 
     /**
      * Verifies the object checksum that the client sent. As in S3, the checksum is ignored if the upload was created
-     * without an algorithm, because verifying it would require reading all the data, and rejecting it would fail valid
-     * requests. This is safe because each part was verified when it was uploaded, and is identified here by its ETag.
+     * without an algorithm. Verifying it would then require reading all the data, and rejecting it would fail valid
+     * requests. Ignoring it is safe, because each part was verified on upload and is identified here by its ETag.
      */
     private void verifyExpected(Optional<Checksum> checksum) {
         if (request.checksum().isEmpty() || upload.algorithm().isEmpty()) {

@@ -46,8 +46,8 @@ import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lists an object's chunks with every copy that the metadata knows. Results are paged, because the chunk list of a
- * large object does not fit in memory. Data nodes are contacted only if verification is requested.
+ * Lists an object's chunks and all of their copies that are recorded in the metadata. Results are paged, because the
+ * chunk list of a large object does not fit in memory. Data nodes are contacted only if verification is requested.
  */
 public final class ObjectLocator {
 
@@ -55,7 +55,7 @@ public final class ObjectLocator {
 
     /** Number of chunks whose copies are verified concurrently. Each check reads a whole copy from disk. */
     private static final int VERIFY_BATCH_CHUNKS = 8;
-    /** Timeout for verifying one copy. The object is pinned during verification, and a pin blocks all space reclaim. */
+    /** Timeout for verifying one copy. Verification pins the object, and no space is reclaimed while it is pinned. */
     static final Duration CHECK_TIMEOUT = Duration.ofMinutes(1);
 
     private final Metadata metadata;
@@ -208,7 +208,7 @@ public final class ObjectLocator {
         return chunks(context, pages, ChunkPages.start(), found).thenCompose(all -> pieces(context, rest, all));
     }
 
-    /** Locates encrypted slices one at a time, because plaintext offsets must be computed separately for each. */
+    /** Locates encrypted slices one at a time, because each slice needs its own mapping to plaintext offsets. */
     private CompletionStage<List<Piece>> locateEncrypted(
             PageContext context, List<Extent.EncryptedSlice> slices, List<Piece> found) {
         if (slices.isEmpty() || found.size() >= context.request().limit()) {
@@ -221,7 +221,7 @@ public final class ObjectLocator {
                 .thenCompose(all -> locateEncrypted(context, slices.subList(1, slices.size()), all));
     }
 
-    /** Locates one encrypted slice. Chunks consist of whole frames, so each maps to a contiguous plaintext range. */
+    /** Locates one encrypted slice. A chunk holds whole frames, so it maps to a contiguous plaintext range. */
     private CompletionStage<List<Piece>> locateEncrypted(
             PageContext context,
             Extent.EncryptedSlice slice,
@@ -265,8 +265,8 @@ public final class ObjectLocator {
     }
 
     /**
-     * Adds each chunk's copies to the page. The metadata is queried for every node, because the chunk's record does not
-     * list pending and freed copies.
+     * Adds each chunk's copies to the page. This takes one metadata query per node, because the chunk's record does not
+     * list pending or freed copies.
      */
     private CompletionStage<Page> withCopies(Page page) {
         List<ChunkId> chunks = page.pieces().stream()
@@ -362,7 +362,7 @@ public final class ObjectLocator {
         return check.thenApply(result -> new Copy(copy.node(), copy.status(), Optional.of(result)));
     }
 
-    /** Reports bad copies only if a good copy exists. Otherwise the bad copies are all that is left of the data. */
+    /** Reports bad copies for removal, but only if a good copy exists. Otherwise they are the only remaining data. */
     private void reportBadCopies(ChunkRecord chunk, List<Copy> copies) {
         if (copies.stream().anyMatch(copy -> hasVerdict(copy, Verdict.SOUND))) {
             copies.stream()

@@ -146,8 +146,8 @@ final class ServerSideCopy {
                         request.key(),
                         Optional.of(request.attributes().apply(sourceInfo.attributes()))
                                 .filter(wanted -> !wanted.equals(sourceInfo.attributes())),
-                        // Use the tags as they were at authorization, because the source's tags may change before the
-                        // commit.
+                        // Use the tags that the source had when the request was authorized, because they may change
+                        // before the commit.
                         request.tags().or(() -> Optional.of(sourceInfo.extras().tags())),
                         checksum,
                         request.owner(),
@@ -208,7 +208,7 @@ final class ServerSideCopy {
     }
 
     /**
-     * Returns a substitute ETag for an SSE-C part that copies a whole object. The part would otherwise keep the
+     * Returns a substitute ETag for an SSE-C part that is a copy of a whole object. The part would otherwise keep the
      * source's ETag, and ListParts could reveal the MD5 of the data.
      */
     private static Optional<String> opaqueEtag(CopyPartRequest request, ObjectInfo sourceInfo, ByteRange range) {
@@ -263,7 +263,7 @@ final class ServerSideCopy {
         return new Command.CopySource(source.bucket(), source.key(), source.version(), sourceInfo.version());
     }
 
-    /** Converts the error for a source that is a delete marker to INVALID_REQUEST, as S3 does. */
+    /** If the source is a delete marker, converts the error to INVALID_REQUEST, as S3 does. */
     private static CompletionStage<ObjectInfo> convertSourceError(Throwable failure) {
         return CompletableFuture.failedFuture(
                 Failures.is(Fault.METHOD_NOT_ALLOWED, failure)

@@ -107,7 +107,8 @@ final class StreamingMultipartService implements MultipartService {
                 .thenCompose(page -> submit(
                                 new MultipartCompletion(request, page.upload(), page.parts(), minPartBytes).command())
                         .exceptionallyCompose(
-                                // A part was replaced concurrently. The new part may also match, so validate again.
+                                // A part was replaced concurrently. The new part may still match the request, so
+                                // validate again.
                                 failure -> Failures.is(Fault.INVALID_PART, failure) && attempts > 1
                                         ? complete(request, attempts - 1)
                                         : CompletableFuture.failedFuture(failure)))

@@ -6,7 +6,7 @@ import java.util.ArrayDeque;
 import java.util.Optional;
 import org.apache.pekko.util.ByteString;
 
-/** The buffers of a chunk that some copy has not yet consumed, and the checksum of all bytes received so far. */
+/** Holds a chunk's buffers until all copies have consumed them, and the checksum of the bytes received so far. */
 final class ChunkBacklog {
 
     private final ArrayDeque<ByteString> pieces = new ArrayDeque<>();

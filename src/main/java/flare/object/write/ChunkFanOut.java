@@ -102,8 +102,8 @@ final class ChunkFanOut
             super(shape);
             this.result = result;
             lagLimit = environment.settings().copyLagLimit().bytes();
-            // Make the queue larger than the lag limit. Otherwise, a slow copy would drop below the limit each time it
-            // consumed a buffer, and would never be detected.
+            // The queue must be larger than the lag limit. Otherwise, a slow copy's lag would fall below the limit each
+            // time the copy consumed a buffer, and the copy would never be detected as slow.
             queueLimitBytes = lagLimit + Math.max(lagLimit / 4, REPLAY_BYTES);
             setHandler(in, new ChunkHandler());
         }
@@ -181,8 +181,8 @@ final class ChunkFanOut
 
                 @Override
                 public void onDownstreamFinish(Throwable cause) {
-                    // The node's response normally explains the cancellation. If no response arrives in time, the timer
-                    // drops the copy.
+                    // The node has stopped reading. Wait for its response, which normally gives the reason. If no
+                    // response arrives in time, the timer drops the copy.
                     scheduleOnce(copy, lagTime);
                     advance();
                 }

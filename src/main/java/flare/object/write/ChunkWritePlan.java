@@ -45,8 +45,8 @@ record ChunkWritePlan(ChunkId chunk, List<NodeId> nodes, Set<NodeId> avoid, int 
     }
 
     /**
-     * Returns the nodes that a replacement copy must not use. Planned nodes count as holders even before their copies
-     * start, so that placement takes their zones into account.
+     * Returns the nodes that a replacement copy must not use. A planned node is treated as holding a copy even before
+     * its copy starts, so that placement takes the node's zone into account.
      */
     ExcludedNodes exclusions(Collection<NodeId> started, Collection<NodeId> failed) {
         Set<NodeId> holders = new HashSet<>(nodes);

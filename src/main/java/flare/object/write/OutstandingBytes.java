@@ -34,7 +34,7 @@ final class OutstandingBytes {
         return allUploads.available() <= 0;
     }
 
-    /** Returns true if the shared budget was full at any check within the window, which smooths out fluctuations. */
+    /** Returns true if any check in the given time window found the shared budget full. This smooths out spikes. */
     boolean wasFullRecently(long nowNanos, Duration window) {
         if (isFull()) {
             lastFullNanos = nowNanos;

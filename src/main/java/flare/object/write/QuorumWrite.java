@@ -115,7 +115,7 @@ final class QuorumWrite {
         stragglers.addProgress(copy, bytes);
     }
 
-    /** Returns true while a replacement node is being chosen. Its copy will need the start of the chunk. */
+    /** Returns true while a replacement node is being chosen. The start of the chunk must be kept for that node. */
     boolean awaitsReplacement() {
         return awaitedReplacements > 0;
     }
@@ -161,7 +161,7 @@ final class QuorumWrite {
     private void onReplacement(Optional<NodeId> node) {
         awaitedReplacements--;
         if (node.isPresent() && nodes.contains(node.get())) {
-            // A concurrent replacement already chose this node, so ask again.
+            // A concurrent replacement already chose this node, so ask for another node.
             replace();
         } else {
             node.ifPresent(this::start);

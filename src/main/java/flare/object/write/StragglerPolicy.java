@@ -117,7 +117,7 @@ final class StragglerPolicy {
     }
 
     /**
-     * Returns the running copies to drop. Called periodically; the timer of a copy that catches up is reset.
+     * Returns the running copies to drop. Called periodically. If a copy has caught up, its lag timer is reset.
      *
      * @param unresponsive tests whether a copy's node is unresponsive
      */
@@ -148,8 +148,8 @@ final class StragglerPolicy {
     }
 
     /**
-     * Returns a map from the number of each durable copy to whether the copy was slow. A chunk's only copy is never
-     * slow, so that a node marked as slow can recover in a single-copy cluster.
+     * Returns whether each durable copy was slow, indexed by copy number. If a chunk has only one copy, that copy never
+     * counts as slow. This lets a node in a single-copy cluster lose its slow status.
      *
      * @param lastByteNanos the time at which the chunk ended. Earlier time is ignored, because the copies may have been
      *     waiting for the client.

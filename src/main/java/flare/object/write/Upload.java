@@ -56,7 +56,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Upload {
 
-    /** Bodies up to this size are buffered in full. Streaming would retain as much, to restart a failed copy. */
+    /** The largest body that is fully buffered. Streaming would retain just as many bytes to restart a failed copy. */
     static final int SMALL_BYTES = 256 * 1024;
 
     private final ObjectEnvironment environment;
@@ -284,9 +284,9 @@ final class Upload {
     }
 
     /**
-     * Removes the copies on nodes that have left the cluster during the upload, because the state machine would reject
-     * them. Fails if a chunk is left with fewer copies than the quorum; copies on LOST nodes do not count. Healing
-     * cannot restore these copies, because it only handles committed chunks.
+     * Omits the copies on nodes that have left the cluster during the upload, because the state machine would reject
+     * them. Fails if a chunk has fewer copies left than the quorum, not counting copies on LOST nodes. Healing cannot
+     * make up for the missing copies, because it only handles committed chunks.
      */
     private Stored withoutRemovedNodes(Stored written) {
         return new Stored(
@@ -352,8 +352,8 @@ final class Upload {
         } else if (!outcomeUnknown) {
             abandon();
         } else if (Failures.is(Fault.UNAVAILABLE, failure)) {
-            // The session has ended, so the blob can no longer be committed. It may have been committed already, so it
-            // must not be abandoned. The orphan sweep deletes its copies if it was not committed.
+            // The session has ended, so the blob can no longer be committed. However, an earlier commit may have
+            // succeeded, so the blob must not be abandoned. The orphan sweep deletes the copies of uncommitted blobs.
             settle(leased);
         }
         // Any other failure is a bug and leaves the outcome unknown, so the blob stays in flight.

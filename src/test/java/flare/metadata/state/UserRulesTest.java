@@ -211,7 +211,7 @@ final class UserRulesTest {
         for (int one = 0; one < 3; one++) {
             accept(policy("long" + one, UserInfo.MAX_POLICY_BYTES));
         }
-        reject(Fault.LIMIT_EXCEEDED, "bytes in total", policy("long3", UserInfo.MAX_POLICY_BYTES));
+        reject(Fault.LIMIT_EXCEEDED, "would total", policy("long3", UserInfo.MAX_POLICY_BYTES));
         for (int one = 3; one < UserInfo.MAX_POLICIES; one++) {
             accept(policy("short" + one, 1));
         }
