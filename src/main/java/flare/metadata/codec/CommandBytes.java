@@ -11,7 +11,7 @@ import flare.metadata.wire.Operation;
  */
 public record CommandBytes(int level, ByteString bytes) {
 
-    /** The maximum encoding overhead per command: three tagged numbers, plus the tag and length of the operation. */
+    /** The maximum overhead per command: three numbers with their tags, plus the operation's tag and length. */
     private static final int OPERATION_BYTES = 3 * 11 + 6;
 
     /** Validates and encodes a command. Throws {@link flare.model.FlareException} if it is invalid. */

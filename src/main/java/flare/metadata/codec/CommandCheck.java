@@ -26,7 +26,7 @@ public final class CommandCheck {
     static final int MAX_CONDITION_ETAGS = 1000;
     static final int MAX_COPIES = 64;
     public static final int MAX_NAME_LENGTH = 256;
-    /** Large enough for 100 grants to canonical ids. */
+    /** Large enough for an ACL with 100 grants that identify users by canonical id. */
     static final int MAX_ACL_LENGTH = 8 * 1024;
 
     public static final int MAX_ROWS = 10_000;
@@ -94,7 +94,7 @@ public final class CommandCheck {
         }
     }
 
-    /** Checks that non-empty content is encrypted if and only if the command declares it to be. */
+    /** Checks that the content matches the command's encryption flag. Empty content may be left unencrypted. */
     static void encrypted(boolean declared, Command.NewContent content, long size) {
         boolean actual = content instanceof Command.NewContent.Encrypted;
         require(
@@ -131,7 +131,7 @@ public final class CommandCheck {
         return sum;
     }
 
-    /** Checks a chunk and returns its length, which is small enough that the sum over a blob cannot overflow. */
+    /** Checks a chunk and returns its length. The length is limited, so a blob's total length cannot overflow. */
     static long checkedLength(ChunkRecord chunk) {
         require(chunk.length() <= ObjectSettings.MAX_CHUNK.bytes(), "length of chunk " + chunk.id(), chunk.length());
         require(

@@ -22,19 +22,21 @@ import java.util.function.ToIntFunction;
 public final class CommandSpec<R, C extends Command<R>> {
 
     public enum Trait {
-        /** Runs without a session and an operation id, and must therefore be safe to apply twice. */
+        /** The command has no session and no operation id, so it must be safe to apply twice. */
         WITHOUT_SESSION,
 
-        /** Needs its own log entry, because release 0.1.0 would miss sessions opened or ended in the same entry. */
+        /**
+         * The command needs its own log entry. In release 0.1.0, it would not see the sessions that other commands in
+         * the same entry open or end.
+         */
         ALONE,
 
-        /** Opens, renews or closes this process's session, and is therefore accepted even if the queue is full. */
+        /** The command opens, renews or closes this process's session. It is accepted even if the queue is full. */
         KEEPS_SESSION,
 
         /**
-         * Adds rows that remain until a user deletes them, and is therefore rejected when the disk is nearly full.
-         * Commands that delete or move data and internal commands lack this trait, because they are needed to free
-         * space.
+         * The command adds rows that remain until a user deletes them, so it is rejected when the disk is nearly full.
+         * Internal commands, deletes and moves do not have this trait, because they are needed to free space.
          */
         GROWS
     }
@@ -91,7 +93,7 @@ public final class CommandSpec<R, C extends Command<R>> {
         return since(any -> featureLevel);
     }
 
-    /** Sets a feature level that depends on the command's content, for fields and values that were added later. */
+    /** Sets a function that computes the required feature level, for commands that gained fields or values later. */
     CommandSpec<R, C> since(ToIntFunction<C> featureLevel) {
         return new CommandSpec<>(type, wireCase, writer, reader, check, featureLevel, fallback, traits);
     }

@@ -40,7 +40,7 @@ public final class CommandSpecs {
         }
     }
 
-    @SuppressWarnings("unchecked") // Each spec is stored under its own command type.
+    @SuppressWarnings("unchecked") // The cast is safe because each spec is stored under its own command type.
     public static <R> CommandSpec<R, ? extends Command<R>> of(Command<R> command) {
         CommandSpec<?, ?> spec = BY_TYPE.get(command.getClass());
         if (spec == null) {

@@ -15,10 +15,10 @@ import java.util.List;
 /** Encodes and decodes log entries, which hold commands, a timestamp and the feature level needed to read them. */
 public final class EntryCodec {
 
-    /** The maximum number of commands per entry. Version numbers include a command's position in its entry. */
+    /** The maximum number of commands per entry. Version numbers reserve 16 bits for the command's position. */
     public static final int MAX_COMMANDS = 1 << 16;
 
-    /** A decoded entry. Its time is the proposer's clock until the leader replaces it with the log time. */
+    /** A decoded entry. The proposer sets {@code time} from its clock, and the leader replaces it with the log time. */
     public record Entry(LogTime time, List<Envelope> commands) {
         public Entry {
             commands = List.copyOf(commands);
@@ -36,10 +36,10 @@ public final class EntryCodec {
     private EntryCodec() {}
 
     /**
-     * Builds an entry by concatenating commands that are already encoded. The result equals the output of Protocol
-     * Buffers, because the operation id has lower field numbers than the command.
+     * Builds an entry by concatenating commands that are already encoded. Protocol Buffers would produce the same
+     * bytes, because it writes fields in numeric order and the operation id's fields come before the command's.
      *
-     * @param stampMillis the proposer's clock
+     * @param stampMillis the proposer's wall-clock time
      */
     public static byte[] encode(long stampMillis, List<EncodedEnvelope> commands) {
         if (commands.size() > MAX_COMMANDS) {
@@ -109,7 +109,7 @@ public final class EntryCodec {
         return joined.toByteArray();
     }
 
-    /** Returns the proposer's clock, or 0 if it is absent. Reads only the leading fields that {@link #encode} wrote. */
+    /** Returns the proposer's timestamp, or 0 if there is none. Parses only the first fields of the entry. */
     public static long stampOf(byte[] encoded) throws IOException {
         CodedInputStream in = CodedInputStream.newInstance(encoded);
         int tag = in.readTag();
@@ -126,7 +126,12 @@ public final class EntryCodec {
         return decode(ByteBuffer.wrap(encoded));
     }
 
-    /** Decodes an entry. Throws {@link MalformedEntryException}, or IOException if its feature level is too high. */
+    /**
+     * Decodes an entry.
+     *
+     * @throws MalformedEntryException if the entry is malformed
+     * @throws IOException if the entry needs a higher feature level than this release supports
+     */
     public static Entry decode(ByteBuffer encoded) throws IOException {
         flare.metadata.wire.Entry entry;
         try {

@@ -10,11 +10,12 @@ import flare.model.NodeId;
  * outcome is returned (I4).
  *
  * @param session the session id, or 0 for commands with the trait {@link CommandSpec.Trait#WITHOUT_SESSION}
- * @param lowestUnanswered the lowest sequence number that the session is waiting for. Older outcomes are deleted.
+ * @param lowestUnanswered the lowest sequence number for which the session still awaits an outcome. The saved outcomes
+ *     of lower numbers are deleted.
  */
 public record Envelope(long session, long sequence, long lowestUnanswered, Command<?> command) {
 
-    /** A command that never changes the state. It is always rejected, because no PENDING row has index 0. */
+    /** A no-op. It tries to abandon a pending copy with log index 0, which cannot exist, so it is always rejected. */
     public static final Command<?> NO_EFFECT =
             new Command.AbandonCopy(new ChunkId(new BlobId(0, 0), 0), new NodeId(1), 0);
 

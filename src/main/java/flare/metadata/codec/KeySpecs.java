@@ -9,7 +9,7 @@ import java.util.List;
 /** Specs of the commands for the cluster's master keys. */
 final class KeySpecs {
 
-    /** Enough for almost three years of daily rotation. */
+    /** Allows a daily rotation of the master key for almost three years. */
     private static final int MAX_KEYS = 1_000;
 
     static final List<CommandSpec<?, ?>> ALL = List.of(CommandSpec.of(

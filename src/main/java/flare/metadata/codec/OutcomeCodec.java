@@ -111,7 +111,7 @@ public final class OutcomeCodec {
         }
     }
 
-    /** Parses a fault name. An unknown name becomes INVALID_REQUEST, and the message still gives the real reason. */
+    /** Parses a fault name. An unknown name becomes INVALID_REQUEST; the outcome's message still explains the error. */
     private static Fault fault(String name) {
         return Stream.of(Fault.values())
                 .filter(fault -> fault.name().equals(name))

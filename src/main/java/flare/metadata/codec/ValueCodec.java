@@ -205,7 +205,7 @@ public final class ValueCodec {
         return row.build();
     }
 
-    /** Decodes a version. The caller passes {@code latest}, because the row does not store whether it is the newest. */
+    /** Decodes a version. {@code latest} is a parameter because the row does not record whether it is the newest. */
     public static ObjectInfo decode(ObjectKey key, ObjectRow row, boolean latest) {
         boolean only = latest && !row.getNamed() && !row.getDeleteMarker();
         return new ObjectInfo(

@@ -13,7 +13,7 @@ import org.slf4j.LoggerFactory;
  */
 final class DirectorySync {
 
-    /** The result, ordered from best to worst. */
+    /** The possible results of setting the attribute, from best to worst. */
     enum Outcome {
         SET,
         NOT_SUPPORTED,

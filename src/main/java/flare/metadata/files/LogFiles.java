@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
 /** Reads and writes Ratis files. Log segments are named {@code log_FIRST-LAST} or {@code log_inprogress_FIRST}. */
 public final class LogFiles {
 
-    /** @param last empty for the open segment */
+    /** A log segment file. {@code last} is the index of its last entry, or empty if the segment is still open. */
     record Segment(Path file, long first, OptionalLong last) {}
 
     private static final Pattern SEGMENT = Pattern.compile("log_(?:inprogress_(\\d+)|(\\d+)-(\\d+))");
@@ -82,7 +82,7 @@ public final class LogFiles {
                 .toList();
     }
 
-    /** Creates the Ratis files for a single-peer group that continues after a snapshot and has not voted yet. */
+    /** Creates the Ratis files of a single-peer group whose log starts after the snapshot. No vote is recorded. */
     public static void begin(Path directory, Position snapshot, Identity peer, String address) throws IOException {
         LogEntryProto members = LogEntryProto.newBuilder()
                 .setTerm(snapshot.term())

@@ -25,8 +25,8 @@ public final class LogGap {
     private LogGap() {}
 
     /**
-     * Repairs crash damage in the log. Also takes a snapshot if no readable snapshot reaches the start of the log.
-     * Returns the index of the last entry in the log or a snapshot.
+     * Repairs crash damage in the log, and returns the index of the last entry in the log or a snapshot. Also takes a
+     * new snapshot if there is a gap between the last readable snapshot and the start of the log.
      *
      * @param current the Ratis directory that contains the log
      * @throws IOException if entries are damaged or missing; the log is then left unchanged
@@ -44,7 +44,7 @@ public final class LogGap {
         }
         long last = segments.stream().mapToLong(CheckedSegment::last).reduce(newest, Math::max);
         if (applied > Math.max(0, last)) {
-            // Only synced entries are applied, so this peer has acknowledged entries that are now missing.
+            // Entries are synced before they are applied, so the missing entries were on disk and acknowledged.
             throw new IOException("The metadata state reaches entry " + applied + ", but the Raft log ends at entry "
                     + last + ": log files are missing from " + current
                     + ". Restore them. If you cannot, leave this peer stopped and " + REMEDY);
@@ -56,8 +56,8 @@ public final class LogGap {
         }
         if (latest == null ? begin > 0 : latest.position().index() + 1 < begin) {
             LOG.warn(
-                    "No readable snapshot reaches the start of the Raft log at entry {}. Taking a snapshot "
-                            + "at entry {}.",
+                    "The Raft log starts at entry {}, and no readable snapshot covers all earlier entries. "
+                            + "Taking a snapshot at entry {}.",
                     begin,
                     applied);
             snapshots.take(state);
@@ -74,8 +74,8 @@ public final class LogGap {
     }
 
     /**
-     * Deletes the segments that precede a gap or an overlap in the log, because Ratis would refuse to start with them.
-     * They are left behind when Ratis fails to purge a misnamed segment. Throws unless the snapshot covers the gap.
+     * Deletes the segments before a gap or an overlap in the log, because they would keep Ratis from starting. Such
+     * segments remain when Ratis fails to purge a misnamed segment. Throws unless the snapshot covers the gap.
      */
     private static List<CheckedSegment> deleteBeforeGap(List<CheckedSegment> segments, long snapshotIndex)
             throws IOException {
@@ -93,7 +93,7 @@ public final class LogGap {
         for (CheckedSegment segment : segments.subList(0, passed)) {
             Path file = segment.segment().file();
             LOG.warn(
-                    "Deleting {}, which precedes a gap in the Raft log that the snapshot at entry {} covers",
+                    "Deleting {} because a gap in the Raft log follows it. The snapshot at entry {} covers the gap.",
                     file,
                     snapshotIndex);
             Files.delete(file);
@@ -113,8 +113,8 @@ public final class LogGap {
     }
 
     /**
-     * Completes a segment rename that a crash interrupted. Ratis would neither purge nor read a misnamed segment. It
-     * renames a segment after truncating it for a new leader, and after installing a snapshot that is ahead of the log.
+     * Completes a segment rename that a crash interrupted, because Ratis neither purges nor reads a misnamed segment.
+     * Ratis renames a segment after it truncates the log, and after it installs a snapshot that is ahead of the log.
      */
     private static void closeEnded(CheckedSegment segment, long snapshotIndex) throws IOException {
         boolean passed = segment.isOpen() && segment.first() <= segment.last() && segment.last() < snapshotIndex;

@@ -26,7 +26,10 @@ public final class MetaDirectory implements AutoCloseable {
     /** The peer and the group that a directory permanently belongs to. */
     public record Identity(String peer, UUID group) {}
 
-    /** The settings needed to join. An initial peer's name cannot be reused, and the initial peers may all be gone. */
+    /**
+     * Message text that lists the settings for joining a group. It asks for a new name because an initial peer's name
+     * cannot be reused, and for running peers because the initial peers may all be gone.
+     */
     public static final String JOIN_SETTINGS =
             "with flare.raft.join = true, a new flare.raft.peer, and running peers in flare.raft.peers";
 
@@ -52,7 +55,7 @@ public final class MetaDirectory implements AutoCloseable {
                         + " is in use by another process. Stop that process, or use a different flare.data-dir."));
         try {
             MetaDirectory directory = new MetaDirectory(absolute, lock);
-            // A crash during a check or an export leaves hard links that keep obsolete RocksDB files on disk.
+            // Delete checkpoints left by a crashed check or export. Their hard links keep obsolete files on disk.
             DurableFiles.deleteTree(directory.scratch());
             DurableFiles.deleteTree(directory.exported());
             directory.makeRenamesDurable();
@@ -143,7 +146,7 @@ public final class MetaDirectory implements AutoCloseable {
         Optional<Identity> found = readIdentity();
         if (found.isPresent()) {
             check(found.get(), name);
-            // Remove the bootstrap marker. If only the marker survived a data loss, this peer could vote again.
+            // Remove the bootstrap marker. Otherwise, it could let this peer vote again after losing all other files.
             unmarkFounding();
         }
         return found;
@@ -240,9 +243,9 @@ public final class MetaDirectory implements AutoCloseable {
     }
 
     /**
-     * Records the log index that had been reached when files were lost. Does nothing if the identity file is gone too.
-     * Without this record, a sole voter could silently restart from an older state and treat the chunks of newer
-     * objects as orphans.
+     * Records the current log index when a loss of files is detected, unless the identity file is also lost. Without
+     * this record, a sole voter could silently restart from an older state and treat the chunks of newer objects as
+     * orphans.
      */
     public void recordExpectedIndex(long index) throws IOException {
         if (Files.exists(identityFile()) && !Files.exists(expectedIndexFile())) {
@@ -250,7 +253,7 @@ public final class MetaDirectory implements AutoCloseable {
         }
     }
 
-    /** Throws {@link IOException} if {@code last}, the end of the log, is before the index that {@link #recordExpectedIndex} stored. */
+    /** Throws {@link IOException} if the log ends before the index stored by {@link #recordExpectedIndex}. */
     public void requireExpectedIndex(long last) throws IOException {
         Path file = expectedIndexFile();
         if (!Files.exists(file)) {

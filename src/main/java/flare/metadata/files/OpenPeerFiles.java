@@ -44,7 +44,7 @@ public final class OpenPeerFiles implements Closeable {
         }
     }
 
-    /** A log segment that Ratis had open. It keeps its first index and its inode when Ratis closes and renames it. */
+    /** A log segment that Ratis had open, identified by its first index and inode. Both survive a rename. */
     private record WrittenSegment(long first, Optional<Object> inode) {}
 
     private final MetaDirectory directory;
@@ -117,7 +117,7 @@ public final class OpenPeerFiles implements Closeable {
                 open = Optional.of(new WrittenSegment(segment.first(), inodeOf(segment.file())));
             }
         }
-        // Keep the inode of a missing segment, to detect if a copy is later put in its place.
+        // If the segment is missing, remember its inode, so that a later replacement with a copy is detected.
         written = appendOnly ? open.or(() -> written) : Optional.empty();
         return Optional.empty();
     }

@@ -20,8 +20,8 @@ import org.apache.ratis.util.SizeInBytes;
 import org.apache.ratis.util.TimeDuration;
 
 /**
- * Sets every Ratis property that affects correctness or performance explicitly, because defaults change and some differ
- * from their documentation. Operators can tune the values in {@code flare.raft}; the rest are fixed.
+ * Builds the Ratis configuration. Properties that affect correctness or performance are set explicitly, because Ratis
+ * defaults change and some differ from the documentation. Only those in {@code flare.raft} can be tuned.
  */
 public final class RatisProperties {
 
@@ -41,7 +41,7 @@ public final class RatisProperties {
 
     private static final int KEPT_SNAPSHOTS = 2;
     private static final long HEADROOM_BYTES = 1 << 20;
-    /** Upper bound on the overhead that Ratis and the timestamp add to an entry's commands. */
+    /** Upper bound on the bytes that Ratis and the timestamp add to a log entry. */
     private static final long ENTRY_BYTES = 64 << 10;
 
     /** Responses can be larger than their commands, because some include all of an object's attributes. */
@@ -51,7 +51,7 @@ public final class RatisProperties {
 
     public static RaftProperties of(RaftSettings settings, boolean alone, Path directory, String bind, int port) {
         RaftProperties properties = new RaftProperties();
-        // The default is under /tmp.
+        // By default, Ratis stores its log under /tmp.
         RaftServerConfigKeys.setStorageDir(properties, List.of(directory.toFile()));
         RaftConfigKeys.Rpc.setType(properties, SupportedRpcType.GRPC);
         GrpcConfigKeys.setMessageSizeMax(properties, MAX_MESSAGE);
@@ -89,30 +89,30 @@ public final class RatisProperties {
 
     private static void log(RaftProperties properties, RaftSettings settings) {
         Log.setUseMemory(properties, false);
-        // Both options acknowledge entries that are not on disk. Async flush does so even after a failed sync.
+        // Both flush modes would acknowledge entries that are not on disk. Async flush even ignores a failed sync.
         Log.setUnsafeFlushEnabled(properties, false);
         Log.setAsyncFlushEnabled(properties, false);
         Log.setForceSyncNum(properties, TornTail.MAX_ENTRIES_PER_SYNC);
         // If this were enabled, a follower would reject all appends after one failure until it is restarted.
         Log.setAppendEntriesComposeEnabled(properties, false);
         Log.StateMachineData.setSync(properties, true);
-        // Stop the peer on corruption in the middle of the log. The alternative silently truncates the log.
+        // Stop the peer if the middle of the log is corrupt. The other policy would silently truncate the log.
         Log.setCorruptionPolicy(properties, Log.CorruptionPolicy.EXCEPTION);
         // If this were enabled, each change of the commit index would add a log entry, which halves the throughput of a
         // single client. After a restart, the peer gets the commit index from the leader instead.
         Log.setLogMetadataEnabled(properties, false);
         Log.setSegmentSizeMax(properties, size(settings.segmentSize().bytes()));
-        // Space preallocated beyond the segment size would only be truncated again.
+        // Don't preallocate more than the segment size, because Ratis would truncate the excess.
         Log.setPreallocatedSize(
                 properties, size(Math.min(4 << 20, settings.segmentSize().bytes())));
         // An entry must fit in an append request, and an append request must fit in the write buffer.
         long append = appendBytes(settings);
         Log.Appender.setBufferByteLimit(properties, size(append));
         Log.setWriteBufferSize(properties, size(2 * append));
-        // The local snapshot covers the purged entries, and a follower that needs them gets the snapshot.
+        // Purge up to the local snapshot. A follower that needs the purged entries receives the snapshot instead.
         Log.setPurgeUptoSnapshotIndex(properties, true);
         Log.setPurgeGap(properties, 1);
-        // By default, Ratis waits 5 s between calls to a peer that has been down for a long time.
+        // Retry sooner than the default, which waits 5 s between calls to a peer that has long been down.
         Log.Appender.setRetryPolicy(properties, "1ms,10, 100ms,50, 500ms,1000");
         Log.Appender.setInstallSnapshotEnabled(properties, true);
         // Cache only one closed segment. Cached entries end up in the JVM's old generation, and each old-generation
@@ -142,16 +142,15 @@ public final class RatisProperties {
         LeaderElection.setPreVote(properties, true);
         // A leader that was paused for longer than the election timeout steps down when it resumes.
         LeaderElection.setLeaderStepDownWaitTime(properties, duration(settings.electionTimeoutMax()));
-        // Adding enough members at once to outvote the old ones can lose committed entries.
+        // Forbid adding a majority of new members in one change, because that can lose committed entries.
         LeaderElection.setMemberMajorityAdd(properties, false);
-        // A new listener may be silent for this long while it installs a snapshot. The default is 6 s.
+        // A new listener does not respond while it installs a snapshot. By default, Ratis waits only 6 s.
         RaftServerConfigKeys.setStagingTimeout(properties, duration(settings.joinSilence()));
     }
 
     private static void snapshots(RaftProperties properties) {
-        // SnapshotPace triggers snapshots, because the Ratis trigger ignores the log's size and retries a failed
-        // snapshot after every entry. The Ratis trigger must stay enabled, or Ratis would skip the snapshot at
-        // shutdown.
+        // SnapshotPace decides when to take snapshots, because the Ratis trigger ignores the log's size and retries a
+        // failed snapshot after every entry. The Ratis trigger stays enabled only to get a snapshot at shutdown.
         Snapshot.setAutoTriggerEnabled(properties, true);
         Snapshot.setAutoTriggerThreshold(properties, Long.MAX_VALUE);
         Snapshot.setRetentionFileNum(properties, KEPT_SNAPSHOTS);

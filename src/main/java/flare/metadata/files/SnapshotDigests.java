@@ -26,7 +26,7 @@ public final class SnapshotDigests {
 
     private record Entry(MD5Hash md5, long size) {}
 
-    /** @param files the files that were not in the previous snapshot */
+    /** A newly written manifest. {@code files} names the files that were not in the previous snapshot. */
     public record Written(SnapshotDigests digests, Set<String> files) {}
 
     private final Map<String, Entry> entries;

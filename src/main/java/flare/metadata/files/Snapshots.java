@@ -60,7 +60,7 @@ public final class Snapshots implements StateMachineStorage {
     private static final String TEMPORARY = "unfinished.";
     /** During a snapshot installation, Ratis renames the old directory with this suffix and a timestamp. */
     private static final String REPLACED = ".tmp";
-    /** The number of bytes to verify again per snapshot, rotating through the files shared with the previous one. */
+    /** How many bytes of older files each new snapshot verifies again. Successive snapshots check different files. */
     private static final long REREAD_BYTES = 64L << 20;
 
     private @Nullable Path root;
@@ -68,7 +68,7 @@ public final class Snapshots implements StateMachineStorage {
     private volatile boolean restoring;
     private volatile @Nullable Snapshot latest;
     private volatile @Nullable SnapshotInfo latestInfo;
-    /** The directories of snapshot transfers that already existed during the last installation. */
+    /** The directories of incoming snapshots that existed at the last installation. The next one deletes them. */
     private List<Path> staleTransfers = List.of();
 
     private String rereadUpTo = "";
@@ -122,7 +122,7 @@ public final class Snapshots implements StateMachineStorage {
         String suffix = position.term() + "_" + position.index();
         Path temporary = directory().resolve(TEMPORARY + suffix);
         Files.createDirectories(directory());
-        // Hard links from a failed attempt would keep obsolete RocksDB files on disk.
+        // Delete any unfinished snapshot, because its hard links keep obsolete RocksDB files on disk.
         removeUnfinished();
         state.checkpoint(temporary);
         Snapshot before = latest;
@@ -155,9 +155,9 @@ public final class Snapshots implements StateMachineStorage {
     }
 
     /**
-     * Syncs a received snapshot to disk, because Ratis 3.3.0 publishes it and purges the log without doing so. Also
-     * deletes the transfers left over from the last installation. Fails while the previous snapshot is still being
-     * restored, because the new installation would delete that snapshot's files.
+     * Syncs a received snapshot to disk, because Ratis 3.3.0 would install it and purge the log without a sync. Also
+     * deletes files left over from the last installation. Fails while the previous snapshot is still being restored,
+     * because the new installation would delete that snapshot's files.
      */
     public void syncIncoming() throws IOException {
         rejectIfRestoring();

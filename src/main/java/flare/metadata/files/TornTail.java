@@ -43,8 +43,8 @@ final class TornTail {
 
     private static final int INDEX = 0x10;
     /**
-     * The size limit for the bit flip test. A larger torn entry could look like a single flipped bit by chance, so it
-     * is tested only if a valid entry follows it.
+     * The size limit for testing whether an entry has a single flipped bit. A larger torn entry could pass that test by
+     * chance, so larger entries are tested only if a valid entry follows them.
      */
     private static final int MAX_BIT_FLIP_TEST_BYTES = 64 << 10;
     /** The CRC-32C polynomial in reversed bit order. */
@@ -149,7 +149,7 @@ final class TornTail {
         if (readVarint() <= 0 || readVarint() != TERM || readVarint() <= 0) {
             return -1;
         }
-        // Protocol Buffers omit the field for index 0.
+        // Protocol Buffers omits the index field if its value is 0.
         return readVarint() == INDEX ? readVarint() : 0;
     }
 
@@ -172,7 +172,10 @@ final class TornTail {
         return isValidWithAnotherLength(at, next) || (conclusive && isOneBit(difference(at, (int) end), end - at));
     }
 
-    /** Returns true if the entry is valid when it is assumed to end at the next entry or at the end of the data. */
+    /**
+     * Returns true if only the length field is wrong: the checksum matches when the entry is assumed to end at the next
+     * valid entry or at the end of the data.
+     */
     private boolean isValidWithAnotherLength(int at, int next) {
         int first = next < limit ? next : contentEnd();
         // The checksum may end with zero bytes.
@@ -242,7 +245,8 @@ final class TornTail {
     }
 
     /**
-     * Returns true if the range is all zeros. Bytes past the end count as zeros, because a crash may undo file growth.
+     * Returns true if the range is all zeros. Bytes past the end of the file count as zeros, because a crash can undo
+     * an extension of the file.
      */
     private boolean isZero(long from, long to) {
         for (long at = from; at < Math.min(to, limit); at++) {

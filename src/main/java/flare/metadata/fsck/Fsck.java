@@ -65,7 +65,7 @@ public final class Fsck {
         return findings.report(new ReplicatedState.Position(position.getTerm(), position.getIndex()));
     }
 
-    /** Runs all checks. Returns false if there were too many repairs for one batch, so that another run is needed. */
+    /** Runs all checks. Returns false if the repairs did not fit in one batch, in which case another run is needed. */
     private boolean check() {
         CountersRow counters = meta(Keys.COUNTERS, CountersRow.parser(), CountersRow.getDefaultInstance());
         // The order matters: content rows determine the references, and references determine which blobs are dead.

@@ -14,7 +14,7 @@ import flare.model.BucketId;
 import flare.model.ObjectKey;
 import org.jspecify.annotations.Nullable;
 
-/** Checks that the age index has exactly one age row per version in buckets with lifecycle rules. */
+/** Checks the age index. Each version in a bucket with lifecycle rules must have exactly one age row. */
 final class FsckAges {
 
     private final RowReader rows;
@@ -48,7 +48,7 @@ final class FsckAges {
                 ? LifecycleRow.getDefaultInstance()
                 : EntryBatch.parse(Family.AGE, stored, LifecycleRow.parser());
         if (stored == null || row.getRules() != bucket.getRules()) {
-            // Resetting the lifecycle state makes the worker find all due versions again.
+            // The repair resets the lifecycle state, so that the lifecycle worker examines all versions again.
             findings.problem(
                     name + " has lifecycle rule set " + bucket.getRules() + ", but its age index is for rule set "
                             + row.getRules(),

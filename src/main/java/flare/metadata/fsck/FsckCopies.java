@@ -23,8 +23,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks blobs against their chunks and their located, PENDING and FREED copies. All of these rows sort by blob id (per
- * node for PENDING and FREED), so they are read in a single merged scan.
+ * Checks each blob against the rows of its chunks and of its PENDING and FREED copies. All of these rows are sorted by
+ * blob id (PENDING and FREED rows within each node), so they are read in a single merged scan.
  */
 final class FsckCopies {
 
@@ -105,7 +105,7 @@ final class FsckCopies {
         usages.check(counters);
     }
 
-    /** Opens one scan per node. Nodes are found by seeking, to include those that are missing from the node map. */
+    /** Opens one scan per node. Finds the nodes from the row keys, because the node map may be missing some nodes. */
     private void openScans(Family family) {
         List<NodeId> nodes = new ArrayList<>();
         try (RowScan scan = rows.scan(family, Keys.FIRST, Keys.LAST)) {
@@ -129,9 +129,7 @@ final class FsckCopies {
         return atRow;
     }
 
-    /**
-     * Counts a blob's FREED and PENDING rows. Also checks any skipped rows, which belong to blobs that do not exist.
-     */
+    /** Counts a blob's FREED and PENDING rows. Also checks the rows that sort before them, whose blobs do not exist. */
     private long traces(@Nullable BlobId blob, boolean exists) {
         long traces = 0;
         for (Copies copies : scans) {
@@ -265,7 +263,7 @@ final class FsckCopies {
                         "chunk " + chunk + " has " + copies + " of " + row.getWantedCopies() + " copies, but is "
                                 + (wanted < 0
                                         ? "not in the repair queue"
-                                        : "queued for repair with " + wanted + " wanted"),
+                                        : "queued for repair to " + wanted + " copies"),
                         batch -> batch.put(
                                 Family.REPAIR,
                                 Keys.repair(copies, chunk),

@@ -48,7 +48,7 @@ public final class FsckFindings {
         return applyRepairs != FsckRepair.NONE;
     }
 
-    /** Reports a version without content. Its references are unknown, so no reference count may be lowered. */
+    /** Reports a version whose content row is missing. Its blobs are unknown, so no reference count may be lowered. */
     void missingContent(String message, @Nullable Consumer<EntryBatch> remedy) {
         contentsMissing = true;
         problem(message, remedy);
@@ -90,7 +90,6 @@ public final class FsckFindings {
         compare(subject, recorded, counted, null);
     }
 
-    /** Like {@link #compare(String, long, long)}, with a repair that stores the computed value. */
     void compare(String subject, long recorded, long counted, @Nullable Consumer<EntryBatch> remedy) {
         if (recorded != counted) {
             problem(subject + ": recorded " + recorded + ", counted " + counted, remedy);

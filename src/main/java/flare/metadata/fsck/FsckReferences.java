@@ -77,7 +77,7 @@ final class FsckReferences {
         }
     }
 
-    /** Reports rows in the dead blob queue whose blob does not exist. Reclaim would retry them forever. */
+    /** Reports rows in the dead blob queue whose blob does not exist. The reclaim worker would retry them forever. */
     private void deadBlobs() {
         try (RowScan scan = rows.scan(Family.DEAD, Keys.FIRST, Keys.LAST)) {
             while (scan.next()) {
@@ -174,9 +174,7 @@ final class FsckReferences {
         return blob.getReferences() > 0 ? count : count.andThen(batch -> restoreLocations(id, blob.getChunks(), batch));
     }
 
-    /**
-     * Turns the FREED copies of a blob that was wrongly marked dead back into locations, so that reclaim keeps them.
-     */
+    /** Restores the FREED copies of a blob that was wrongly marked dead, so that they are not deleted from disk. */
     private static void restoreLocations(BlobId id, int chunks, EntryBatch batch) {
         for (int ordinal = 0; ordinal < chunks; ordinal++) {
             byte[] key = Keys.chunk(id, ordinal);
@@ -208,7 +206,7 @@ final class FsckReferences {
             change.accept(row);
             BlobRow after = row.build();
             batch.put(Family.BLOB, key, after);
-            // Once the initial space count is complete, the byte totals are checked and repaired separately.
+            // Update the byte totals only while they are still being computed. Complete totals have their own check.
             if (!SpaceTally.isComplete(batch.counters())) {
                 batch.space().blob(key, before, after);
             }

@@ -24,7 +24,7 @@ import java.util.Map;
  */
 final class LostContent {
 
-    /** The session id of placeholder blobs, which no process ever has. */
+    /** The session id of placeholder blobs. No real session has this id. */
     private static final long NO_SESSION = 0;
 
     private LostContent() {}

@@ -29,7 +29,10 @@ final class Bootstrap {
     private static final Duration PAUSE = Duration.ofMillis(50);
     private static final Duration LOG_INTERVAL = Duration.ofSeconds(10);
 
-    /** A founder's stage (empty if it is unreachable or in another group), and a log text for why it is not ready. */
+    /**
+     * An initial peer's stage and the reason why it is not ready. The stage is empty if the peer is unreachable or
+     * belongs to another group.
+     */
     private record Response(Optional<Stage> stage, String problem) {}
 
     private final MetaDirectory directory;
@@ -111,7 +114,7 @@ final class Bootstrap {
         if (now - nextLogNanos < 0 && responses.equals(lastLogged)) {
             return;
         }
-        // Don't log the first round, because peers that start together come up one after another.
+        // Don't log after the first round of requests, because the other peers are probably still starting.
         boolean first = lastLogged.isEmpty();
         lastLogged = Map.copyOf(responses);
         nextLogNanos = now + LOG_INTERVAL.toNanos();

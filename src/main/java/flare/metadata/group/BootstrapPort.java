@@ -19,8 +19,8 @@ import org.apache.ratis.thirdparty.io.grpc.netty.NettyServerBuilder;
 import org.apache.ratis.thirdparty.io.grpc.stub.StreamObserver;
 
 /**
- * Serves the Raft port before the peer is started. Responds to Ratis group list requests with a synthetic group id that
- * encodes this founder's bootstrap stage.
+ * Serves the Raft port before the peer is started. When asked for its list of Raft groups, it returns a synthetic group
+ * id that encodes this peer's bootstrap stage.
  */
 final class BootstrapPort implements Closeable {
 
@@ -49,7 +49,7 @@ final class BootstrapPort implements Closeable {
         return port;
     }
 
-    /** Returns the synthetic group id that encodes a founder's stage, or the real id if the stage is HAS. */
+    /** Returns a synthetic group id that encodes the stage, or the real id if the peer already has the group. */
     static RaftGroupId advertisedId(UUID group, String peer, Stage stage) {
         String text = "flare founding\n" + stage + "\n" + group + "\n" + peer;
         return RaftGroupId.valueOf(

@@ -12,11 +12,11 @@ import java.util.Optional;
  */
 final class BootstrapRule {
 
-    /** The contents of a founder's directory. */
+    /** The bootstrap progress of an initial peer, as shown by the contents of its directory. */
     enum Stage {
         /** The directory is new or was emptied. */
         FRESH,
-        /** The directory has the marker file, which is written only while no founder has created the group. */
+        /** The directory has the marker file. The marker is written only if no peer has created the group yet. */
         MARKED,
         /** The directory contains the Raft group. */
         HAS
@@ -32,8 +32,10 @@ final class BootstrapRule {
     private BootstrapRule() {}
 
     /**
-     * @param own this founder's stage; never HAS
-     * @param others each other founder's stage as reported since this process started; empty if it did not respond
+     * Decides the next step of the bootstrap.
+     *
+     * @param own this peer's stage; never {@link Stage#HAS}
+     * @param others the stage that each other initial peer has reported, or empty if it has not responded
      */
     static Step next(Stage own, Collection<Optional<Stage>> others) {
         boolean taken = others.contains(Optional.of(Stage.HAS));

@@ -43,10 +43,10 @@ public final class GroupAdmin implements RaftPeers, Closeable {
     private static final Logger LOG = LoggerFactory.getLogger(GroupAdmin.class);
     private static final Duration QUERY_TIMEOUT = Duration.ofSeconds(2);
     private static final Duration TRANSFER_TIMEOUT = Duration.ofSeconds(10);
-    /** Limits the wait for an unreachable leader. A slow listener continues to catch up after this timeout. */
+    /** Timeout for a membership change request. If it expires, a slow listener still continues to catch up. */
     private static final Duration CHANGE_TIMEOUT = Duration.ofSeconds(20);
 
-    /** Timeout for a leader change or a membership change in progress to finish. */
+    /** How long to wait for a leader election or another membership change to finish. */
     private static final Duration STEP_TIMEOUT = Duration.ofSeconds(30);
 
     private static final Duration PAUSE = Duration.ofMillis(100);
@@ -211,9 +211,9 @@ public final class GroupAdmin implements RaftPeers, Closeable {
     }
 
     /**
-     * Forces a leader change after voters were added, to work around a Ratis problem. A leader treats a voter that was
-     * added during its term as still catching up. It ignores higher terms from that voter, and stops replicating to the
-     * voter if a joining listener fails.
+     * Forces a leader change after voters were added, to work around a Ratis problem. If a voter was added during the
+     * leader's term, the leader treats it as still catching up. The leader then ignores higher terms from that voter,
+     * and stops replicating to it if a joining listener fails.
      */
     private void changeLeader() {
         try {
@@ -235,7 +235,7 @@ public final class GroupAdmin implements RaftPeers, Closeable {
         }
     }
 
-    /** Describes the state after a failed change, which may be partly applied and leave an even number of voters. */
+    /** Describes the voters after a failed change. A partly applied change may leave an even number of voters. */
     private String describeProgress(MembershipPlan plan, GroupView before) {
         GroupView now = fetchView();
         return now.leader().isEmpty()
@@ -333,7 +333,7 @@ public final class GroupAdmin implements RaftPeers, Closeable {
         return false;
     }
 
-    /** Transfers leadership if the leader is about to be removed, because its removal would fail requests in flight. */
+    /** Transfers leadership if the leader is about to be removed. Otherwise, requests in flight would fail. */
     private GroupView transferIfLeaderLeaves(GroupView view, List<String> stay) throws IOException {
         RaftPeer leader = view.requireLeader();
         if (stay.contains(leader.getId().toString())) {
@@ -351,7 +351,7 @@ public final class GroupAdmin implements RaftPeers, Closeable {
         }
     }
 
-    /** Waits for the new leader, because the old one responds as soon as it has stepped down. */
+    /** Waits for the new leader. The old leader responds to a transfer request before a new one is elected. */
     private void awaitLeader() throws IOException {
         long deadline = System.nanoTime() + TRANSFER_TIMEOUT.toNanos();
         while (fetchView().leader().isEmpty()) {

@@ -29,8 +29,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The state of the Raft group as just reported by its members. Membership comes from the leader or, without a leader,
- * from the local configuration.
+ * The current state of the Raft group, as reported by its members. The member list comes from the leader, or from the
+ * local configuration if there is no leader.
  *
  * @param infos the responses of the reachable members
  */
@@ -101,7 +101,8 @@ record GroupView(
     }
 
     /**
-     * Uses the id from the response, because a new peer may have the address, or the configured id may lack its suffix.
+     * Returns the peer with the id that it reported. That id differs from the configured id if it has a random suffix,
+     * or if a new peer has taken over the address.
      */
     private static RaftPeer responder(RaftPeer requested, GroupInfoReply info) {
         return RaftPeer.newBuilder(requested)
@@ -209,8 +210,8 @@ record GroupView(
     }
 
     /**
-     * Returns the commit index or the applied index. The commit index is reported as at least the applied index,
-     * because the committed entries may have been purged from the log.
+     * Returns the commit index if {@code committed} is true, and otherwise the applied index. The result is never below
+     * the applied index, although Ratis may report a lower commit index after the log was purged.
      */
     private static long index(LogInfoProto info, boolean committed) {
         TermIndexProto applied = info.getApplied();

@@ -42,7 +42,7 @@ public final class LeadershipTransfer {
                         .join();
             }
         } catch (FlareException e) {
-            LOG.debug("No leadership to transfer", e);
+            LOG.debug("Skipping the leadership transfer at shutdown", e);
         }
     }
 }

@@ -24,7 +24,7 @@ public final class MembershipWatch implements Closeable {
             RaftPeer peer, boolean routable, BooleanSupplier isMember, BooleanSupplier hasLeader, LongSupplier term) {}
 
     public interface Events {
-        /** Records that the peer must join again, in case the process stops before it has done so. */
+        /** Records that the peer must rejoin the group, so that it still does so if the process restarts first. */
         void joining() throws IOException;
 
         void joined() throws IOException;
@@ -38,7 +38,7 @@ public final class MembershipWatch implements Closeable {
     private static final Logger LOG = LoggerFactory.getLogger(MembershipWatch.class);
     private static final Duration PERIOD = Duration.ofMillis(500);
     private static final int SILENT_PERIODS = 10;
-    /** Time to wait for a leader, in order to ask it whether the stopped local peer was removed. */
+    /** How long to wait for a leader that can tell whether this peer was removed from the group. */
     private static final Duration REMOVAL_CHECK_TIMEOUT = Duration.ofSeconds(5);
 
     private final Own own;

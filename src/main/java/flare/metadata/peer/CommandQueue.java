@@ -49,7 +49,7 @@ final class CommandQueue {
 
     record Rejection(Submit submit, FlareException reason) {}
 
-    /** @param batch empty if no waiting command could be packed */
+    /** The result of packing. The batch is empty if no waiting command could be packed. */
     record Packed(Batch batch, List<Rejection> rejected) {}
 
     private final long maxEntryBytes;
@@ -60,7 +60,7 @@ final class CommandQueue {
     private long numberedSession;
     private long nextSequence;
 
-    /** @param maxEntryBytes size limit for a batch; a single command may exceed it */
+    /** Creates a queue whose batches hold up to {@code maxEntryBytes}. A batch with one command may be larger. */
     CommandQueue(long maxEntryBytes) {
         this.maxEntryBytes = maxEntryBytes;
     }

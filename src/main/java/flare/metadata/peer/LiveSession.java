@@ -23,14 +23,14 @@ import org.jspecify.annotations.Nullable;
  */
 final class LiveSession implements Session {
 
-    /** Maximum chunks per renewal. Reporting all chunks of many aborted uploads would not fit in a log entry. */
+    /** The maximum number of abandoned chunks per session renewal, so that the renewal fits in a log entry. */
     static final int MAX_REPORTED_CHUNKS = 4_096;
 
     /**
-     * The contents of a renewal.
+     * The contents of a session renewal.
      *
      * @param abandoned blobs that will never be committed, and copies that were left out of committed blobs
-     * @param more true if further abandoned blobs did not fit
+     * @param more true if more abandoned blobs remain to be reported
      */
     record Marks(long session, long writeMark, long readMark, List<NewContent.Blob> abandoned, boolean more) {
         Marks {
@@ -42,8 +42,8 @@ final class LiveSession implements Session {
     private final Object lock = new Object();
     private @Nullable Registration registration;
     /**
-     * Number of reads in flight by pinned index. Pins outlive their session, so that they also protect data that is
-     * freed after the next session opens.
+     * The number of reads in flight for each pinned log index. Pins are kept when the session ends, so that they also
+     * protect data that is freed during the next session.
      */
     private final TreeMap<Long, Integer> pins = new TreeMap<>();
 

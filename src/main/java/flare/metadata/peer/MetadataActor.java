@@ -54,7 +54,7 @@ final class MetadataActor extends AbstractBehavior<MetadataActor.Message> {
     record Submit(Command<?> command, CommandBytes bytes, long lastProposalNanos, CompletableFuture<Object> result)
             implements Message {
 
-        /** @param limit the caller's timeout; proposing stops earlier, so that the last attempt arrives in time */
+        /** Creates the message. Retries stop before {@code limit}, so that the last attempt can finish within it. */
         static Submit within(Duration limit, Command<?> command, CompletableFuture<Object> result) {
             Duration half = limit.dividedBy(2);
             Duration early = limit.minus(RatisProperties.REQUEST_TIMEOUT);
@@ -132,8 +132,8 @@ final class MetadataActor extends AbstractBehavior<MetadataActor.Message> {
                     submit.result,
                     new FlareException(
                             Fault.SLOW_DOWN,
-                            "Too many pending metadata commands: " + queue.size()
-                                    + " is the limit of flare.raft.max-pending"));
+                            "Too many pending metadata commands: the queue holds " + queue.size()
+                                    + ", and flare.raft.max-pending allows no more"));
             return this;
         }
         long limit = RatisProperties.maxCommandBytes(settings);
@@ -235,7 +235,9 @@ final class MetadataActor extends AbstractBehavior<MetadataActor.Message> {
         getContext().getExecutionContext().execute(() -> result.completeExceptionally(error));
     }
 
-    /** Converts a rejection to an exception. A SLOW_DOWN message describes a client's limit, so clients may see it. */
+    /**
+     * Converts a rejection to an exception. Clients see SLOW_DOWN messages, which name the exceeded limit.
+     */
     private static FlareException rejection(Outcome.Rejected rejected) {
         FlareException rejection = new FlareException(rejected.fault(), rejected.message());
         return rejected.fault() == Fault.SLOW_DOWN ? rejection.shownToClients() : rejection;

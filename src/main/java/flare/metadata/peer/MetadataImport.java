@@ -50,7 +50,10 @@ import org.jspecify.annotations.Nullable;
  */
 public final class MetadataImport {
 
-    /** Converts the clock to a log index. No log sustains this rate, and the indexes fit in version ids until 2109. */
+    /**
+     * The factor that converts the clock to a log index. No real log grows this fast, and the resulting indexes fit in
+     * version ids until the year 2109.
+     */
     private static final long ENTRIES_PER_MILLI = 32;
 
     private static final long LOST_TERMS = 1L << 20;
@@ -178,7 +181,7 @@ public final class MetadataImport {
             @Override
             public void header(BackupHeader header) throws IOException {
                 FeatureLevel.check("The backup", header.featureLevel());
-                // Fail now instead of after reading the whole backup.
+                // Check the clock and the cluster id now, to avoid failing after the whole backup has been read.
                 nextLogIndex(header, now);
                 rejectOtherClusters(header);
             }

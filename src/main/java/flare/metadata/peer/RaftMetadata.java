@@ -140,7 +140,6 @@ public final class RaftMetadata implements Metadata, AutoCloseable {
                 Props.empty());
     }
 
-    /** Returns the host name at which other processes reach this process. */
     public String host() {
         return node.host();
     }
@@ -198,7 +197,7 @@ public final class RaftMetadata implements Metadata, AutoCloseable {
     @Override
     public <R> CompletionStage<R> submit(Command<R> command, Duration limit) {
         CompletableFuture<Object> result = new CompletableFuture<>();
-        // Reads need a live session, so session commands are still accepted after a loss of files.
+        // Accept session commands even if metadata files were lost, because reads need a live session.
         boolean mustBeDurable = !CommandSpecs.of(command).is(Trait.KEEPS_SESSION);
         try {
             if (mustBeDurable) {
@@ -248,9 +247,7 @@ public final class RaftMetadata implements Metadata, AutoCloseable {
         return node.lostFiles();
     }
 
-    /**
-     * Returns a form of the command that the cluster's feature level allows. An older peer would stop on a newer one.
-     */
+    /** Adapts the command to the cluster's feature level, because an older peer stops on a command it does not know. */
     private <R> Command<R> allowed(Command<R> command) {
         CommandSpec<R, ?> spec = CommandSpecs.of(command);
         if (spec.level(command) > featureLevel) {

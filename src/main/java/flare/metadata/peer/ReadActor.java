@@ -26,8 +26,8 @@ final class ReadActor extends AbstractBehavior<ReadActor.Message> {
     sealed interface Message {}
 
     /**
-     * Asks for confirmation that the local state is safe to read. The future completes when it is, or fails with
-     * UNAVAILABLE. It is completed outside the actor.
+     * Asks for confirmation that the local state is up to date. The future completes on confirmation, or fails with
+     * UNAVAILABLE. Its callbacks run outside the actor.
      */
     record Confirm(CompletableFuture<Void> confirmed) implements Message {}
 

@@ -47,7 +47,7 @@ final class SessionKeeper extends AbstractBehavior<SessionKeeper.Message> {
 
     private record Closed() implements Message {}
 
-    /** Submits commands; {@link Metadata#submit} in production. */
+    /** Submits commands. The production implementation is {@link Metadata#submit}. */
     interface Submitter {
         <R> CompletionStage<R> submit(Command<R> command);
     }

@@ -5,8 +5,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 
 /**
- * Generates unique Raft call ids for this process. Each id is a timestamp in microseconds of the process's monotonic
- * clock, so that {@link LateCalls} can estimate the age of a call.
+ * Generates unique Raft call ids for this process. Each id is the current monotonic time in microseconds, so that
+ * {@link LateCalls} can estimate the age of a call.
  */
 final class CallIds {
 

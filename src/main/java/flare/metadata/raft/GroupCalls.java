@@ -49,7 +49,7 @@ final class GroupCalls {
         return send(request(leader, Message.valueOf(entry), RaftClientRequest.writeRequestType()), leader);
     }
 
-    /** Queries another peer's state machine with a stale read. */
+    /** Queries another peer's state machine. Uses a Ratis stale read, which does not involve the leader. */
     CompletionStage<Message> query(RaftPeer peer, Message query) {
         RaftClientRequest request = request(peer.getId(), query, RaftClientRequest.staleReadRequestType(0));
         return others.send(request, peer).thenApply(reply -> {
@@ -60,7 +60,7 @@ final class GroupCalls {
         });
     }
 
-    /** Triggers a heartbeat with a Ratis read, because a follower learns the commit index only from heartbeats. */
+    /** Makes the leader send a heartbeat by issuing a Ratis read. The heartbeat tells followers the commit index. */
     void learnCommit() {
         RaftClientRequest request = request(own.getId(), Message.EMPTY, RaftClientRequest.readRequestType());
         var unused = send(request, own.getId()).whenComplete((reply, failure) -> {

@@ -13,11 +13,13 @@ import org.apache.ratis.protocol.ClientId;
  */
 final class LateCalls {
 
-    /** Maximum number of tracked callers. A process gets a new id at every start. */
+    /** The maximum number of tracked callers. Each restart of a process counts as a new caller. */
     private static final int MAX_CALLERS = 256;
-    /** The rates of two clocks are assumed to differ by less than 1/DRIFT. (chrony adjusts a rate by up to 1/12.) */
+    /** Two clocks are assumed to differ in speed by less than 1/DRIFT. For comparison, chrony slews by up to 1/12. */
     private static final long DRIFT = 5;
-    /** If all calls from a caller look late for this long, its clock probably paused, so its offset is reset. */
+    /**
+     * If all of a caller's calls look late for this long, its clock probably paused, and its offset is measured anew.
+     */
     static final Duration RESYNC_AFTER = Duration.ofSeconds(10);
 
     private final long limitMicros;
@@ -51,7 +53,9 @@ final class LateCalls {
         return TimeUnit.NANOSECONDS.toMicros(nanos);
     }
 
-    /** Tracks a caller's clock offset (call id minus local time, in microseconds). A delay reduces the offset. */
+    /**
+     * Tracks a caller's clock offset: the call id minus the local time, in microseconds. Late calls have lower offsets.
+     */
     private final class Caller {
         private long maxOffset;
         private long driftedUntil;

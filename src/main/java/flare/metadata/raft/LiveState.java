@@ -47,7 +47,7 @@ public final class LiveState implements AutoCloseable {
         this.opener = opener;
     }
 
-    /** Opens the state on disk. Restores the snapshot instead if it is newer, because the log may have been purged. */
+    /** Opens the state on disk. If the snapshot is newer, restores it instead, because the log may have been purged. */
     void open(Snapshots.@Nullable Snapshot snapshot) throws IOException {
         long generation = highest();
         removeAllBut(generation);
@@ -75,7 +75,7 @@ public final class LiveState implements AutoCloseable {
         }
     }
 
-    /** Returns the state without taking a reference. Only the apply thread, which replaces the state, may call this. */
+    /** Returns the state without reference counting. This is safe only on the apply thread, which alone replaces it. */
     ReplicatedState state() {
         Handle handle = current;
         if (handle == null) {

@@ -13,7 +13,9 @@ import org.apache.ratis.server.RaftServer;
 /** The local peer's current role and view of the Raft group (a "division" in Ratis). */
 final class LocalDivision implements LogDiskWatch.Log {
 
-    /** Much longer than the heartbeat interval, which is less than half of the minimum election timeout. */
+    /**
+     * A leader that is silent for this long is considered inactive. This is much longer than the heartbeat interval.
+     */
     private static final Duration LEADER_TIMEOUT = Duration.ofSeconds(3);
 
     private final RaftServer server;
@@ -24,7 +26,7 @@ final class LocalDivision implements LogDiskWatch.Log {
         this.group = group;
     }
 
-    /** Throws UNAVAILABLE after the server has stopped. */
+    /** Returns the Ratis division. Fails with UNAVAILABLE if the server has stopped. */
     RaftServer.Division get() {
         try {
             return server.getDivision(group);
@@ -55,7 +57,10 @@ final class LocalDivision implements LogDiskWatch.Log {
         return conf.getPreviousPeers().isEmpty() && conf.getCurrentPeers().size() == 1 && conf.getPeer(own()) != null;
     }
 
-    /** Returns true if the leader was heard from recently. The leader id is not enough: a removed listener keeps it. */
+    /**
+     * Returns true if the leader was heard from recently. Checking for a known leader id is not enough, because a
+     * removed listener still remembers its last leader.
+     */
     boolean hasActiveLeader() {
         DivisionInfo info = info();
         return info.isLeader()

@@ -16,15 +16,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Computes the log time with which the leader stamps its entries: the median of the voters' clocks, so that one wrong
+ * Computes the log time with which the leader stamps its entries. It is the median of the voters' clocks, so one wrong
  * clock has no effect. Other voters report their clocks in their proposals, at least with each session renewal. Their
  * times are stored relative to the local monotonic clock, so local clock jumps don't affect them.
  *
  * <p>Log time does not advance until the clocks of a majority are known. With an even number of clocks, the earlier of
- * the middle two is used, because expiring late is safer than expiring early. Thread-safe.
+ * the middle two is used, because expiring late is safer than expiring early. This class is thread-safe.
  *
- * <p>A sole voter has only its own clock. Deadlines that must not pass early, such as object locks, use the clock at
- * process start plus the elapsed monotonic time, so a forward jump or a suspend does not end them.
+ * <p>A sole voter has only its own clock. For object locks and other deadlines that must not pass early, it uses the
+ * wall-clock time at startup plus the elapsed monotonic time. A clock jump or a suspend therefore cannot end a lock.
  */
 final class LogClock {
 
@@ -68,7 +68,7 @@ final class LogClock {
         }
     }
 
-    /** Returns the time for the next log entry. The arguments are those of {@link #stampMillis}. */
+    /** Returns the time for the next log entry. See {@link #stampMillis} for the parameters. */
     LogTime now(Collection<Long> members, long logMillis) {
         long stampMillis = stampMillis(members, logMillis);
         long earliestMillis = stampMillis;
@@ -89,8 +89,10 @@ final class LogClock {
     }
 
     /**
+     * Returns the median of the members' clocks.
+     *
      * @param members the members whose clocks are used; may or may not include this process
-     * @param logMillis the current log time; if it is 0, the group starts from its first leader's clock
+     * @param logMillis the current log time, or 0 for a new group, which starts from its first leader's clock
      */
     long stampMillis(Collection<Long> members, long logMillis) {
         long now = monotonicMillis();

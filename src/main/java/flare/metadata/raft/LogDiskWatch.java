@@ -18,7 +18,7 @@ final class LogDiskWatch implements Closeable {
 
     private static final Logger LOG = LoggerFactory.getLogger(LogDiskWatch.class);
     private static final Duration PERIOD = Duration.ofSeconds(1);
-    /** Longer than a sync on a healthy disk, and shorter than the clients' write timeout. */
+    /** The disk counts as hung after this time. It is longer than a healthy sync and shorter than the write timeout. */
     static final Duration LIMIT = Duration.ofSeconds(8);
 
     interface Log {
@@ -41,7 +41,7 @@ final class LogDiskWatch implements Closeable {
     private long lastFlushed = -1;
     private long progressNanos;
 
-    /** @param transferLeadership called after each {@link #LIMIT} for as long as this peer is leader and its disk hangs */
+    /** Creates a watch that calls {@code transferLeadership} once per {@link #LIMIT} while the leader's disk hangs. */
     LogDiskWatch(Log own, Runnable transferLeadership, LongSupplier nanoTime) {
         this.own = own;
         this.transferLeadership = transferLeadership;

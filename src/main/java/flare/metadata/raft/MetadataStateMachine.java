@@ -63,7 +63,9 @@ final class MetadataStateMachine extends BaseStateMachine {
          */
         void logRecovered(Path current, long last) throws IOException;
 
-        /** Called when enough entries have been applied since the last snapshot to slow down the next start. */
+        /**
+         * Called when a snapshot is due, because replaying the entries since the last one would slow down a restart.
+         */
         void snapshotDue();
 
         /** Returns false if files were lost, because a snapshot must not recreate a deleted directory. */
@@ -122,8 +124,6 @@ final class MetadataStateMachine extends BaseStateMachine {
             return waiting.computeIfAbsent(index, i -> new CompletableFuture<>());
         }
     }
-
-    // ---- start, snapshots -------------------------------------------------------------------------------------------
 
     @Override
     public void initialize(RaftServer server, RaftGroupId group, RaftStorage storage) throws IOException {
@@ -254,15 +254,13 @@ final class MetadataStateMachine extends BaseStateMachine {
         host.closed();
     }
 
-    // ---- entries ----------------------------------------------------------------------------------------------------
-
-    /** Returns nothing, because Ratis reads are only used to learn the commit index. */
+    /** Returns an empty message, because Flare uses Ratis reads only to learn the commit index. */
     @Override
     public CompletableFuture<Message> query(Message request) {
         return CompletableFuture.completedFuture(Message.EMPTY);
     }
 
-    /** Handles the read index requests between peers. They never read the state. */
+    /** Handles the requests of the {@link ReadIndex} protocol, which do not read the replicated state. */
     @Override
     public CompletableFuture<Message> queryStale(Message request, long minIndex) {
         return host.handleQuery(request);

@@ -36,7 +36,7 @@ public final class PeerStart {
     }
 
     /**
-     * Starts the peer, which may not have a leader yet. An interrupt only ends the wait for other peers.
+     * Starts the peer, which may not have a leader yet. Only the wait for other peers can be interrupted.
      *
      * @param onFailure called once if the state can no longer be trusted; the process must then stop
      * @throws IOException with a message for the operator, if the directory cannot be used

@@ -36,7 +36,9 @@ final class ProposerId {
 
         private record Named(RaftConfiguration configuration, List<Long> members) {}
 
-        /** @param configuration immutable; Ratis creates a new one when membership changes */
+        /**
+         * Returns the voters' ids. They are cached per configuration, which Ratis replaces on each membership change.
+         */
         List<Long> of(RaftConfiguration configuration) {
             Named known = last;
             if (known == null || !known.configuration.equals(configuration)) {

@@ -73,7 +73,7 @@ public final class RatisNode implements CommandLog, AutoCloseable {
     private volatile Optional<DirectoryWatch> directoryWatch = Optional.empty();
     private volatile boolean closing;
 
-    /** @param directory owned by the caller until the peer is open */
+    /** Creates the peer. The caller remains responsible for closing {@code directory} until {@link #open} succeeds. */
     RatisNode(
             RaftSettings settings,
             RaftProperties properties,
@@ -195,7 +195,6 @@ public final class RatisNode implements CommandLog, AutoCloseable {
         return server.getServerRpc().getInetSocketAddress();
     }
 
-    /** Returns true if the state can no longer be trusted. */
     public boolean failed() {
         return failure.happened();
     }
@@ -234,7 +233,7 @@ public final class RatisNode implements CommandLog, AutoCloseable {
     public RaftStatus status(boolean sessionLive) {
         DivisionInfo info = division.info();
         long term = info.getCurrentTerm();
-        // A leader is ready once its term's first entry is applied. Read the term again in case it has changed.
+        // A leader is ready once it has applied the first entry of its term. Check that the term has not changed.
         boolean leads = !failure.happened() && info.isLeader() && info.isLeaderReady() && info.getCurrentTerm() == term;
         return new RaftStatus(
                 membership.id(),
@@ -267,8 +266,8 @@ public final class RatisNode implements CommandLog, AutoCloseable {
 
     @Override
     public boolean confirmed() {
-        // A sole voter needs no confirmation from others, but it must have applied all committed entries, because a
-        // listener may already have served them.
+        // A sole voter needs no confirmation from others. However, it must have applied all committed entries, because
+        // clients may already have read their effects from a listener.
         return !failure.happened()
                 && division.isSoleVoter()
                 && division.info().isLeaderReady()
@@ -316,7 +315,7 @@ public final class RatisNode implements CommandLog, AutoCloseable {
             ByteString outcomes = reply.getMessage().getContent();
             return new Committed(reply.getLogIndex(), OutcomeCodec.decodeAll(outcomes.asReadOnlyByteBuffer()));
         } catch (IOException e) {
-            // The entry is committed, so a retry gets the stored outcomes.
+            // The entry is already committed, so the caller's retry will receive the saved outcomes.
             throw Unavailable.because("Cannot decode the outcomes of log entry " + reply.getLogIndex(), e);
         }
     }
@@ -346,7 +345,7 @@ public final class RatisNode implements CommandLog, AutoCloseable {
 
         @Override
         public boolean allowsSnapshot() throws IOException {
-            // Ratis may also be stopping on its own, which happens when it cannot rename a deleted segment.
+            // Treat it as a shutdown if Ratis stops by itself, as it does when it cannot rename a deleted segment.
             return directoryWatch.isEmpty()
                     || directoryWatch
                             .get()

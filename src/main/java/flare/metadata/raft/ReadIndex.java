@@ -34,7 +34,9 @@ final class ReadIndex {
 
         long term();
 
-        /** Returns empty unless this peer is leader, has committed in its term, and membership is not changing. */
+        /**
+         * Returns empty unless this peer is the leader, has committed an entry in its term, and has stable membership.
+         */
         Optional<Leading> leading();
 
         /** Returns the leader, if it is known and is another peer. */
@@ -44,7 +46,7 @@ final class ReadIndex {
         CompletionStage<Message> query(RaftPeer peer, Message request);
     }
 
-    /** @param others the other voters */
+    /** The leader's term and commit index, and the other voters. */
     record Leading(long term, long committedIndex, List<RaftPeer> others) {
         Leading {
             others = List.copyOf(others);
@@ -75,7 +77,8 @@ final class ReadIndex {
     }
 
     /**
-     * Handles another peer's request. Failures return an empty message, because an error would close the connection.
+     * Handles another peer's request. On failure, returns an empty message, because an error would close the
+     * connection.
      */
     CompletableFuture<Message> handle(Message request) {
         if (request.getContent().equals(TERM.getContent())) {
@@ -142,8 +145,8 @@ final class ReadIndex {
         if (bytes.size() < Long.BYTES
                 || !bytes.substring(Long.BYTES).toStringUtf8().equals(peerId.toString())) {
             throw Unavailable.because("Peer " + peerId
-                    + " sent no valid response; it may be unable to confirm, run an older version, or have "
-                    + "been replaced");
+                    + " sent no valid response to a read index request. It may have lost leadership, may run "
+                    + "an older version, or may have been replaced.");
         }
         return bytes.asReadOnlyByteBuffer().getLong();
     }

@@ -33,7 +33,7 @@ final class RollbackCheck {
     private final List<RaftPeer> configured;
     private final RaftTransport transport;
 
-    /** @param configured the peers in the settings. They are asked too, because an old copy may list no other peers. */
+    /** The {@code configured} peers are also queried, because an old copy of the directory may list no other peers. */
     RollbackCheck(RaftGroupId group, RaftPeerId own, List<RaftPeer> configured, RaftTransport transport) {
         this.configured = List.copyOf(configured);
         this.group = group;

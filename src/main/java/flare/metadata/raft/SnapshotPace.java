@@ -12,7 +12,7 @@ final class SnapshotPace {
 
     static final Duration INITIAL_BACKOFF = Duration.ofSeconds(5);
     static final Duration MAX_BACKOFF = Duration.ofMinutes(5);
-    /** A snapshot is no longer postponed once the log has reached this multiple of the threshold. */
+    /** Once the log reaches this multiple of the snapshot threshold, a snapshot is taken even if a follower lags. */
     static final int OVERDUE = 4;
 
     private final long maxEntries;

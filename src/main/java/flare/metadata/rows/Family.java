@@ -77,7 +77,7 @@ public enum Family {
         return id;
     }
 
-    /** Returns true if S3 list requests scan this family. Too many tombstones would slow them down. */
+    /** Returns true if S3 list requests scan this family. These requests slow down if it has many tombstones. */
     boolean isListed() {
         return this == OBJECT || this == VERSION || this == UPLOAD;
     }

@@ -9,13 +9,13 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Maintains the byte totals. Rows written before space accounting was introduced are missing from the totals, so
- * {@code SpaceCommands} scans all rows, family by family in key order. A change to a row updates the totals only if the
- * scan has already passed that row. The totals are therefore correct when the scan ends, and identical on all peers.
+ * Maintains the totals of stored bytes. Older releases did not keep these totals, so {@code SpaceCommands} computes
+ * them once by scanning all rows, family by family in key order. A change to a row updates the totals only if the scan
+ * has already passed that row. The totals are therefore correct when the scan ends, and identical on all peers.
  */
 public final class SpaceTally {
 
-    /** The order of the scan. Rows that refer to blobs come first, because a blob's unused bytes depend on them. */
+    /** The order in which families are scanned. Blobs follow the rows that refer to them and determine their usage. */
     public static final List<Family> SCAN_ORDER =
             List.of(Family.EXTENTS, Family.PART, Family.BLOB, Family.OBJECT, Family.VERSION);
 

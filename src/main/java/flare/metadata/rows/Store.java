@@ -53,7 +53,9 @@ public final class Store implements AutoCloseable {
     public record Memory(long writeBufferBytes, long blockCacheBytes) {}
 
     private static final double FILTER_BITS_PER_KEY = 10;
-    /** A file with many tombstones in a window of this many keys is compacted early, to keep scans fast. */
+    /**
+     * The size of the sliding window, in keys, in which RocksDB counts tombstones. A file with too many is compacted.
+     */
     private static final long DELETES_WINDOW = 16_384;
 
     private static final long DELETES_TRIGGER = 8_192;
@@ -64,7 +66,7 @@ public final class Store implements AutoCloseable {
      */
     static final long MAX_DELETES_IN_MEMORY = 32_768;
 
-    /** Flushing after this many entries limits crash recovery, which replays only a few thousand entries per second. */
+    /** The store is flushed after this many entries, because crash recovery replays only a few thousand per second. */
     static final int MAX_ENTRIES_IN_MEMORY = 10_000;
 
     private static final String DELETES_IN_MEMORY = "rocksdb.num-deletes-active-mem-table";

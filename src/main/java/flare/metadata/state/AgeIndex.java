@@ -13,12 +13,12 @@ import flare.model.VersionLock.Retention;
 import java.util.Optional;
 
 /**
- * An index of versions by age in buckets with lifecycle rules, so that due versions are found without a full scan. Each
- * version has one row, keyed by the time it was written. That time is also when its predecessor became noncurrent.
+ * An index of versions by age in buckets with lifecycle rules. It finds versions that are due to expire without a full
+ * scan. Each version has one row, keyed by its write time, which is also when its predecessor became noncurrent.
  *
  * <p>A version gets an additional <em>recheck</em> row if something other than its age can make it due: its tags
- * change, its lock ends, it becomes the newest version again, or it is a delete marker with no versions left behind it.
- * All of these rows are removed with the version.
+ * change, its lock ends, it becomes the newest version again, or it is a delete marker with no older versions left. All
+ * of these rows are removed with the version.
  */
 final class AgeIndex {
 
@@ -60,8 +60,8 @@ final class AgeIndex {
 
     /**
      * Schedules a recheck of a removed version's predecessor if the versions' dates are out of order, which can happen
-     * after the log time was set back. The predecessor now counts as noncurrent since the date of the removed version's
-     * successor. If that date is earlier than before, the lifecycle worker may already have passed it.
+     * after the log time was set back. The removal then moves the date on which the predecessor became noncurrent into
+     * the past, and the lifecycle worker may already have processed that date.
      */
     private void recheckPredecessorIfMisdated(BucketRowOrBuilder bucket, ObjectKey key, ObjectRow removed) {
         BucketId id = new BucketId(bucket.getId());

@@ -35,14 +35,12 @@ public final class ApplyContext {
         return time.stampMillis();
     }
 
-    /**
-     * Returns a lower bound on the real time. Locks expire by this time, so that a fast clock cannot end them early.
-     */
+    /** Returns a lower bound on the real time. Object locks use it, so that a fast clock cannot end them early. */
     Instant earliestNow() {
         return Instant.ofEpochMilli(Math.min(time.stampMillis(), time.earliestMillis()));
     }
 
-    /** Sets the time for the rest of this entry. The next entry continues from it. */
+    /** Sets the log time for the remaining commands of this entry and as the starting point for the next entry. */
     void resetTime(long millis) {
         time = new LogTime(millis, time.earliestMillis());
     }

@@ -109,7 +109,7 @@ final class ClusterCommands {
         return active;
     }
 
-    /** Restarts the policy worker if a new blob was written with an outdated number of wanted copies. */
+    /** Restarts the worker that adjusts copy counts if a new blob was written with an outdated copies setting. */
     void onBlobCreated(int wantedCopies) {
         if (workers.haveCopiesChanged()) {
             ClusterState cluster = cluster();
@@ -189,7 +189,7 @@ final class ClusterCommands {
         NodeRow node = node(update.node());
         ApplyContext.require(
                 !isRemoved(node), Fault.CONFLICT, () -> "Node " + update.node() + " was removed from the cluster");
-        // Several processes report the same start of a node, so an identical report is accepted.
+        // Accept a duplicate update, because several API processes may report the same node restart.
         boolean same = update.incarnation() == node.getIncarnation()
                 && update.url().toString().equals(node.getUrl());
         ApplyContext.require(
@@ -297,7 +297,8 @@ final class ClusterCommands {
                 node.hasLostInTerm(),
                 Fault.CONFLICT,
                 () -> "Node " + command.node()
-                        + " is reachable, but stays LOST until an operator activates it, because an operator marked it");
+                        + " is reachable, but an operator marked it LOST. It stays LOST until an operator "
+                        + "activates it.");
         ApplyContext.require(
                 command.incarnation() >= node.getIncarnation(),
                 Fault.CONFLICT,

@@ -145,7 +145,7 @@ final class CopyCommands {
         batch.put(Family.CHUNK, Keys.chunk(id), updated.build());
     }
 
-    /** Lowers the estimate of untracked copies left on a formerly LOST node, after some were adopted or freed. */
+    /** Lowers the estimated number of untracked copies on a node that was LOST, after some were recorded or freed. */
     private void reduceLeftBehind(NodeId node, long files) {
         UsageRow.Builder usage = batch.usage(node);
         usage.setLeftBehind(Math.max(0, usage.getLeftBehind() - files));
@@ -183,8 +183,8 @@ final class CopyCommands {
     }
 
     /**
-     * Decrements the blob's traces, which count its located, PENDING and FREED copies. When an unreferenced blob has no
-     * traces left, its rows are deleted (I13). The cost is bounded, because a single command also created these rows.
+     * Decrements the blob's count of located, PENDING and FREED copies. If the count reaches 0 and the blob has no
+     * references, deletes its rows (I13). One command created all these rows, so one command can also delete them.
      */
     private void removeTrace(BlobId id) {
         BlobRow blob = blob(id);
@@ -248,7 +248,7 @@ final class CopyCommands {
         byte[] key = pending(abandon.target(), abandon.chunk(), abandon.pendingIndex());
         batch.delete(Family.PENDING, key);
         countPending(abandon.target(), -1);
-        // The FREED index must exceed the copy's generation (its PENDING index), or the node would keep the copy.
+        // A node deletes a copy only if the FREED row's log index is higher than the copy's generation.
         putFreed(
                 abandon.target(),
                 abandon.chunk(),
@@ -329,8 +329,6 @@ final class CopyCommands {
                 blob.toBuilder().setWantedCopies(wanted).build());
     }
 
-    // ---- rows -------------------------------------------------------------------------------------------------------
-
     @Nullable
     BlobRow blob(BlobId id) {
         return batch.read(Family.BLOB, Keys.blob(id), BlobRow.parser());
@@ -392,7 +390,7 @@ final class CopyCommands {
         usage.setCopies(usage.getCopies() + copies).setBytes(usage.getBytes() + bytes);
     }
 
-    /** Updates the repair queue, which holds each chunk that has at least one copy but not the wanted number. */
+    /** Updates the repair queue. A chunk is queued if it has too few or too many copies, unless it has none. */
     void requeue(ChunkId chunk, int before, int after, int wanted) {
         if (before > 0 && before != wanted) {
             batch.delete(Family.REPAIR, Keys.repair(before, chunk));

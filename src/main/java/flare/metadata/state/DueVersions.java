@@ -69,7 +69,7 @@ final class DueVersions {
     }
 
     /**
-     * Builds the page, oldest version first, because an expiry is skipped if the version's successor is already gone.
+     * Builds the page. Older versions come first, because a version is not expired if its successor is already gone.
      */
     private Query.DueVersions toPage(long rules, Optional<byte[]> next) {
         List<Query.DueVersion> oldestFirst = due.values().stream()
@@ -152,9 +152,7 @@ final class DueVersions {
         }
     }
 
-    /**
-     * Evaluates all noncurrent versions, because a new version can make the key exceed the number of versions to keep.
-     */
+    /** Evaluates all noncurrent versions of the key, because a new version can push one out of the set that is kept. */
     private void evaluateAllNoncurrent(ObjectKey key, ObjectRow newest, LifecycleRules rules) {
         ObjectRow successor = newest;
         int newer = 0;

@@ -25,7 +25,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** Reads, cuts and joins extents rows, which describe the content of a version or part. */
+/** Reads, slices and concatenates {@link ExtentsRow} values, which describe the content of a version or part. */
 final class Extents {
 
     private Extents() {}
@@ -80,7 +80,7 @@ final class Extents {
         return row.getInline().isEmpty() && row.getSlicesList().stream().allMatch(SliceRow::hasSeal);
     }
 
-    /** Marks stored content as one encrypted unit with the given plaintext size. */
+    /** Returns the content marked as encrypted with the given key and salt. {@code size} is the plaintext size. */
     static ExtentsRow withEncryption(ExtentsRow stored, Salt salt, long size, WrappedKeyValue key) {
         SliceRow.Builder slice = stored.hasInline()
                 ? SliceRow.newBuilder().setInline(stored.getInline())

@@ -81,9 +81,9 @@ final class LifecycleCommands {
     }
 
     /**
-     * Restarts lifecycle processing for every bucket after the log time was set back. While the time was ahead, future
-     * midnights were marked as processed, and rechecks were removed for locks that are still active. Rebuilding the age
-     * index restores these rechecks.
+     * Restarts lifecycle processing for every bucket after the log time was set back. While the log time was ahead,
+     * future days were marked as processed, and the recheck rows of locks that are still active were removed.
+     * Rebuilding the age index restores these rows.
      */
     void restartAll() {
         Map<BucketId, Long> ruled = new LinkedHashMap<>();

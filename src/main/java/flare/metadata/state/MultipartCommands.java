@@ -43,7 +43,6 @@ final class MultipartCommands {
             .on(Command.AbortUpload.class, MultipartCommands::abort)
             .on(Command.ExpireUploads.class, MultipartCommands::expire);
 
-    /** The maximum number of open uploads per bucket. */
     static final int MAX_UPLOADS = 100_000;
     /** The maximum number of extents per version. It limits the size of the row that holds them. */
     static final int MAX_EXTENTS = 50_000;
@@ -118,7 +117,7 @@ final class MultipartCommands {
         ExtentsRow all = objects.references().extents(source.getVersion());
         ExtentsRow extents =
                 Extents.cut(copy.keys().isEmpty() ? all : Extents.withKeys(all, copy.keys()), copy.range());
-        // An unencrypted upload accepts both plaintext and encrypted source bytes unchanged.
+        // An unencrypted upload may copy from an encrypted source. The copied bytes stay encrypted.
         requireMatchingEncryption(copy.upload(), key, false, Extents.isFullyEncrypted(extents));
         checkLimits(extents);
         checkQuota(bucket, copy.upload(), copy.number(), copy.range().length());
@@ -158,7 +157,7 @@ final class MultipartCommands {
     }
 
     /**
-     * Returns the source's ETag if it is the MD5 of these bytes, or else a unique value that does not look like an MD5.
+     * Returns the source's ETag if it is the MD5 of the copied bytes, or else a unique ETag in a non-MD5 format.
      */
     private String etag(ObjectRow source, Command.CopyPart copy) {
         boolean whole = copy.range().length() == source.getSize();
@@ -245,8 +244,8 @@ final class MultipartCommands {
     }
 
     /**
-     * Transfers a part's blob references to the object. The blobs' byte counts need an update only if the initial space
-     * count has covered the part but not the object, or vice versa.
+     * Transfers a part's blob references to the object. The byte totals must be adjusted only while they are still
+     * being computed, if they include the part but not the object, or vice versa.
      */
     private void moveToObject(UploadRef upload, PartRow part) {
         int number = part.getInfo().getNumber();

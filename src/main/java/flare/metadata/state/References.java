@@ -62,7 +62,7 @@ final class References {
         }
     }
 
-    /** Adds the slices' bytes to the byte totals, or subtracts them, without changing reference counts. */
+    /** Adds the slices' bytes to the totals if {@code counted}, or else subtracts them. Keeps the reference counts. */
     void recount(ExtentsRow extents, boolean counted) {
         for (SliceRow slice : extents.getSlicesList()) {
             if (!slice.hasInline()) {
