@@ -131,7 +131,7 @@ class StatusCommandTest extends FlareCommandFixture {
         response = LEADER.replace("\"leading\":true", "\"leading\":false,\"leaderUrl\":\"http://192.0.2.1:8001\"");
         assertThat(run("status", "--token", "secret")).isEqualTo(3);
         assertThat(out.toString())
-                .contains("and alarms: the token is not sent")
+                .contains("and alarms: the connection to the leader is not encrypted")
                 .endsWith("add --admin http://192.0.2.1:8001\n");
 
         assertThat(run("reclaim", "--token", "secret")).isEqualTo(1);
