@@ -39,7 +39,7 @@ final class LifecycleMetrics {
                 .description("Versions examined as candidates for expiration")
                 .register(metrics);
         Gauge.builder("flare.lifecycle.last.pass.end", this, self -> self.lastEndSeconds)
-                .description("End of the last complete lifecycle pass, Unix time")
+                .description("Unix time at which the last complete lifecycle pass ended")
                 .register(metrics);
     }
 

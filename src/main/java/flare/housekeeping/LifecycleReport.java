@@ -12,7 +12,7 @@ import java.util.TreeMap;
  * Status of lifecycle processing. Any API process can produce it.
  *
  * @param buckets number of buckets that have rules
- * @param waiting names of some buckets whose rules have not been applied since the last midnight or rule change
+ * @param waiting a sample of the buckets that have not been processed since midnight or since their rules changed
  * @param midnight the next midnight
  */
 public record LifecycleReport(State state, long buckets, List<String> waiting, Instant midnight, Optional<Pass> last) {
@@ -27,7 +27,7 @@ public record LifecycleReport(State state, long buckets, List<String> waiting, I
         RESTORED
     }
 
-    /** The number of items that a completed pass removed. */
+    /** The end time of a completed pass, and the number of items of each kind that it removed. */
     public record Pass(Instant ended, long objects, long noncurrent, long deleteMarkers, long uploads) {
 
         private static final String ENDED = "ended";

@@ -107,8 +107,8 @@ final class LifecycleWorker implements Worker {
             return advance();
         } catch (FlareException e) {
             if (e.fault() == Fault.UNAVAILABLE) {
-                // The state machine may have rejected the command because midnight has not passed yet. Start over and
-                // read the log time again, because an operator may have set it back.
+                // The state machine may have rejected the command because it is not yet midnight in log time. Start
+                // over and read the log time again, in case an operator has set it back.
                 pass = null;
                 waiting.clear();
                 quiet.clear();
@@ -136,7 +136,7 @@ final class LifecycleWorker implements Worker {
         return new Step.Busy(0);
     }
 
-    /** Marks all buckets that had nothing to expire as processed. They share one command, because there are many. */
+    /** Marks the buckets that had nothing to expire as processed, using a single command for all of them. */
     private Step recordQuietBuckets() {
         List<Command.BucketRules> buckets = List.copyOf(quiet);
         quiet.clear();

@@ -15,8 +15,8 @@ import java.util.function.LongSupplier;
 
 /**
  * Expires sessions that have not been renewed within the configured time. Time is measured on this process's monotonic
- * clock, starting at its election, so clocks of different machines are never compared. Any change to a session's
- * timestamp counts as a renewal, regardless of its value.
+ * clock from the moment it became leader, so clocks of different machines are never compared. Any change to a session's
+ * timestamp counts as a renewal, even if the timestamp decreases.
  */
 public final class SessionExpiry implements Worker {
 
@@ -70,13 +70,13 @@ public final class SessionExpiry implements Worker {
     }
 
     /**
-     * Returns true if sessions may have been unable to renew, in which case their timers restart. This happens when
-     * this process was paused or had no quorum, or when the log stalled (for example on a hung disk) while reads still
-     * succeeded. A stall is detectable because this process's own renewals normally advance the log.
+     * Returns true if sessions may have been unable to renew. The caller then restarts their expiry timers. Renewals
+     * fail while this process is paused or has no quorum, and while the log is stalled (for example on a hung disk)
+     * although reads still succeed. A stall is detectable because this process's own renewals normally advance the log.
      */
     private boolean wasStalled(long now) {
         long limit = settings.expireAfter().toNanos();
-        // A session renews at least three times per expiry period, so the log normally advances at least that often.
+        // Sessions renew at least three times per expiry period, and each renewal advances the log.
         boolean stalled = now - lastCheckNanos > limit / 3 || now - lastAppliedNanos > limit / 2;
         lastCheckNanos = now;
         long applied = metadata.appliedIndex();

@@ -23,8 +23,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Finishes an upgrade by raising the cluster's feature level once all API processes have supported the higher level for
  * the configured time. Until then, a downgrade is possible. An operator can finish earlier with
- * {@code flare settings set feature-level=…}. Time is measured on this process's monotonic clock, starting at its
- * election.
+ * {@code flare settings set feature-level=…}. Time is measured on this process's monotonic clock from the moment it
+ * became leader.
  */
 public final class UpgradeWorker implements Worker {
 
@@ -38,8 +38,8 @@ public final class UpgradeWorker implements Worker {
     private final Duration finishAfter;
     private final LongSupplier nanoTime;
     /**
-     * The time since which all processes have supported each feature level. Tracking each level separately lets a
-     * cluster that is several levels behind wait only once.
+     * For each feature level, the time since which all processes have supported it. The levels' delays run
+     * concurrently, so a cluster that is several levels behind waits only once.
      */
     private final Map<Integer, Long> supportedSinceNanos = new HashMap<>();
 
@@ -50,8 +50,7 @@ public final class UpgradeWorker implements Worker {
      * Creates the worker.
      *
      * @param voters supplies the peer ids of the Raft voters
-     * @param finishAfter the delay before the level is raised. It is zero for a new cluster, where raising the level is
-     *     not an upgrade and is not logged.
+     * @param finishAfter the delay before the level is raised. A new cluster uses zero, and then no upgrade is logged.
      */
     public UpgradeWorker(
             BlockingMetadata metadata,
@@ -133,7 +132,8 @@ public final class UpgradeWorker implements Worker {
             metadata.submit(new Command.RaiseFeatureLevel(next));
             if (!finishAfter.isZero()) {
                 LOG.info(
-                        "Raised the cluster's feature level to {}. Versions that don't support it can no longer start.",
+                        "Raised the cluster's feature level to {}. Flare versions that do not support this "
+                                + "level can no longer start.",
                         next);
             }
             done++;

@@ -72,7 +72,7 @@ public final class ClientAddressResolver {
         return trusted.stream().anyMatch(block -> block.contains(address));
     }
 
-    /** Parses X-Forwarded-For. The last X-Forwarded-Proto value applies to all hops, as proxies do not append to it. */
+    /** Parses X-Forwarded-For. X-Forwarded-Proto has no entry per hop, so its last value is used for all hops. */
     private static List<Hop> forwardedFor(List<String> addresses, List<String> protos) {
         List<String> words = atCommas(protos);
         String proto =
@@ -110,7 +110,7 @@ public final class ClientAddressResolver {
                 : value;
     }
 
-    /** Splits at every comma, even inside quotes, so that a client cannot hide the proxy's entry with an open quote. */
+    /** Splits at every comma, even inside quotes, so that a client's unclosed quote cannot hide a proxy's entry. */
     private static List<String> atCommas(List<String> lines) {
         return lines.stream().flatMap(line -> Stream.of(line.split(",", -1))).toList();
     }

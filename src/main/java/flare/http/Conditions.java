@@ -57,8 +57,8 @@ public final class Conditions {
     /**
      * Evaluates the conditions for GET and HEAD, and throws {@link FlareException} with PRECONDITION_FAILED or
      * NOT_MODIFIED. As in S3, an If-Modified-Since date in the future is ignored, because a client whose clock is ahead
-     * would otherwise miss updates. The exception is a date that equals the object's modification time, which may come
-     * from a server whose clock is ahead.
+     * would otherwise miss updates. A future date is still honored if it equals the object's modification time, because
+     * a server whose clock is ahead may have stored the object.
      */
     public void checkRead(String etag, Instant lastModified, Instant now) {
         Instant modified = lastModified.truncatedTo(ChronoUnit.SECONDS);

@@ -50,7 +50,7 @@ record EntityTags(List<Tag> tags) {
         return new EntityTags(tags);
     }
 
-    /** Removes the quotes, except from a quoted asterisk, which is an ordinary tag and not the wildcard. */
+    /** Removes the quotes from a tag. A quoted asterisk keeps them, to distinguish it from the wildcard. */
     private static String quoted(String header, int start, int end) {
         String tag = header.substring(start + 1, end);
         return tag.equals(ANY) ? header.substring(start, end + 1) : tag;
@@ -68,7 +68,7 @@ record EntityTags(List<Tag> tags) {
                 .anyMatch(tag -> tag.value().equals(etag) || tag.value().equals(ANY));
     }
 
-    /** Returns the values for a strong comparison. Weak tags keep their prefix, so that they match no ETag. */
+    /** Returns the tags for a strong comparison. Weak tags keep their W/ prefix and therefore match no ETag. */
     List<String> strongValues() {
         return tags.stream()
                 .map(tag -> tag.weak() ? "W/" + tag.value() : tag.value())

@@ -8,7 +8,7 @@ public final class GuardHeaders {
     /** Marks a malformed request that must be rejected. The value is the error message. */
     public static final String VIOLATION = "flare-violation";
 
-    /** Added with {@link #VIOLATION} if the request only uses an unsupported transfer coding (RFC 9112 section 6.1). */
+    /** Accompanies {@link #VIOLATION} if the only problem is an unsupported transfer coding (RFC 9112, 6.1). */
     public static final String UNIMPLEMENTED = "flare-unimplemented";
 
     /** Marks a request that must be rejected because the server is overloaded. The value is the error message. */
@@ -20,7 +20,7 @@ public final class GuardHeaders {
     /** The original Content-Type, which Pekko would normalize. */
     public static final String CONTENT_TYPE = "flare-content-type";
 
-    /** The original Host, which signatures cover and Pekko would normalize. */
+    /** The original Host header. Signature checks need it, because Pekko normalizes the value. */
     public static final String HOST = "flare-host";
 
     /** The original Content-Encoding, which Pekko would normalize. */

@@ -26,7 +26,8 @@ public record RangeHeader(long first, long last) {
     }
 
     /**
-     * Returns empty for headers that RFC 9110 lets a server ignore: other units, malformed ranges and multiple ranges.
+     * Parses the header. Returns empty for non-byte units, malformed ranges and multiple ranges, all of which RFC 9110
+     * allows a server to ignore.
      */
     public static Optional<RangeHeader> parse(String value) {
         Matcher single = SINGLE.matcher(value);

@@ -16,7 +16,7 @@ public interface Accounts {
 
         /**
          * Returns the principal, or throws {@link FlareException} with UNKNOWN_ACCESS_KEY if the key is disabled. Call
-         * this only after verifying the secret, because the error message reveals why the key is disabled.
+         * this only after verifying the secret key, because the error message reveals why the access key is disabled.
          */
         public Principal requireEnabled() {
             if (disabledReason.isPresent()) {

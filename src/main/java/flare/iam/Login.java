@@ -8,7 +8,7 @@ import java.time.Instant;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** An authenticated console or admin API session. The S3 endpoint accepts it instead of a signature. */
+/** An authenticated console or admin API session. The S3 endpoint accepts a login in place of a signature. */
 public final class Login {
 
     /** The login on a server without credentials, where every request is allowed. */

@@ -49,12 +49,12 @@ public final class Logins {
         this.clock = clock;
     }
 
-    /** Returns true if the text is a well-formed access key. Such a text also has a limited length. */
+    /** Returns true if the text is a well-formed access key, which also guarantees that its length is bounded. */
     public static boolean isAccessKey(String text) {
         return AccessKeyId.isValid(text);
     }
 
-    /** Returns empty for wrong credentials. Fails with UNKNOWN_ACCESS_KEY if they are correct but disabled. */
+    /** Returns empty if the credentials are wrong. Fails with UNKNOWN_ACCESS_KEY if the key is disabled. */
     public CompletionStage<Optional<Login>> logIn(String accessKey, String secretKey) {
         AccessKeyId id;
         SecretKey provided;

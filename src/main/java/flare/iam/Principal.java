@@ -16,7 +16,7 @@ public sealed interface Principal {
     /** Returns the owner id to store on buckets and objects that this principal creates. Empty means root. */
     Optional<String> owner();
 
-    /** Returns the policy condition keys that describe the principal. They are never evaluated for root. */
+    /** Returns the policy condition keys that describe the principal. Policies are never evaluated for root. */
     static Map<String, String> conditionKeys(Principal principal) {
         Map<String, String> keys = new HashMap<>();
         keys.put("aws:PrincipalType", principal instanceof User ? "User" : "Anonymous");

@@ -53,7 +53,10 @@ public interface UserService {
     /** Enables or disables an access key. Fails with NO_SUCH_ACCESS_KEY. */
     CompletionStage<Void> enableKey(CanonicalId user, String accessKey, boolean enabled);
 
-    /** Creates, replaces or removes a policy. Fails with LIMIT_EXCEEDED, or with NO_SUCH_USER_POLICY on removal. */
+    /**
+     * Sets or removes a policy. Fails with LIMIT_EXCEEDED, or with NO_SUCH_USER_POLICY if the policy to remove does not
+     * exist.
+     */
     CompletionStage<Void> setPolicy(CanonicalId user, PolicyName name, Optional<byte[]> document);
 
     record KeyHolder(UserInfo user, UserKey key) {}

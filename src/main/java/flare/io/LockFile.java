@@ -10,8 +10,8 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * An exclusive file lock that is held until it is closed. Locks held by this process are checked first, without opening
- * the file, because closing any descriptor of a file releases all POSIX locks that the process has on it.
+ * An exclusive file lock that is held until it is closed. The class tracks the locks of this process in memory to avoid
+ * opening a locked file twice: closing any descriptor of a file releases all of the process's POSIX locks on it.
  */
 public final class LockFile implements Closeable {
 

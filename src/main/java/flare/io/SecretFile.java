@@ -12,15 +12,16 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 
 /**
- * Reads secret, key and certificate files as editors and shells save them: in UTF-8 with or without a byte order mark, or in UTF-16
- * with one. No error message quotes the content.
+ * Reads secret, key and certificate files in the encodings that editors and shells produce: UTF-8 with or without a
+ * byte order mark, and UTF-16 with a byte order mark. Error messages never include the file's content.
  */
 public final class SecretFile {
 
     public static final String BYTE_ORDER_MARK = "\uFEFF";
 
     /**
-     * The maximum file size. It fits any certificate chain, and keeps a wrongly configured file from filling the heap.
+     * The maximum file size. It is large enough for any certificate chain, and protects the heap if a setting points to
+     * the wrong file.
      */
     private static final int MAX_BYTES = 1024 * 1024;
 
@@ -36,7 +37,7 @@ public final class SecretFile {
         return clean(decode(bytes(input)));
     }
 
-    /** Returns the text with its white space and any UTF-8 byte order marks. */
+    /** Returns the text without removing white space or UTF-8 byte order marks. */
     public static String readWithMarks(Path file) throws IOException {
         return decode(bytes(file));
     }
@@ -66,7 +67,7 @@ public final class SecretFile {
                             : user + ", for example with 'chown " + user + " " + file + "'.");
         }
         if (failure instanceof NoSuchFileException) {
-            return start + "there is no such file. Put it there, mount its disk, or correct the path.";
+            return start + "there is no such file. Create the file, mount its disk, or correct the path.";
         }
         return start + IoReason.of(failure) + ".";
     }

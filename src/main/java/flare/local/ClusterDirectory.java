@@ -118,8 +118,8 @@ final class ClusterDirectory {
     }
 
     /**
-     * Writes all files that the nodes need. The plan is written last, so that the directory does not count as a cluster
-     * if the first start is interrupted.
+     * Writes all files that the nodes need. The plan is written last, so that a partly written directory is not
+     * mistaken for an existing cluster.
      */
     void write(ClusterPlan plan) {
         try {

@@ -13,14 +13,14 @@ import java.util.TreeSet;
 /**
  * The definition of a local cluster. It is stored in the cluster's directory so that the cluster can be resumed.
  *
- * @param peers the number of API nodes that are Raft voters, which must be odd; the others are listeners
+ * @param peers the number of Raft voters, which must be odd; the remaining API nodes are listeners
  * @param port the S3 port of the first API node; see {@link #planned} for the other ports
  * @param heapMebibytes the heap size of each process
  * @param settings passed to every process
  * @param jvmOptions passed to every process after the default options
  * @param network the nodes' network namespaces, or {@link Network#LOOPBACK}
  * @param tls true if the nodes connect to each other over TLS
- * @param forgotten the names of nodes that have left; the other nodes keep their names and ports
+ * @param forgotten the names of removed nodes; the remaining nodes keep their names and ports
  */
 public record ClusterPlan(
         int api,
@@ -137,8 +137,8 @@ public record ClusterPlan(
     }
 
     /**
-     * Returns all nodes, including forgotten ones. S3 ports start at {@code port}, the API nodes' admin ports 100
-     * higher, Raft ports 200 higher, data ports 300 higher, and the data nodes' admin ports 400 higher.
+     * Returns all nodes, including forgotten ones. S3 ports start at {@code port}. The other ports start at these
+     * offsets: API node admin ports +100, Raft ports +200, data ports +300, data node admin ports +400.
      */
     List<LocalNode> planned() {
         List<LocalNode> nodes = new ArrayList<>();

@@ -13,14 +13,14 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * A cluster of processes on this machine. All of its state is in its directory, so that later commands can find it.
- * Only one command at a time may change it.
+ * A cluster of processes on this machine. All state is kept in the cluster's directory, so that later commands can
+ * manage the cluster. Only one command at a time may change it.
  */
 public final class LocalCluster {
 
     private static final Duration KILL_LIMIT = Duration.ofSeconds(20);
     private static final Duration OTHERS_LIMIT = Duration.ofSeconds(10);
-    /** The extra time that a node gets to stop, in addition to its shutdown limit. */
+    /** How long to wait for a node to exit after its own shutdown timeout has elapsed. */
     private static final Duration STOP_LIMIT = Duration.ofSeconds(60);
 
     private final ClusterDirectory directory;
@@ -47,8 +47,8 @@ public final class LocalCluster {
         /**
          * Reports progress; called repeatedly.
          *
-         * @param ready the number of awaited nodes that are ready
-         * @param next the name of the node that is currently awaited
+         * @param ready the number of nodes that are ready so far
+         * @param next the name of the node that the command is currently waiting for
          */
         void onProgress(int ready, int awaited, String next);
     }
@@ -241,7 +241,7 @@ public final class LocalCluster {
         }
     }
 
-    /** Waits briefly for the other nodes to become ready. They may never do so if they need nodes that are down. */
+    /** Waits briefly for the other running nodes to become ready. They may depend on nodes that are still down. */
     private void awaitOthers() {
         long deadline = System.nanoTime() + OTHERS_LIMIT.toNanos();
         while (System.nanoTime() < deadline
@@ -252,7 +252,7 @@ public final class LocalCluster {
         }
     }
 
-    /** Waits until the node is ready. Fails if any awaited node exits, because this node may depend on it. */
+    /** Waits until the node is ready. Fails if any of the starting nodes exits, as this node may depend on it. */
     private void awaitReady(
             LocalNode node, Map<LocalNode, Long> logOffsets, long deadline, Duration limit, Runnable waiting) {
         Optional<String> reason = probe.notReadyReason(node);
@@ -276,7 +276,7 @@ public final class LocalCluster {
     }
 
     /**
-     * Rejects starting a voter that has lost its metadata, because it could help elect a leader that lacks acknowledged
+     * Refuses to start a voter that has lost its metadata, because it could help elect a leader that lacks acknowledged
      * writes. The voter performs a similar check itself, but that check relies on the other peers, which may still be
      * starting.
      */
@@ -286,10 +286,10 @@ public final class LocalCluster {
                 && !Files.exists(directory.identity(node))) {
             throw new LocalClusterException(
                     node + " has run before but has lost its metadata: " + directory.identity(node)
-                            + " is missing. It cannot vote safely with an empty directory. Put the directory back, or"
-                            + " continue without the node: 'flare cluster forget " + node + " --dir " + directory.root()
-                            + "', 'flare cluster up --dir " + directory.root() + "', then 'flare raft remove " + node
-                            + " --even'");
+                            + " is missing. The node cannot vote safely with an empty directory. Restore the "
+                            + "directory, or continue without the node by running 'flare cluster forget " + node
+                            + " --dir " + directory.root() + "', 'flare cluster up --dir " + directory.root()
+                            + "', then 'flare raft remove " + node + " --even'");
         }
     }
 
@@ -303,7 +303,7 @@ public final class LocalCluster {
 
     private LocalClusterException notReady(LocalNode node, long logOffset, String what) {
         return new LocalClusterException(node + " " + what
-                + ". The other nodes were not stopped. If it was removed from the cluster, exclude it with "
+                + ". The other nodes were not stopped. If this node was removed from the cluster, exclude it with "
                 + "'flare cluster forget " + node + " --dir " + directory.root() + "'. Its log, " + directory.log(node)
                 + ", ends with:\n"
                 + directory.logTail(node, logOffset).indent(4).stripTrailing());

@@ -8,14 +8,14 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A network namespace for each node, all on one bridge, so that each has its own address and can be isolated:
+ * Gives each node its own network namespace and address on a shared bridge, so that nodes can be isolated:
  *
  * <pre>
  * host ── fl{tag}br (prefix.1) ──┬── fl{tag}a1 ══ eth0 in flare-{tag}-api-1 (prefix.11)
  *                                └── fl{tag}d1 ══ eth0 in flare-{tag}-data-1 (prefix.111)
  * </pre>
  *
- * Every name contains the cluster's tag, so that other devices are never touched. On loopback this class does nothing.
+ * All names include the cluster's tag to avoid touching unrelated devices. For a loopback cluster this is a no-op.
  */
 final class Namespaces {
 

@@ -16,7 +16,7 @@ public record Network(String tag, String prefix) {
     private static final Pattern TAG = Pattern.compile("[0-9a-f]{0,6}");
     private static final Pattern PREFIX = Pattern.compile("(10\\.[0-9]{1,3}\\.[0-9]{1,3})?");
 
-    /** Lower host numbers are reserved for the network address and the bridge. */
+    /** The last octet of the first node's address. Lower values are reserved for the network and the bridge. */
     private static final int FIRST_HOST = 11;
 
     /** All nodes share the loopback address. */
@@ -58,7 +58,7 @@ public record Network(String tag, String prefix) {
         return "flare-" + tag + "-" + node.name();
     }
 
-    /** Returns the name of the bridge's end of the node's veth pair. Interface names have at most 15 characters. */
+    /** Returns the name of the node's veth interface on the bridge side. Linux allows at most 15 characters. */
     String veth(LocalNode node) {
         return "fl" + tag + (node.isApi() ? "a" : "d") + node.name().replaceAll("\\D", "");
     }

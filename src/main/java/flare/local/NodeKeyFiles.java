@@ -12,7 +12,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/** Generates a certificate authority and the nodes' certificates. Runs keytool, because the JDK has no API for it. */
+/** Generates a certificate authority and node certificates with keytool, as the JDK has no API to create them. */
 final class NodeKeyFiles {
 
     private static final String AUTHORITY = "ca";

@@ -21,7 +21,7 @@ import java.util.stream.Stream;
  */
 final class NodeProcess {
 
-    /** PF_EXITING in Linux's sched.h. */
+    /** The PF_EXITING process flag from Linux's sched.h. */
     private static final long EXITING = 4;
 
     private static final Duration POLL = Duration.ofMillis(50);
@@ -128,7 +128,7 @@ final class NodeProcess {
         return command;
     }
 
-    /** Returns this JVM's class data sharing options. They also fit the nodes, which have the same class path. */
+    /** Returns this JVM's class data sharing options. The nodes can reuse them, as their class path is the same. */
     private static List<String> sharedClasses() {
         return ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
                 .filter(option -> option.startsWith("-XX:SharedArchiveFile=") || option.startsWith("-Xlog:cds"))
@@ -153,9 +153,9 @@ final class NodeProcess {
     }
 
     /**
-     * Returns true if the process has exited. A zombie (state Z in proc(5)'s stat) counts as exited if it has another
-     * parent, because that parent may never reap it. The zombie must have no other threads left, as they could still
-     * hold files open.
+     * Returns true if the process has exited. A zombie (state Z) that is not a child of this process counts as exited,
+     * because its parent may never reap it. The zombie must have no other threads left, as they could still hold files
+     * open.
      */
     private static boolean hasExited(ProcessHandle process) {
         if (!process.isAlive()) {
@@ -170,7 +170,7 @@ final class NodeProcess {
         }
     }
 
-    /** Returns true if proc(5)'s stat has the exiting flag. A kernel thread that reuses the pid does not have it. */
+    /** Returns true if the process has PF_EXITING set. This tells it apart from a kernel thread with the same pid. */
     private static boolean isExiting(ProcessHandle process) {
         try {
             return (Long.parseLong(stat(process)[6]) & EXITING) != 0;
@@ -179,7 +179,7 @@ final class NodeProcess {
         }
     }
 
-    /** Returns the fields of proc(5)'s stat from the state on. The flags are at index 6, the thread count at 17. */
+    /** Returns the fields of /proc/PID/stat, starting with the state. Index 6 is the flags, 17 the thread count. */
     private static String[] stat(ProcessHandle process) throws IOException {
         String stat = Files.readString(Path.of("/proc", Long.toString(process.pid()), "stat"));
         // The command name, which is in parentheses, may contain spaces.
@@ -224,7 +224,7 @@ final class NodeProcess {
         }
     }
 
-    /** Compares files instead of paths, because the cluster may have been started through a symbolic link. */
+    /** Returns true if the argument names this node's configuration file, possibly through a symbolic link. */
     private boolean isMark(String argument) {
         try {
             return argument.startsWith(MARK)

@@ -29,7 +29,7 @@ final class PortCheck {
         }
     }
 
-    /** Binds as a server would, so that connections in TIME_WAIT do not count. */
+    /** Tests the port by binding it with SO_REUSEADDR, so that connections in TIME_WAIT are ignored. */
     private static boolean isFree(String host, int port) {
         try (ServerSocket socket = new ServerSocket()) {
             socket.setReuseAddress(true);

@@ -28,7 +28,7 @@ public final class MemoryBudget {
         return new MemoryBudget(new ByteSize(Long.MAX_VALUE));
     }
 
-    /** Returns a child budget. Its reservations also count toward this budget, but only its own limit is checked. */
+    /** Returns a child budget. Its reservations count toward both budgets, but only the child's limit is enforced. */
     public MemoryBudget child(ByteSize childLimit) {
         return new MemoryBudget(childLimit, this);
     }

@@ -67,10 +67,13 @@ public sealed interface Command<R> {
     /** Adds a node, or returns the id that its UUID already has. Fails with CONFLICT if that node was removed. */
     record AddNode(UUID uuid, URI url, String zone, double weight) implements Command<NodeId> {}
 
-    /** Records a node's URL and incarnation. Fails with CONFLICT if the incarnation is too low (a restored disk). */
+    /**
+     * Records a node's URL and incarnation (its start counter). Fails with CONFLICT if the incarnation is too low,
+     * which means that the node's disk was restored from an older image.
+     */
     record UpdateNode(NodeId node, URI url, long incarnation) implements Command<Done> {}
 
-    /** Sets a node's state. Setting REMOVED fails with CONFLICT while the node has located, PENDING or FREED copies. */
+    /** Sets a node's state. Setting REMOVED fails with CONFLICT while any copy is still recorded for the node. */
     record SetNodeState(NodeId node, NodeState state) implements Command<Done> {}
 
     /** Starts draining a node on behalf of the coordinator. Fails with CONFLICT unless the node is ACTIVE. */
@@ -91,7 +94,7 @@ public sealed interface Command<R> {
 
     /**
      * Reactivates a LOST node that is reachable again, so that its remaining copies can be used. Fails with CONFLICT if
-     * the node is not LOST, if an operator marked it LOST, or if its incarnation decreased (a restored disk).
+     * the node is not LOST, if an operator marked it LOST, or if its incarnation shows that its disk was rolled back.
      */
     record ReturnNode(NodeId node, long incarnation, long term) implements Command<Done> {}
 
@@ -99,15 +102,15 @@ public sealed interface Command<R> {
     record RaiseFeatureLevel(int level) implements Command<Done> {}
 
     /**
-     * Sets the log time back after a wrong clock has moved it into the future, and restarts lifecycle processing for
-     * every bucket. The new time is the later of the proposer's clock and the time that the Raft members agree on. Does
-     * nothing unless the log time is ahead of both. Stored objects, uploads and locks keep their dates.
+     * Sets the log time back after an incorrect clock has moved it into the future, and restarts lifecycle processing
+     * for every bucket. The new time is the later of the proposer's clock and the time that the Raft members agree on.
+     * Does nothing unless the log time is ahead of both. Stored objects, uploads and locks keep their dates.
      *
      * @param clock the proposer's clock
      */
     record ResetTime(Instant clock) implements Command<Done> {
 
-        /** The log time may be this far ahead without needing a reset, because the clocks soon catch up. */
+        /** How far the log time may be ahead of the clocks before a reset is needed. A smaller gap closes by itself. */
         public static final Duration TOLERANCE = Duration.ofMinutes(1);
     }
 
@@ -184,7 +187,7 @@ public sealed interface Command<R> {
      *
      * @param rules the number of the rule set that selected the versions
      * @param midnight the midnight at which the versions are due
-     * @param rechecks the rechecks that have been done and can be removed
+     * @param rechecks the {@link Recheck} requests that have been processed and can be removed
      * @param last true if this is the bucket's last batch for that midnight
      */
     record ExpireVersions(
@@ -203,7 +206,7 @@ public sealed interface Command<R> {
         }
     }
 
-    /** Marks a midnight as processed for buckets in which nothing was due. Skips buckets whose rules have changed. */
+    /** Records that buckets with nothing to expire are done for this midnight, unless their rules have changed. */
     record PassMidnight(List<BucketRules> buckets, Instant midnight, long term) implements Command<Done> {
         public PassMidnight {
             buckets = List.copyOf(buckets);
@@ -216,9 +219,9 @@ public sealed interface Command<R> {
     /**
      * A version or delete marker that is due to expire, with the conditions that must still hold.
      *
-     * @param successor the next newer version, which made this version noncurrent. 0 if this version must be the newest
-     *     and, if it is a delete marker, the only one.
-     * @param newerKept the minimum number of newer noncurrent versions, not counting delete markers
+     * @param successor the next newer version, which made this version noncurrent. If it is 0, this version must still
+     *     be the newest, and a delete marker must be the key's only version.
+     * @param newerKept how many newer noncurrent versions must exist, not counting delete markers
      * @param tags the tags that the version must have
      */
     record Expiry(ObjectKey key, long version, long successor, int newerKept, Map<String, String> tags) {
@@ -231,7 +234,7 @@ public sealed interface Command<R> {
      * A request to evaluate the lifecycle rules for a version again, regardless of its age.
      *
      * @param millis the time at which the recheck becomes due
-     * @param requestedAt identifies this request, so that completing it does not remove a later one for the version
+     * @param requestedAt distinguishes requests for the same version, so that a newer request is not removed by mistake
      */
     record Recheck(ObjectKey key, long millis, long version, long requestedAt) {}
 
@@ -324,9 +327,9 @@ public sealed interface Command<R> {
     }
 
     /**
-     * The data keys of the source, wrapped again for the copy.
+     * The data keys of the source object, rewrapped for the destination of a server-side copy.
      *
-     * @param own the key that marks the copy as encrypted, or empty if the copy is not reported as encrypted
+     * @param own the destination's own data key, or empty if the destination is not reported as encrypted
      * @param content one replacement for each key of the source's content, in order
      */
     record NewKeys(Optional<WrappedKey> own, List<WrappedKey> content) {
@@ -361,8 +364,9 @@ public sealed interface Command<R> {
     }
 
     /**
-     * Replaces or removes the retention of a version, by default the newest. Fails like {@link AmendVersion}, with
-     * ACCESS_DENIED if it would weaken an active retention, and with INVALID_REQUEST if the bucket has no object lock.
+     * Replaces or removes the retention of a version, by default the newest. In addition to the errors of
+     * {@link AmendVersion}, fails with ACCESS_DENIED if the change would weaken an active retention, and with
+     * INVALID_REQUEST if the bucket has no object lock.
      *
      * @param bypass true if the caller is permitted to bypass governance retention and asked to do so
      */
@@ -416,12 +420,12 @@ public sealed interface Command<R> {
             implements Command<PartInfo> {}
 
     /**
-     * Stores a part that shares bytes with an existing object (I2). Fails like {@link CopyObject}, with NO_SUCH_UPLOAD,
-     * and with RANGE_NOT_SATISFIABLE if the range extends past the end of the source.
+     * Stores a part that shares bytes with an existing object (I2). In addition to the errors of {@link CopyObject},
+     * fails with NO_SUCH_UPLOAD, and with RANGE_NOT_SATISFIABLE if the range extends past the end of the source.
      *
-     * @param etag the part's ETag. If empty, the part gets the source's ETag if that is the MD5 of exactly these bytes,
-     *     and a generated ETag otherwise.
-     * @param keys one replacement for each of the source's keys, or empty to keep those keys
+     * @param etag the part's ETag. If empty, the source's ETag is used if it is the MD5 of exactly the copied bytes.
+     *     Otherwise an ETag is generated.
+     * @param keys one replacement for each of the source's data keys, or empty to keep those keys
      */
     record CopyPart(
             UploadRef upload,
@@ -449,9 +453,9 @@ public sealed interface Command<R> {
     }
 
     /**
-     * Assembles the listed parts into the object and discards the other parts. The caller has validated the parts, so
-     * this command only checks that they are unchanged (INVALID_PART). For a limited time, repeating it returns the
-     * original result. It also fails with NO_SUCH_UPLOAD or PRECONDITION_FAILED.
+     * Assembles the listed parts into the object and discards the other parts. The caller has already validated the
+     * parts, so this command only fails with INVALID_PART if a part has changed since. It can also fail with
+     * NO_SUCH_UPLOAD or PRECONDITION_FAILED. For a limited time, repeating the command returns the original result.
      */
     record CompleteUpload(
             UploadRef upload, List<PartRef> parts, String etag, Optional<Checksum> checksum, WriteCondition condition)
@@ -484,7 +488,7 @@ public sealed interface Command<R> {
         }
     }
 
-    /** The content of a new version or part. Commands never carry an extent of an existing blob (I2). */
+    /** The content of a new version or part. It never refers to an existing blob (I2). */
     sealed interface NewContent {
 
         /** Content that is stored directly in the Raft log and the metadata. */
@@ -561,8 +565,8 @@ public sealed interface Command<R> {
     record FreeOrphans(NodeId node, List<ChunkId> chunks, long term) implements Command<List<FreedCopy>> {}
 
     /**
-     * Records the node as a location of chunks that are on its disk but whose records do not list it. This happens when
-     * a copy was moved after a backup, was written after the quorum was reached, or survived on a LOST node. Skips
+     * Adds the node as a location for copies that are on its disk but are not recorded in the metadata. This happens when a
+     * copy was moved after a backup, was written after the quorum was reached, or survived on a LOST node. Skips
      * unreferenced chunks, copies that already have a record, and nodes that are neither ACTIVE nor DRAINING. Returns
      * the number of locations added.
      */
@@ -576,12 +580,12 @@ public sealed interface Command<R> {
     record ClearFreed(List<FreedCopy> copies) implements Command<Done> {}
 
     /**
-     * Creates a PENDING row for a copy that the target is about to pull. Returns the row's log index, which becomes the
-     * copy's generation. Fails with CONFLICT if the chunk is gone or the copy is already located, PENDING or FREED.
+     * Creates a PENDING row for a copy that the target node is about to pull. Returns the row's log index, which
+     * becomes the copy's generation. Fails with CONFLICT if the chunk no longer exists or the copy is already recorded.
      */
     record PlanCopy(ChunkId chunk, NodeId target, long term) implements Command<Long> {}
 
-    /** Turns a PENDING row into a location after the pulled copy is durable and verified. */
+    /** Replaces a PENDING row with a chunk location, once the pulled copy is durable and verified. */
     record CommitCopy(ChunkId chunk, NodeId target, long pendingIndex) implements Command<Done> {}
 
     /** Turns a PENDING row into a FREED row after the pull failed or was canceled. */
@@ -597,11 +601,11 @@ public sealed interface Command<R> {
     record DropCopy(ChunkId chunk, NodeId node, OptionalLong checkedAt) implements Command<Done> {}
 
     /**
-     * Drops a good copy that is redundant (I15). The command is valid only in the term in which it was issued, because
-     * the next coordinator may rely on this copy and drop another one.
+     * Drops a healthy copy that is redundant (I15). The command is valid only in the term in which it was issued,
+     * because the next coordinator may rely on this copy and drop another one.
      *
-     * @param others the nodes with the other copies. The command fails with CONFLICT if one of these copies is gone,
-     *     for example because an earlier command timed out but still took effect.
+     * @param others the nodes that hold the remaining copies. The command fails with CONFLICT if any of those copies
+     *     has been dropped, for example by an earlier command that timed out but still took effect.
      */
     record RetireCopy(ChunkId chunk, NodeId node, List<NodeId> others, long term) implements Command<Done> {
         public RetireCopy {
@@ -666,7 +670,7 @@ public sealed interface Command<R> {
      * Renews a session and updates its write mark and read mark. Fails with UNAVAILABLE if the session has ended.
      *
      * @param abandoned blobs that will never be committed, and unused copies of committed blobs. The listed copies
-     *     become FREED unless they are located or PENDING.
+     *     become FREED unless they are PENDING or recorded as a chunk location.
      */
     record RenewSession(long session, long writeMark, long readMark, List<NewContent.Blob> abandoned)
             implements Command<Done> {

@@ -12,7 +12,7 @@ import java.util.concurrent.TimeoutException;
 /** A deadline for one client request, shared by all the metadata commands that the request submits. */
 public final class CommitLimit {
 
-    /** Shorter than the CLI's request timeout, so that the operator gets an error from the server. */
+    /** The timeout for admin commands. It is shorter than the CLI's, so the CLI receives the server's error. */
     private static final Duration ADMIN_TIMEOUT = Duration.ofSeconds(20);
 
     private final Metadata metadata;
@@ -28,7 +28,7 @@ public final class CommitLimit {
         return new CommitLimit(metadata, limit);
     }
 
-    /** Submits an operator's command. The deadline keeps it from taking effect long after a timeout was reported. */
+    /** Submits an admin command with a deadline, so that it cannot take effect long after a reported timeout. */
     public static <T> CompletionStage<T> submitAdmin(Metadata metadata, Command<T> command) {
         return submit(metadata, ADMIN_TIMEOUT, command);
     }
@@ -39,7 +39,7 @@ public final class CommitLimit {
         return begun.withTimeout(begun.submit(command));
     }
 
-    /** Submits a command that takes effect before the deadline or never. The stage may complete after the deadline. */
+    /** Submits a command that cannot take effect after the deadline. The stage may still complete later. */
     public <T> CompletionStage<T> submit(Command<T> command) {
         return metadata.submit(command, remaining());
     }

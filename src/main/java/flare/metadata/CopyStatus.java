@@ -12,8 +12,10 @@ public enum CopyStatus {
     IN_FLIGHT,
     /** The chunk is in use, but its record does not list the node. The copy may be needed to replace a lost one. */
     UNLOCATED,
-    /** No record refers to the copy, and none can in the future. */
+    /** No record refers to the copy, and no record ever will. */
     ORPHAN,
-    /** The blob's session never existed. This must raise an alarm, because it means a foreign disk or lost metadata. */
+    /**
+     * The blob's session never existed. This must raise an alarm, because it means that the disk belongs to another cluster or that metadata was lost.
+     */
     UNKNOWN_SESSION
 }

@@ -14,7 +14,7 @@ import java.util.concurrent.CompletionStage;
  */
 public interface Metadata {
 
-    /** The limit for a caller that waits indefinitely for the outcome. */
+    /** The time limit that makes {@link #submit} wait indefinitely for the outcome. */
     Duration NO_LIMIT = Duration.ofDays(36_500);
 
     /**
@@ -32,8 +32,8 @@ public interface Metadata {
     }
 
     /**
-     * Submits a command that takes effect within {@code limit} or never, so that an abandoned command cannot overwrite
-     * a later change. The stage may complete after the limit, and fails with SLOW_DOWN if the command had no effect.
+     * Submits a command that cannot take effect after {@code limit}, so that an abandoned command cannot overwrite a
+     * later change. The stage may complete after the limit, and fails with SLOW_DOWN if the command had no effect.
      */
     <R> CompletionStage<R> submit(Command<R> command, Duration limit);
 

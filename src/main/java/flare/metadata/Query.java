@@ -51,10 +51,10 @@ public sealed interface Query<R> {
     /** Lists all nodes with their usage, including REMOVED nodes. */
     record ListNodes() implements Query<List<NodeUsage>> {}
 
-    /** Lists the live sessions and their lowest read mark. Copies freed before that mark may be deleted (I13). */
+    /** Lists the live sessions and their lowest read mark. Only copies freed before that mark may be deleted (I13). */
     record ListSessions() implements Query<Sessions> {}
 
-    /** Returns the master keys, which wrap the data keys. They are themselves wrapped by a key outside the metadata. */
+    /** Returns the master keys, which wrap the data keys. Master keys are wrapped by a key outside the metadata. */
     record GetMasterKeys() implements Query<MasterKeys> {}
 
     /** Returns row counts for metrics and reports, without scanning. */
@@ -127,10 +127,10 @@ public sealed interface Query<R> {
     }
 
     /**
-     * Opens a version for a read that holds a {@link Session.Pin}. Fails like {@link StatObject}, and with UNAVAILABLE
-     * if the session has ended.
+     * Opens a version for reading. The caller must hold a {@link Session.Pin}. Fails like {@link StatObject}, and with
+     * UNAVAILABLE if the session has ended.
      *
-     * @param part the number of a part to look up. Other parts are not returned, because there can be 10,000.
+     * @param part the number of the part to return. Only one part is returned, because an object can have 10,000.
      */
     record OpenObject(BucketId bucket, ObjectKey key, Optional<VersionId> version, Optional<Integer> part, long session)
             implements Query<OpenedObject> {
@@ -238,9 +238,9 @@ public sealed interface Query<R> {
     }
 
     /**
-     * Lists chunks that have too few or too many copies, starting with the chunks that have the fewest. Chunks of
-     * unreferenced blobs are also listed until they are freed, with zero wanted copies. Skipping them could require a
-     * scan of millions of rows.
+     * Lists chunks that have too few or too many copies, starting with the chunks that have the fewest. The result
+     * includes chunks of unreferenced blobs that have not been freed yet, because skipping them could require a scan of
+     * millions of rows. Their wanted number of copies is 0.
      */
     record ListRepairs(Optional<RepairItem> after, int limit) implements Query<List<RepairItem>> {}
 
@@ -386,7 +386,7 @@ public sealed interface Query<R> {
 
     /**
      * The live sessions and their lowest read mark. If no session is live, the mark is the index of the next log entry,
-     * because a future session may need the copies that are freed at or after that index.
+     * because a future session may need any copy that is freed from then on.
      */
     record Sessions(List<SessionInfo> live, long lowestReadMark) {}
 
@@ -431,7 +431,7 @@ public sealed interface Query<R> {
         }
     }
 
-    /** The copies that a node has yet to delete. {@code bytes} excludes failed writes, whose length is unknown. */
+    /** The copies that a node has yet to delete. {@code bytes} excludes copies of failed writes (size unknown). */
     record FreedSpace(NodeId node, long copies, long bytes) {}
 
     /** A page of bucket totals. {@code counted} has the same meaning as in {@link Space}. */

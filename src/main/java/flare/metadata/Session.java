@@ -5,9 +5,10 @@ import flare.model.ChunkRecord;
 import java.util.List;
 
 /**
- * An API process's registration in the state machine. The process renews it every few seconds with two marks. The
- * <em>write mark</em> is the lowest blob counter whose outcome is unknown. The <em>read mark</em> is the lowest log
- * index that a read in flight may depend on. When a session ends, the process opens a new one with a new id.
+ * An API process's registration in the state machine. The process renews the session every few seconds and reports two
+ * values. The <em>write mark</em> is the lowest counter of any blob whose write is still in flight. The <em>read
+ * mark</em> is the lowest log index that a read in flight may depend on. When a session ends, the process opens a new
+ * one with a new id.
  *
  * <p>Thread-safe. Every method fails with UNAVAILABLE while no session is live.
  */
@@ -19,7 +20,7 @@ public interface Session {
     /** Returns a new blob id, which is in flight until it is passed to {@link #settle} or {@link #abandon}. */
     BlobId newBlob();
 
-    /** Marks a blob as finished, because it was committed or none of its data was sent to a node. */
+    /** Marks a blob as no longer in flight. Call this if it was committed, or if none of its data was sent. */
     void settle(BlobId blob);
 
     /**

@@ -24,7 +24,7 @@ public record WorkerCursor(String position, Map<String, Long> numbers) {
     /** Explains to operators why a restore paused the reclaim worker. The text is appended to other messages. */
     public static final String RESTORED =
             "nothing is deleted from disks because the metadata was restored from a backup. Verify that "
-                    + "your objects are intact, then run 'flare repair resume --orphans'. This deletes all data "
+                    + "your objects are intact, then run 'flare repair resume --orphans'. That command deletes all data "
                     + "written after the backup, including locked versions";
 
     public static final WorkerCursor NONE = new WorkerCursor("", Map.of());

@@ -54,14 +54,14 @@ final class HttpDataNode implements DataNode {
     private static final long MAX_JSON_BYTES = 1 << 20;
     /** The timeout of a pull, as a multiple of the stall timeout. A pull includes two transfers and an fsync. */
     private static final int PULL_STALLS = 4;
-    /** The maximum size of an HTTP chunk. Nodes of version 0.1 buffer each one and reject those above 1 MiB. */
+    /** The maximum size of an HTTP chunk. Flare 0.1 nodes buffer whole HTTP chunks and reject any above 1 MiB. */
     private static final int MAX_PIECE_BYTES = 512 * 1024;
 
     private static final Attributes PIECES_AHEAD = Attributes.inputBuffer(2, 4);
 
     /**
-     * Disables Pekko's subscription timeout, because a busy process may need longer than that to connect. The call's
-     * own timeouts apply instead.
+     * Disables Pekko's subscription timeout, which can expire while a busy process is still connecting. The call's own
+     * timeouts apply instead.
      */
     private static final Attributes NO_SUBSCRIPTION_TIMEOUT =
             ActorAttributes.streamSubscriptionTimeout(Duration.ZERO, StreamSubscriptionTimeoutTerminationMode.noop());
@@ -117,7 +117,7 @@ final class HttpDataNode implements DataNode {
     /** Sends a PUT. An error response stops the upload immediately and cancels the sink's upstream. */
     private CompletionStage<CopyReceipt> send(
             NodeCall call, long length, Publisher<ByteString> bytes, UniqueKillSwitch stop) {
-        // The timeout in put() misses a stall after the last pieces are buffered, so apply a second one here.
+        // A second timeout is needed, because the timeout in put() no longer applies once all data is buffered.
         Source<ByteString, NotUsed> source =
                 Source.fromPublisher(bytes).backpressureTimeout(stallTimeout).withAttributes(PIECES_AHEAD);
         RequestEntity entity = length >= 0

@@ -10,8 +10,8 @@ import org.jspecify.annotations.Nullable;
  * The offset between a remote node's monotonic clock and the local one, measured with each {@code /health} response.
  * Changes to wall clocks do not affect the offset, so it stays valid until the node restarts.
  *
- * <p>Tokens avoid wall clocks, because a token issued while a clock is a day ahead could be replayed for a day. The
- * wall clock is used only for old nodes that report no monotonic clock.
+ * <p>Token expiry is not based on the wall clock, because a token issued while that clock is a day ahead could be
+ * replayed for a day. The wall clock is used only for older nodes that do not report a monotonic clock.
  */
 final class NodeClock {
 

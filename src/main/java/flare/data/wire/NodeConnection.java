@@ -71,7 +71,7 @@ final class NodeConnection {
             this.reused = reused;
         }
 
-        /** Returns true if earlier exchanges succeeded on this connection, so the node may simply have restarted. */
+        /** Returns true if the connection had been used before. It may then have closed due to a node restart. */
         boolean reused() {
             return reused;
         }
@@ -200,7 +200,7 @@ final class NodeConnection {
             current.response.complete(current.bodiless ? response.withEntity(HttpEntities.EMPTY) : response);
             return;
         }
-        // Without a length, a truncated response would go unnoticed. Data nodes always send one.
+        // Require Content-Length, which data nodes always send. Without it, truncation would go unnoticed.
         if (response.entity().getContentLengthOption().isEmpty()) {
             abort(new IllegalStateException("The response has no Content-Length"));
             return;
@@ -223,7 +223,7 @@ final class NodeConnection {
 
     private void onResponseAbandoned(boolean readerLeft) {
         synchronized (this) {
-            // If the reader canceled, the node is not at fault, so the pool must keep its other connections.
+            // A cancellation by the reader is not a node failure, so the pool must not close its other connections.
             closing |= readerLeft;
         }
         abort(new IllegalStateException("The response was not read completely"));

@@ -93,14 +93,14 @@ final class NodeConnections implements NodeConnection.Owner {
             if (open - idle.size() >= limit) {
                 return CompletableFuture.failedFuture(new DataNodeException(
                         DataNodeException.Kind.BUSY,
-                        limit + " calls to " + url.getAuthority() + " are in flight, which is the limit"
-                                + (limit < max ? " for reads" : "") + " with flare.data.max-calls = " + max));
+                        limit + " calls to " + url.getAuthority() + " are already in flight, which is the limit"
+                                + (limit < max ? " for reads" : "") + " (flare.data.max-calls = " + max + ")"));
             }
             Idle last = idle.pollLast();
             if (last != null) {
                 connection = last.connection;
             } else {
-                // Increment the count only after the constructor, which throws for an invalid URL.
+                // Count the connection only after creating it, because the constructor throws for an invalid URL.
                 connection = new NodeConnection(system, flow(), stallTimeout, this);
                 open++;
             }

@@ -11,10 +11,10 @@ import java.util.function.Supplier;
 /**
  * The credentials with which this process calls data nodes.
  *
- * @param cluster supplies the cluster id for each call, because a data node learns it only after startup
+ * @param cluster supplies the cluster id. It is a supplier because a data node learns the id only after startup.
  * @param tokenTtl the lifetime of a token
  * @param clock a monotonic clock, so that adjusting the system time does not invalidate tokens
- * @param featureLevel supplies the cluster's feature level, which is sent with each call, or 0 if it is unknown
+ * @param featureLevel supplies the cluster's feature level (0 if unknown), which is sent with each call
  */
 public record NodeCredentials(
         ClusterSecret secret, Supplier<UUID> cluster, Duration tokenTtl, Clock clock, IntSupplier featureLevel) {

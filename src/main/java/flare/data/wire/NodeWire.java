@@ -31,7 +31,7 @@ final class NodeWire {
     static final String ERROR = "Flare-Error";
 
     static final String CHUNK_LENGTH = "Flare-Chunk-Length";
-    /** The whole chunk's checksum as 8 hex digits: declared in a PUT request, computed in a response. */
+    /** The whole chunk's checksum as 8 hex digits: the expected value in a PUT, the actual value in a response. */
     static final String CRC32C = "Flare-Crc32c";
     /** The whole chunk's block checksums, encoded by {@link flare.chunk.BlockCrcs#toBase64}. */
     static final String BLOCK_CRCS = "Flare-Block-Crcs";
@@ -104,7 +104,7 @@ final class NodeWire {
                 .toString();
     }
 
-    /** Returns the node's token clock, or empty for old versions whose tokens expire by the wall clock. */
+    /** Returns the node's monotonic time, or empty for older nodes, which use the wall clock for token expiry. */
     static OptionalLong tokenClock(HttpMessage health) {
         return health.getHeader(TOKEN_CLOCK)
                 .map(header -> OptionalLong.of(Long.parseLong(header.value())))

@@ -14,18 +14,12 @@ import org.apache.pekko.stream.stage.TimerGraphStageLogic;
 import org.apache.pekko.util.ByteString;
 
 /**
- * Passes the bytes of one transfer through and detects three kinds of failure:
+ * Passes the bytes of one transfer through and monitors it. The stream fails if the sender stalls while the reader is
+ * waiting, or if the length differs from the declared length. If the reader cancels early, the transfer is reported as
+ * incomplete.
  *
- * <pre>
- *   sender ──► bytes counted ──► reader
- *      │            │               │
- *   stalls despite  length differs  cancels early:
- *   demand: the     from declared:  reported as
- *   stream fails    stream fails    incomplete
- * </pre>
- *
- * <p>This is a custom stage because {@code idleTimeout} cannot distinguish a stalled sender from a slow reader, which
- * is normal for a prefetched chunk, and {@code watchTermination} cannot distinguish a completed transfer from a
+ * <p>This is a custom stage because {@code idleTimeout} cannot distinguish a stalled sender from a slow reader (readers
+ * of prefetched chunks are normally slow), and {@code watchTermination} cannot distinguish a completed transfer from a
  * canceled one.
  */
 final class WatchedBody extends GraphStage<FlowShape<ByteString, ByteString>> {

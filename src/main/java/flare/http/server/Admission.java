@@ -7,19 +7,19 @@ import java.util.Optional;
 /** Admission control for a port's connections, based on the connection limit and the memory budget. Thread-safe. */
 final class Admission {
 
-    /** The memory of an idle connection: its stream, parser and renderer. */
+    /** The estimated memory use of an idle connection, including its stream, parser and renderer. */
     static final long IDLE_BYTES = 24 * 1024;
 
-    /** The additional memory during a request, not counting what an upload or download reserves itself. */
+    /** The additional memory used during a request. Uploads and downloads reserve their buffers separately. */
     static final long BUSY_BYTES = 24 * 1024;
 
-    /** The additional memory of a TLS connection. It counts twice during a request, because of the record buffers. */
+    /** The additional memory used by a TLS connection. It doubles during a request, due to TLS record buffers. */
     static final long TLS_BYTES = 16 * 1024;
 
     /** The memory that new connections must leave free for requests on existing connections. */
     static final long LEFT_FOR_REQUESTS = 16 * 1024 * 1024;
 
-    /** This many connections over the limit are accepted and sent an error. Further ones wait in the TCP backlog. */
+    /** The number of connections over the limit that get an error response. The rest wait in the TCP backlog. */
     static final int MAX_REJECTING = 64;
 
     private final int maxConnections;
@@ -59,9 +59,7 @@ final class Admission {
 
         private final Reservation memory = heap.reserve(idleBytes);
 
-        /**
-         * Resizes the reservation. Does nothing after {@link #end}, because a response may arrive after a disconnect.
-         */
+        /** Resizes the reservation, unless {@link #end} was called. A response may still arrive after a disconnect. */
         void busy(boolean busy) {
             memory.resize(busy ? busyBytes : idleBytes);
         }

@@ -47,7 +47,7 @@ final class ChunkScanner {
         return state == State.BAD;
     }
 
-    /** Consumes the valid bytes that belong to the body, and returns their number. */
+    /** Consumes input up to the end of the body or the first invalid byte. Returns the number of bytes consumed. */
     int scan(ByteString bytes) {
         int at = 0;
         while (at < bytes.size() && state != State.DONE && state != State.BAD) {

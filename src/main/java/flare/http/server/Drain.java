@@ -4,8 +4,8 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Notifies a port's connections of a graceful shutdown. This is not a future, because a future would retain the
- * callbacks of closed connections for the lifetime of the server.
+ * Notifies a port's connections of a graceful shutdown. It uses listeners instead of a future, because a future would
+ * retain the callbacks of closed connections for the lifetime of the server.
  */
 final class Drain {
 

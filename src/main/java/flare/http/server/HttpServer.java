@@ -56,7 +56,7 @@ import scala.jdk.javaapi.DurationConverters;
  */
 public final class HttpServer {
 
-    /** A request attribute that returns true once the connection can no longer deliver a response. */
+    /** A request attribute whose supplier returns true once a response can no longer reach the client. */
     public static final AttributeKey<BooleanSupplier> CLIENT_LEFT =
             AttributeKey.create("client-left", BooleanSupplier.class);
 
@@ -70,8 +70,8 @@ public final class HttpServer {
     private static final int MAX_TARGET_LENGTH = 8 * 1024;
 
     /**
-     * The write timeout as a multiple of the idle timeout. It is longer because a slow client accepts data in bursts,
-     * with long pauses while it empties its own buffers.
+     * The write timeout as a multiple of the idle timeout. Writes need more time because a slow client accepts data in
+     * bursts, with long pauses while it empties its own buffers.
      */
     private static final int IDLE_TIMEOUTS_PER_WRITE_TIMEOUT = 4;
 
@@ -90,11 +90,11 @@ public final class HttpServer {
     /**
      * The limits of one port.
      *
-     * @param maxConnections beyond this number, a new connection's first request is rejected
+     * @param maxConnections the connection limit; the first request on any further connection is rejected
      * @param idleTimeout a connection is closed after this long without traffic, even during a request; the timeout is
      *     several times longer while the server waits for the client to read a response
      * @param firstByteTimeout the timeout for a connection's first byte
-     * @param heap the memory budget for connections; if it is low, a new connection's first request is rejected
+     * @param heap the memory budget for connections; if it is nearly used up, requests on new connections are rejected
      */
     public record Limits(int maxConnections, Duration idleTimeout, Duration firstByteTimeout, MemoryBudget heap) {
 
@@ -122,7 +122,7 @@ public final class HttpServer {
     }
 
     /**
-     * @param head the time allowed for a request head or a TLS handshake, counted from its first byte
+     * @param head the time allowed for the request headers or a TLS handshake, counted from the first byte
      * @param linger how long a shutdown waits for a connected client to read a short response
      */
     record PortTimeouts(Duration head, Duration linger) {
@@ -232,7 +232,8 @@ public final class HttpServer {
     }
 
     /**
-     * Admits a connection on the selector thread, to keep the arrival order, and starts its stream on another thread.
+     * Runs admission control on the selector thread, so that connections are admitted in arrival order. Then starts the
+     * connection's stream on another thread.
      */
     private static void accept(
             ActorSystem<?> system,
@@ -310,7 +311,7 @@ public final class HttpServer {
                 : BidiFlow.fromFlows(outbound, inbound.via(guard));
     }
 
-    /** @param inUse set to the connection's engine, and cleared if the client turns out to use plain HTTP */
+    /** @param inUse receives the connection's SSLEngine, and is cleared if the client uses plain HTTP */
     private static TlsStage tls(
             PortTls tls, Port port, InetSocketAddress from, AtomicReference<Optional<SSLEngine>> inUse) {
         SSLEngine engine = tls.engine();
@@ -331,7 +332,7 @@ public final class HttpServer {
                 Flow.of(ByteString.class), Flow.of(ByteString.class).via(guard));
     }
 
-    /** Returns a layer that passes bytes unchanged. It needs a cast because Pekko's layer types differ by a subtype. */
+    /** Returns a no-op TLS layer. The cast is needed because Pekko declares it with slightly different types. */
     @SuppressWarnings("unchecked")
     private static BidiFlow<SslTlsOutbound, ByteString, ByteString, SslTlsInbound, NotUsed> withoutTls() {
         BidiFlow<?, ?, ?, ?, ?> placebo = TLSPlacebo.getInstance();

@@ -40,7 +40,7 @@ final class IdleTimeout extends GraphStage<BidiShape<ByteString, ByteString, Byt
     private final SocketConnection socket;
     private final BooleanSupplier responseUnfinished;
 
-    /** @param responseUnfinished if true at the timeout, the connection is reset so that the client sees a failure */
+    /** @param responseUnfinished if it returns true on timeout, the connection is reset to signal the failure */
     IdleTimeout(Duration timeout, SocketConnection socket, BooleanSupplier responseUnfinished) {
         this.timeout = timeout;
         this.socket = socket;

@@ -16,13 +16,13 @@ import org.apache.pekko.util.ByteString;
  * may still be in kernel buffers, and are lost if the connection is reset.
  *
  * <p>If the operating system can report unacknowledged bytes, the shutdown waits until there are none. Otherwise a
- * response counts as delivered when the client closes the connection after the response is complete. In all other
- * cases, the shutdown waits for a fixed time after the last byte: the linger time for a response that fits into a TCP
- * receive window, and the whole shutdown timeout for a longer one.
+ * response counts as delivered when the client closes the connection after the response is complete. If the client does
+ * not do so, the shutdown waits for a fixed time after the last byte was sent. That time is {@code linger} if the
+ * response fits into a TCP receive window, and the full shutdown timeout if it does not.
  */
 final class OpenConnections {
 
-    /** The amount that a client's kernel accepts even if the application is not reading. */
+    /** The number of bytes that a client's kernel accepts even if the application is not reading. */
     private static final long WINDOW_BYTES = 64 * 1024;
 
     /** The time allowed for bytes to pass from the stream to the kernel's send buffer. */
@@ -30,7 +30,10 @@ final class OpenConnections {
 
     private final Duration linger;
     private final Set<Connection> connections = ConcurrentHashMap.newKeySet();
-    /** When a long response was last sent to a client that had closed its side early and so cannot confirm delivery. */
+    /**
+     * The time of the last long response with unconfirmed delivery. Delivery cannot be confirmed if the client
+     * half-closes the connection before the response is complete.
+     */
     private final AtomicLong unconfirmedNanos;
 
     OpenConnections(Duration linger) {
@@ -98,7 +101,7 @@ final class OpenConnections {
         }
 
         void onResponse(HttpRequest request, HttpResponse response) {
-            // Keep the memory reserved if the connection will close, as it may still buffer a rejected body.
+            // A connection that is about to close may still buffer a rejected request body, so keep its reservation.
             share.busy(response.getHeader("connection").isPresent());
             boolean bodiless = request.method().equals(HttpMethods.HEAD);
             responseBytes =

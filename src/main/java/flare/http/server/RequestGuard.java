@@ -155,7 +155,7 @@ public final class RequestGuard extends GraphStage<FlowShape<ByteString, ByteStr
 
         private boolean readHead() {
             if (!hadEmptyLine && beginsWithEmptyLine()) {
-                // Old clients send an empty line after a body (RFC 9112 section 2.2).
+                // Skip the empty line that some old clients send after a body (RFC 9112 section 2.2).
                 hadEmptyLine = true;
                 unread = unread.drop(2);
                 return true;
@@ -233,7 +233,7 @@ public final class RequestGuard extends GraphStage<FlowShape<ByteString, ByteStr
             checked = checked.concat(ByteString.fromString(head, StandardCharsets.ISO_8859_1));
         }
 
-        /** Pushes the validated bytes or pulls more. Ends the input after a body with invalid framing. */
+        /** Pushes the validated bytes or pulls more input. Ends the input if a body had invalid framing. */
         private void pushOrPull() {
             if (!checked.isEmpty() && isAvailable(out)) {
                 push(out, checked);

@@ -28,7 +28,7 @@ record RequestHead(
         boolean last,
         String annotated) {
 
-    /** The maximum size of a head, which exceeds the limits of Pekko's parser. */
+    /** The maximum size of the request line and headers. Pekko's parser applies its own, lower limits. */
     static final int MAX_BYTES = 64 * 1024;
 
     static final int UNFINISHED = -1;
@@ -162,7 +162,7 @@ record RequestHead(
                 return Optional.of(
                         number
                                 ? "The request has more than one Content-Length header"
-                                : "The Content-Length header is not a valid length");
+                                : "The Content-Length header has an invalid value");
             }
             length = value;
             return Optional.empty();
@@ -187,7 +187,7 @@ record RequestHead(
             return Optional.empty();
         }
 
-        /** Joins repeated headers into one list. */
+        /** Joins repeated Content-Encoding headers into one comma-separated list. */
         private Optional<String> contentEncoding(String value) {
             contentEncoding = contentEncoding == null ? value : contentEncoding + "," + value;
             return Optional.empty();

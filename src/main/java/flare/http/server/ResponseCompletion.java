@@ -12,8 +12,8 @@ import org.apache.pekko.stream.stage.GraphStageLogic;
 import org.apache.pekko.util.ByteString;
 
 /**
- * Passes a response body through and reports its byte count when it terminates for any reason. This is a custom stage
- * because {@code watchTermination} would wake a thread of the JVM's common pool for each response.
+ * Passes a response body through and reports its size in bytes when the stream terminates for any reason. This is a
+ * custom stage because {@code watchTermination} would wake a thread of the JVM's common pool for each response.
  */
 public final class ResponseCompletion extends GraphStage<FlowShape<ByteString, ByteString>> {
 

@@ -15,7 +15,7 @@ final class SendQueues {
 
     private SendQueues() {}
 
-    /** Returns true if a client has not acknowledged all bytes sent from this port, or empty if that is unknown. */
+    /** Returns whether any bytes sent from this port are still unacknowledged, or empty if this is unknown. */
     static Optional<Boolean> hasUnacknowledgedBytes(int localPort) {
         String port = String.format(":%04X", localPort);
         boolean known = false;

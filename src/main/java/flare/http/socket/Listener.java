@@ -29,10 +29,10 @@ public final class Listener {
 
     private static final Logger LOG = LoggerFactory.getLogger(Listener.class);
 
-    /** The time for which no connections are accepted after a failure or at the limit, to avoid a busy loop. */
+    /** How long to stop accepting after an accept error or at the connection limit. This avoids a busy loop. */
     private static final Duration ACCEPT_PAUSE = Duration.ofMillis(100);
 
-    /** The number of connections to accept before serving the open ones again. */
+    /** The maximum number of connections to accept in a row before serving the existing connections again. */
     private static final int ACCEPTED_AT_ONCE = 16;
 
     private final ServerSocketChannel channel;
@@ -148,7 +148,7 @@ public final class Listener {
             } catch (CancelledKeyException e) {
                 LOG.trace("The connection from {} was closed concurrently", socket.remoteAddress());
             } catch (RuntimeException | OutOfMemoryError e) {
-                // Fail only this connection, because all others depend on this thread.
+                // Do not rethrow, because all other connections depend on this thread. Fail only this connection.
                 LOG.warn("Resetting the connection from {}", socket.remoteAddress(), e);
                 socket.fail(new IOException(e));
             }
@@ -197,7 +197,7 @@ public final class Listener {
         }
     }
 
-    /** Removes a connection and wakes the selector, which must deregister the socket before it is fully closed. */
+    /** Removes a connection and wakes the selector, because a socket is fully closed only once deregistered. */
     private void closed(SocketConnection socket) {
         open.remove(socket);
         selector.wakeup();

@@ -6,13 +6,14 @@ import flare.model.ByteSize;
 
 /**
  * Adapts the read size of a port's sockets to the available memory. A connection buffers a few reads before its request
- * is admitted, so a thousand uploads with large reads would fill the heap. Reads are therefore small while too many
- * bytes are buffered.
+ * passes admission control, so a thousand uploads with large reads would fill the heap. The read size is therefore
+ * reduced whenever too many bytes are buffered.
  */
 final class ReadSizes {
 
     /**
-     * The normal read size. It fits a small object and its request headers, so that no stream is needed to store it.
+     * The normal read size. A small object and its request headers fit into one read, so the object can be stored
+     * without setting up a stream.
      */
     static final int LARGE_BYTES = (256 + 16) * 1024;
 
@@ -26,7 +27,7 @@ final class ReadSizes {
         this(Runtime.getRuntime().maxMemory() / SHARE_OF_HEAP);
     }
 
-    /** @param budgetBytes the memory budget for the latest reads of all sockets, in bytes */
+    /** @param budgetBytes the memory budget for data that the sockets have read but not yet passed on */
     ReadSizes(long budgetBytes) {
         this.budget = new MemoryBudget(new ByteSize(budgetBytes));
     }
@@ -40,7 +41,7 @@ final class ReadSizes {
             return (int) Math.max(SMALL_BYTES, Math.min(LARGE_BYTES, budget.available()));
         }
 
-        /** Records the bytes that the socket buffers: the size of its latest read, or 0 once they are consumed. */
+        /** Records how many bytes the socket buffers: the size of its latest read, or 0 once that is consumed. */
         void holds(int bytes) {
             lastRead.resize(bytes);
         }

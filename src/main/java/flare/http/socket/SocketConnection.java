@@ -157,7 +157,8 @@ public final class SocketConnection {
     }
 
     /**
-     * Returns true if the selector thread should read because the stream is waiting. Otherwise stops selecting reads.
+     * Returns true if the stream is waiting for input, in which case the selector thread must do the read. Otherwise
+     * clears the interest in OP_READ.
      */
     private synchronized boolean takeTurnToRead() {
         if (!awaited) {

@@ -65,7 +65,7 @@ final class SocketStage extends GraphStage<FlowShape<ByteString, ByteString>> {
         private ByteString unwritten = ByteString.emptyByteString();
         private boolean readPending;
 
-        /** When the pending bytes arrived, or the socket last accepted some of them. */
+        /** The time of the last write progress: when new bytes arrived or the socket accepted some pending bytes. */
         private long lastProgressNanos;
 
         private boolean clientEnded;
@@ -117,7 +117,7 @@ final class SocketStage extends GraphStage<FlowShape<ByteString, ByteString>> {
             if (event instanceof SocketConnection.Received received) {
                 readPending = false;
                 if (isClosed(out)) {
-                    // Discard the data but keep reading, which detects a broken connection and unblocks the client.
+                    // Read and discard the data, to detect a broken connection and to avoid blocking the client.
                     read();
                 } else {
                     push(out, received.bytes());

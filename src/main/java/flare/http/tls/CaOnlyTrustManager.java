@@ -47,7 +47,7 @@ final class CaOnlyTrustManager extends X509ExtendedTrustManager {
                 + reason.getMessage();
     }
 
-    // These overloads ignore the connection, because the default ones would verify its host name.
+    // These overloads ignore the socket or engine argument, which would otherwise trigger a host name check.
 
     @Override
     public void checkClientTrusted(X509Certificate[] chain, String authType, Socket socket)

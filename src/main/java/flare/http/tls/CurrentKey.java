@@ -10,9 +10,9 @@ import javax.net.ssl.X509ExtendedKeyManager;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A key manager that delegates to the most recently loaded key, for libraries that are configured only once. On the
- * client side it ignores the {@code issuers} that the server requests, because a server that uses such a library keeps
- * requesting the issuers that it loaded at startup.
+ * A key manager that delegates to the most recently loaded key, for libraries that can be configured only once. On the
+ * client side it ignores the server's list of accepted {@code issuers}. That list may be outdated, because such a
+ * library keeps sending the list that it loaded at startup.
  */
 final class CurrentKey extends X509ExtendedKeyManager {
 

@@ -111,7 +111,7 @@ public final class NodeCertificate implements PortTls {
         }
         nextLog = now.plus(LOG_INTERVAL);
         LOG.warn(
-                "Rejected a connection with {}; nodes need a certificate from the certificate authority in {}: {}{}",
+                "Rejected a connection with {}. Nodes must have a certificate issued by the CA in {}. Cause: {}{}",
                 peer,
                 files.ca(),
                 reason,

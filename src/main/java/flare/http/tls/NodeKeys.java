@@ -34,11 +34,11 @@ record NodeKeys(
     /** The key algorithms supported by Netty's OpenSSL provider, which Ratis uses for TLS. */
     private static final Set<String> ALGORITHMS = Set.of("RSA", "EC");
 
-    /** The authentication type that the JDK uses for TLS 1.3, in which the server's key only signs. */
+    /** The {@code authType} value that the JDK passes to trust managers for TLS 1.3 connections. */
     private static final String TLS_13 = "UNKNOWN";
 
     /**
-     * @param ca one or more certificate authorities, which allows rotating them
+     * @param ca one or more CA certificates; more than one is needed while the CA is being rotated
      * @param chain the node's certificate, followed by any intermediate certificates
      */
     record Files(Path ca, Path chain, Path key) {}
@@ -118,8 +118,8 @@ record NodeKeys(
                     "other nodes would reject the certificate of "
                             + chain.get(0).getSubjectX500Principal() + ", issued by "
                             + chain.get(0).getIssuerX500Principal() + ": " + files.ca()
-                            + " must contain its certificate authority, and any key usages must allow both server and"
-                            + " client authentication: " + e.getMessage(),
+                            + " must contain the issuing CA, and the certificate must allow both server and client "
+                            + "authentication. Cause: " + e.getMessage(),
                     e);
         }
     }

@@ -19,7 +19,7 @@ final class PassThrough extends AbstractInOutHandler {
         this.out = out;
     }
 
-    /** Replaces the current handlers and forwards {@code taken}, the bytes already read from the inlet. */
+    /** Installs this object as the inlet and outlet handler, and forwards the bytes already read ({@code taken}). */
     void begin(ByteString taken) {
         logic.setHandler(in, this);
         logic.setHandler(out, this);

@@ -87,7 +87,7 @@ final class TlsEngine {
 
     /**
      * Returns true if the status indicates a handshake in progress. After one direction is closed, the engine keeps
-     * asking to close the other. Those requests are ignored, because TLS 1.3 allows a half-closed connection.
+     * reporting NEED_WRAP or NEED_UNWRAP to close the other. This is ignored, because TLS 1.3 allows half-closing.
      */
     boolean isHandshaking(HandshakeStatus status, boolean outputEnded) {
         return switch (status) {

@@ -172,7 +172,7 @@ public final class TlsStage extends GraphStage<BidiShape<ByteString, ByteString,
         /** Sends the handshake records that the engine produces, combined into one stream element. */
         private boolean wrap() throws SSLException {
             if (isClosed(cipherOut)) {
-                // The output is closed, so input is read only to detect its end.
+                // The handshake cannot continue without output, so discard the input and wait for it to end.
                 cipher = TlsEngine.NOTHING;
                 needsInput = true;
             }

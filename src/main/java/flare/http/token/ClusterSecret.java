@@ -32,9 +32,9 @@ public final class ClusterSecret {
     private static final int FINGERPRINT_BYTES = 4;
 
     /**
-     * One secret. Older versions of Flare treat a byte order mark as part of the secret, and must be able to verify
-     * signatures during a rolling upgrade. Signing therefore uses the secret exactly as written in the file, and
-     * verification accepts it both with and without the mark.
+     * One secret. Older versions of Flare treat a byte order mark as part of the secret. To stay compatible with them
+     * during a rolling upgrade, signing uses the secret exactly as written in the file. Verification accepts the secret
+     * both with and without the mark.
      */
     private record Key(SecretKeySpec written, SecretKeySpec clean, List<SecretKeySpec> accepted) {
 
@@ -62,7 +62,7 @@ public final class ClusterSecret {
     }
 
     /**
-     * Parses one secret per line, of which the first is used for signing. Throws {@link IllegalArgumentException} if a
+     * Parses one secret per line. The first secret is used for signing. Throws {@link IllegalArgumentException} if a
      * secret is too short. The exception message does not include the secret.
      */
     public static ClusterSecret of(String text) {

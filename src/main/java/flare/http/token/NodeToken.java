@@ -27,7 +27,10 @@ public final class NodeToken {
     public static final String BAD_SIGNATURE =
             "the token was not made for this call on this node, or with another flare.cluster-secret";
 
-    /** The token syntax. Cluster id and expiry must be in canonical form, because their parsed values are signed. */
+    /**
+     * The token syntax. The cluster id and expiry must be in canonical form, because the signature covers their parsed
+     * values and not the original text.
+     */
     private static final Pattern SHAPE = Pattern.compile(
             "v1\\.([0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12})\\.(0|[1-9][0-9]{0,17})\\.([A-Za-z0-9_-]{43})");
 
@@ -84,7 +87,7 @@ public final class NodeToken {
         return cluster;
     }
 
-    /** Verifies the signature. It is compared as text, because several Base64 strings decode to the same bytes. */
+    /** Verifies the signature in its Base64 form, because decoding would also accept altered strings. */
     private static boolean isSigned(ClusterSecret secret, String message, String signature) {
         byte[] presented = signature.getBytes(StandardCharsets.US_ASCII);
         boolean valid = false;
