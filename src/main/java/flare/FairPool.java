@@ -14,15 +14,15 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The executor for actors and streams: a fork-join pool that also runs externally submitted tasks regularly. In Pekko's
- * own pool, a thread only takes such tasks when its local queue is empty (apache/pekko issue 661). While all threads
- * are busy with streams, timers, new connections and disk completions would wait for many seconds.
+ * own pool, a thread only takes such tasks when its local queue is empty (apache/pekko issue 661). Busy streams could
+ * therefore delay timers, new connections and disk completions for many seconds.
  *
- * <p>Pekko instantiates this class, which {@code flare-pekko.conf} names. The pool size comes from the dispatcher's
- * {@code fork-join-executor} settings.
+ * <p>Pekko instantiates this class because it is configured in {@code flare-pekko.conf}. The pool size comes from the
+ * dispatcher's {@code fork-join-executor} settings.
  */
 public final class FairPool extends ExecutorServiceConfigurator {
 
-    /** Each task is followed by an external task with a probability of one in this many, so local work has priority. */
+    /** On average, a thread checks for an external task once per this many tasks, so local work has priority. */
     private static final int EXTERNAL_TASK_INTERVAL = 4;
 
     private final int parallelism;
@@ -52,7 +52,7 @@ public final class FairPool extends ExecutorServiceConfigurator {
         }
     }
 
-    @SuppressWarnings("serial") // never serialized
+    @SuppressWarnings("serial") // Tasks are never serialized.
     private static final class Task extends ForkJoinTask<@Nullable Void> {
 
         private final Runnable work;

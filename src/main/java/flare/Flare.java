@@ -15,7 +15,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A running Flare in this JVM: the same code as the server, for embedding and for tests.
+ * A Flare instance in this JVM, for embedding and for tests. It runs the same code as the standalone server.
  *
  * <pre>{@code
  * try (Flare flare = Flare.start(Settings.load("flare.data-dir = /var/lib/app/objects, flare.http.port = 0"))) {
@@ -62,9 +62,9 @@ public final class Flare implements AutoCloseable {
     }
 
     /**
-     * Returns a stage that completes with the cause if this Flare fails, for example because its Raft log cannot be
-     * written. It then serves no more requests: close it and start a new one. A callback on this stage may call
-     * {@link #close}. The stage never completes if there is no failure.
+     * Returns a stage that completes with the cause if this instance fails, for example because its Raft log cannot be
+     * written. A failed instance serves no more requests, so close it and start a new one. A callback on this stage may
+     * call {@link #close}. The stage never completes if there is no failure.
      */
     public CompletionStage<Throwable> failure() {
         return failure;
@@ -75,7 +75,7 @@ public final class Flare implements AutoCloseable {
         return node.objectPort();
     }
 
-    /** Returns the URL of the S3 endpoint. Throws {@link IllegalStateException} without the API role. */
+    /** Returns the URL of the S3 endpoint. Throws {@link IllegalStateException} if this is not an API process. */
     public URI objects() {
         return objectPort().orElseThrow(() -> new IllegalStateException("This process does not have the API role"));
     }

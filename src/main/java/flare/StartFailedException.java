@@ -21,7 +21,7 @@ public final class StartFailedException extends RuntimeException {
         this.misconfiguration = misconfiguration;
     }
 
-    /** Creates a failure that repeats at every start until an operator corrects a setting or a file. */
+    /** Creates an exception for a configuration error, which persists until an operator fixes a setting or a file. */
     public static StartFailedException misconfigured(String message, @Nullable Throwable cause) {
         return new StartFailedException(message, cause, true);
     }

@@ -3,9 +3,9 @@ package flare.access;
 import java.util.Objects;
 
 /**
- * A request to perform one action on one resource, as policies and ACLs see it.
+ * The input to an access check: a request to perform one action on one resource.
  *
- * @param action the action as policies name it, such as {@code s3:GetObject}
+ * @param action the action's name in policies, such as {@code s3:GetObject}
  * @param resource an ARN, such as {@code arn:aws:s3:::bucket/key}
  * @param partOfWrite true if the action sets the ACL, tags or lock of an object that is being written
  */

@@ -73,7 +73,7 @@ public sealed interface Acl {
         }
     }
 
-    /** @param owner the canonical id of the resource's owner, or empty for root */
+    /** Returns the ACL's grants. {@code owner} is the canonical id of the resource's owner, or empty for root. */
     List<Grant> grants(String owner, String bucketOwner);
 
     /** Returns true if the ACL grants a permission to all users or to all authenticated users. */

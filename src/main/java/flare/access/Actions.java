@@ -141,7 +141,7 @@ final class Actions {
             "s3:tagresource",
             "s3:untagresource");
 
-    /** Other services that commonly appear in S3 policies. An unlisted service may be a misspelling of {@code s3}. */
+    /** The other AWS services that policies commonly mention. Any unlisted name may be a misspelling of {@code s3}. */
     private static final Set<String> OTHER_SERVICES = Set.of(
             "account",
             "admin",

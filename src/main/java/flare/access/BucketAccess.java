@@ -45,7 +45,7 @@ public record BucketAccess(
         return of(bucket, EnumSet.allOf(DocumentKind.class));
     }
 
-    /** Parses only the given kinds of documents. This lets a request replace an unparsable document of another kind. */
+    /** Parses only the given kinds of documents, so that a corrupt document cannot block the request to replace it. */
     public static BucketAccess of(BucketInfo bucket, Set<DocumentKind> kinds) {
         return of(bucket, kinds, json -> Policy.ofBucket(json.bytes(), bucket.name()));
     }

@@ -11,7 +11,7 @@ import java.time.ZoneOffset;
 import java.time.format.DateTimeParseException;
 import java.util.Optional;
 
-/** The comparison of a request's value with a policy's value. A value that cannot be parsed never matches. */
+/** The ways to compare a request's value with a policy's value. A value that cannot be parsed never matches. */
 enum Comparison {
     STRING_EQUALS,
     STRING_EQUALS_IGNORE_CASE,
@@ -58,7 +58,7 @@ enum Comparison {
         Optional<AddressBlock> block = Optional.empty();
         switch (this) {
             case STRING_EQUALS, STRING_EQUALS_IGNORE_CASE, STRING_LIKE -> {}
-            // Requiring every colon ensures that no wildcard can match across the parts of an ARN.
+            // The pattern must contain all of an ARN's colons, so that a wildcard cannot span several ARN fields.
             case ARN_LIKE ->
                 require(
                         value.equals("*") || pattern.countLiteral(':') >= ARN_COLONS,

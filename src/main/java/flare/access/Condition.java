@@ -24,11 +24,11 @@ record Condition(
         ConditionKey key,
         List<Comparison.Value> values) {
 
-    /** Address blocks whose prefix is shorter than this are considered public. */
+    /** IPv4 address blocks with a prefix shorter than this many bits are considered public. */
     private static final int MIN_IPV4_BITS = 8;
 
     private static final int MIN_IPV6_BITS = 32;
-    /** The only key with a trustworthy IP address. The requester can put an arbitrary address into other keys. */
+    /** The only condition key whose IP address can be trusted. A client can forge the value of the other keys. */
     private static final String SOURCE_IP = "aws:sourceip";
 
     private static final String PRINCIPAL_ARN = "aws:principalarn";
@@ -46,7 +46,7 @@ record Condition(
         values = List.copyOf(values);
     }
 
-    /** @param allows true if the condition belongs to an Allow statement */
+    /** Evaluates the condition. {@code allows} is true if the condition belongs to an Allow statement. */
     boolean matches(RequestContext context, boolean allows) {
         List<String> actual = context.all(key);
         // A policy can forbid a grantee with Deny and StringEquals, or with Allow and StringNotEquals. Compare each
@@ -87,8 +87,8 @@ record Condition(
     }
 
     /**
-     * Rejects an {@code aws:PrincipalArn} that no user can have. Otherwise a condition that is meant to exclude a user
-     * would silently exclude no one.
+     * Rejects an {@code aws:PrincipalArn} value that cannot match any user. Otherwise a condition that is meant to
+     * exclude a user would silently exclude no one.
      */
     void requireMatchablePrincipals() {
         if (!key.text().equals(PRINCIPAL_ARN) || !comparison.isTextual()) {

@@ -65,7 +65,7 @@ record ConditionKey(String text) {
             "aws:viaawsservice",
             "aws:resourceaccount");
 
-    /** The possible values of each key for which S3 defines a fixed set of values. */
+    /** The valid values of the condition keys that S3 restricts to a fixed set of values. */
     private static final Map<String, List<String>> VALUES = Map.of(
             "s3:object-lock-mode", List.of("GOVERNANCE", "COMPLIANCE"),
             "s3:object-lock-legal-hold", List.of("ON", "OFF"),

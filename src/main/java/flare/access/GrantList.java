@@ -25,8 +25,7 @@ public final class GrantList {
     static String normalize(String list) {
         String unquoted = list.replace("\"", "");
         if (unquoted.contains("${")) {
-            // Do not split a list that contains a variable, because a comma may separate the variable from its default
-            // value.
+            // Do not split a list that contains a variable: the comma in ${key, 'default'} is not a list separator.
             return unquoted;
         }
         return grantees(unquoted).stream()

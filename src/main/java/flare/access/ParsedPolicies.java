@@ -16,7 +16,7 @@ public final class ParsedPolicies {
 
     static final long MAX_BYTES = 4L << 20;
 
-    /** @param bucket empty for a user policy */
+    /** The cache key. {@code bucket} is empty for a user policy. */
     private record Source(Optional<BucketName> bucket, Document json) {}
 
     private final Map<Source, Policy> getOrParse = new ConcurrentHashMap<>();

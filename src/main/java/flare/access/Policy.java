@@ -12,8 +12,8 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * A parsed IAM policy. A new policy is rejected if it contains anything that Flare does not understand and that could
- * restrict access.
+ * A parsed IAM policy. A new policy is rejected if it has an unrecognized element that might be intended to restrict
+ * access.
  *
  * @see <a href="https://docs.aws.amazon.com/IAM/latest/UserGuide/reference_policies_grammar.html">Grammar</a>
  */
@@ -29,12 +29,12 @@ public final class Policy {
         this.warnings = List.copyOf(warnings);
     }
 
-    /** Parses a stored user policy. Throws {@link FlareException} with MALFORMED_ACCESS_POLICY. */
+    /** Parses a stored user policy. Throws {@link FlareException} with MALFORMED_ACCESS_POLICY if it is invalid. */
     public static Policy ofUser(byte[] json) {
         return parsed(json, new PolicyParser(Optional.empty(), Input.STORED));
     }
 
-    /** Parses a stored bucket policy. Throws {@link FlareException} with MALFORMED_ACCESS_POLICY. */
+    /** Parses a stored bucket policy. Throws {@link FlareException} with MALFORMED_ACCESS_POLICY if it is invalid. */
     public static Policy ofBucket(byte[] json, BucketName bucket) {
         return parsed(json, new PolicyParser(Optional.of(bucket), Input.STORED));
     }
@@ -87,13 +87,13 @@ public final class Policy {
         return uses(ConditionKey::isExistingObjectTag);
     }
 
-    /** Returns true if a condition or a variable uses a key that matches the predicate. */
+    /** Returns true if any condition or policy variable refers to a key that is accepted by {@code keys}. */
     boolean uses(Predicate<ConditionKey> keys) {
         return statements.stream().anyMatch(statement -> statement.uses(keys));
     }
 
     /**
-     * Returns true if the policy grants access to unspecified principals.
+     * Returns true if the policy grants access to everyone, not only to specific users or addresses.
      *
      * @see <a
      *     href="https://docs.aws.amazon.com/AmazonS3/latest/userguide/access-control-block-public-access.html#access-control-block-public-access-policy-status">The

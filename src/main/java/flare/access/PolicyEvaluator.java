@@ -44,7 +44,7 @@ public final class PolicyEvaluator {
     public enum Decision {
         ALLOWED,
         DENIED,
-        /** The decision depends on the object's tags or ACL. Evaluate again with the object. */
+        /** The decision depends on the object's tags or ACL. The caller must load the object and evaluate again. */
         OBJECT_NEEDED
     }
 
@@ -66,17 +66,17 @@ public final class PolicyEvaluator {
         return evaluateBucketPolicy(request, bucket) == Effect.DENY;
     }
 
-    /** Returns true if a policy may depend on the settings that an object is written with. */
+    /** Returns true if a policy may depend on the settings of a new object, such as its encryption, ACL or tags. */
     public static boolean dependsOnWriteSettings(Caller caller, BucketAccess bucket) {
         return anyPolicy(caller, bucket, policy -> policy.uses(ConditionKey::isWriteSetting));
     }
 
-    /** Returns true if one of the user's own policies has an Allow for the action, with any resource or condition. */
+    /** Returns true if any of the user's policies has an Allow for the action. Ignores resources and conditions. */
     public static boolean isEverAllowed(Caller user, String action) {
         return user.policies().stream().anyMatch(policy -> policy.hasAllowFor(action));
     }
 
-    /** Returns a sample value for each {@code s3:prefix} pattern that the user's policies have for this request. */
+    /** Returns an example prefix for each {@code s3:prefix} pattern in the user's applicable policy statements. */
     public static Stream<String> namedPrefixes(Caller user, AccessRequest request) {
         ConditionKey prefix = new ConditionKey("s3:prefix");
         return user.policies().stream().flatMap(policy -> policy.examples(request, prefix));
@@ -105,7 +105,9 @@ public final class PolicyEvaluator {
                 : Decision.DENIED;
     }
 
-    /** Evaluates an action on an object. {@code object} is empty if it does not exist. Never returns OBJECT_NEEDED. */
+    /**
+     * Evaluates an action on an object, or on a missing one if {@code object} is empty. Never returns OBJECT_NEEDED.
+     */
     public static Decision evaluate(AccessRequest request, BucketAccess bucket, Optional<ObjectAccess> object) {
         if (request.caller().isRoot()) {
             return Decision.ALLOWED;

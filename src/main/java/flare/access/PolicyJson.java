@@ -20,7 +20,7 @@ final class PolicyJson {
 
     private static final int MAX_NESTING = 8;
 
-    /** Matches the end of a Jackson message, which mentions Jackson's own classes and options. */
+    /** Matches the end of a Jackson error message, where Jackson mentions its own classes and options. */
     private static final java.util.regex.Pattern PARSER_DETAILS =
             java.util.regex.Pattern.compile("(?s)( \\((not recognized|bound as|start marker|for )|, from `).*");
 

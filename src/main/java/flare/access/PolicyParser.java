@@ -12,13 +12,14 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Parses one policy. Unrecognized input must never widen a permission. In the Action or Resource of an Allow, such
- * input could only grant access, so it can be dropped with a warning. Everywhere else it is rejected.
+ * Parses one policy. Ignoring unrecognized input must never grant additional access. An unrecognized Action or Resource
+ * in an Allow statement can be dropped with a warning, because dropping it only reduces access. All other unrecognized
+ * input is rejected.
  */
 final class PolicyParser {
 
     private static final String RESOURCE_PREFIX = "arn:aws:s3:::";
-    /** Valid characters of a bucket name, up to the end of the name, a wildcard or a variable. */
+    /** Matches the bucket name in a resource ARN, up to the end of the name or the first wildcard or variable. */
     private static final java.util.regex.Pattern BUCKET_START =
             java.util.regex.Pattern.compile(RESOURCE_PREFIX + "(?:[a-z0-9.-]++(?:/|\\z)|[a-z0-9.-]*+(?:[*?]|\\$\\{))");
 
@@ -52,7 +53,7 @@ final class PolicyParser {
     private final Set<String> warnings = new LinkedHashSet<>();
     private boolean withVariables;
 
-    /** @param bucket empty for a user policy */
+    /** Creates a parser for the policy of {@code bucket}, or for a user policy if {@code bucket} is empty. */
     PolicyParser(Optional<BucketName> bucket, Input input) {
         this.bucket = bucket;
         this.input = input;
@@ -87,8 +88,8 @@ final class PolicyParser {
     }
 
     /**
-     * Parses a statement. Returns empty, without parsing the resources and conditions, for an Allow that covers only
-     * actions that Flare does not have.
+     * Parses a statement. If it is an Allow and Flare supports none of its actions, returns empty without parsing its
+     * resources and conditions.
      */
     private Optional<Statement> statement(JsonNode node) {
         if (!node.isObject()) {
@@ -162,9 +163,9 @@ final class PolicyParser {
     }
 
     /**
-     * Returns true if an unknown action in an Allow may be ignored. Bucket policies are stricter, because
-     * PutBucketPolicy cannot return a warning. As in S3, they must not contain misspelled actions or actions of other
-     * services.
+     * Returns true if an unknown action in an Allow may be ignored. Bucket policies are checked more strictly, because
+     * PutBucketPolicy cannot return a warning. As in S3, a bucket policy must not contain misspelled actions or actions
+     * of other services.
      */
     private boolean mayBeIgnored(String action) {
         return bucket.isEmpty() ? Actions.isWellFormed(action) : Actions.isUnsupported(action);
@@ -254,10 +255,10 @@ final class PolicyParser {
     }
 
     /**
-     * Reports a value in a new policy that can never match, either as an error or as a warning.
+     * Reports that a value in a new policy can never match.
      *
      * @param restricts true if the value is meant to restrict access. The mistake would then leave access open, so it
-     *     is an error.
+     *     is reported as an error instead of a warning.
      */
     private void reportNeverMatching(String message, boolean restricts) {
         if (input == Input.STORED) {

@@ -27,7 +27,7 @@ record Principals(boolean wildcard, Set<Named> named, boolean negated) {
         return wildcard || isNamed(caller);
     }
 
-    /** Returns true if a Principal element lists the caller. A match by wildcard or NotPrincipal does not count. */
+    /** Returns true if the element explicitly lists the caller. Returns false for a wildcard or a NotPrincipal. */
     boolean namesExplicitly(Caller caller) {
         return !negated && isNamed(caller);
     }

@@ -23,7 +23,7 @@ public final class RequestContext {
         return values.getOrDefault(key.text(), List.of());
     }
 
-    /** Returns the key's value, or empty unless it has exactly one. */
+    /** Returns the key's value, or empty if the key has no value or several values. */
     Optional<String> singleValue(ConditionKey key) {
         List<String> all = all(key);
         return all.size() == 1 ? Optional.of(all.get(0)) : Optional.empty();
@@ -39,7 +39,7 @@ public final class RequestContext {
 
     /** Returns a builder with the condition keys for the principal, its connection and the current time. */
     public static Builder builder(Principal principal, Origin origin, Instant now) {
-        // Drop the zone of an IPv6 address.
+        // Strip the zone id, such as "%eth0", from an IPv6 address.
         Optional<String> sourceIp = Optional.ofNullable(origin.address())
                 .map(address -> address.getHostAddress().split("%", 2)[0]);
         Builder builder = builder()

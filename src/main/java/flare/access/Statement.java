@@ -14,7 +14,7 @@ record Statement(
         Patterns resources,
         List<Condition> conditions) {
 
-    /** @param negated true for NotAction and NotResource */
+    /** The actions or resources of a statement. {@code negated} is true for NotAction and NotResource. */
     record Patterns(List<WildcardPattern> patterns, boolean negated) {
 
         Patterns {
@@ -57,8 +57,8 @@ record Statement(
     }
 
     /**
-     * Returns a sample value for each pattern in the conditions on this key. Returns nothing if the statement does not
-     * match the request's action and resource.
+     * Returns an example value for each pattern in this statement's conditions on {@code key}. Returns an empty stream
+     * if the statement does not match the request's action and resource.
      */
     Stream<String> examples(AccessRequest request, ConditionKey key) {
         if (!matchesAction(request) || !resources.match(request.resource(), request.context())) {
@@ -98,8 +98,8 @@ record Statement(
     }
 
     /**
-     * Returns the first action that applies to none of the resources, such as {@code s3:DeleteObject} with only a
-     * bucket's ARN.
+     * Returns the first action that cannot apply to any of the statement's resources. An example is
+     * {@code s3:DeleteObject} in a statement that lists only a bucket ARN.
      *
      * @param bucket empty for a user policy, whose resources may name any bucket
      */

@@ -112,14 +112,14 @@ final class WildcardPattern {
         return resolved.isPresent() && matches(resolved.get(), text.codePoints().toArray());
     }
 
-    /** Returns the text with variables substituted, or empty if it has a wildcard or a variable without a value. */
+    /** Returns the text with its variables expanded, or empty if it contains a wildcard or an unset variable. */
     Optional<String> text(RequestContext context) {
         return resolved(context)
                 .filter(tokens -> IntStream.of(tokens).allMatch(c -> c >= 0))
                 .map(tokens -> new String(tokens, 0, tokens.length));
     }
 
-    /** Returns a shortest matching text, or empty if a variable has no value. */
+    /** Returns the shortest string that matches this pattern, or empty if a variable has no value. */
     Optional<String> example(RequestContext context) {
         return resolved(context)
                 .map(tokens -> IntStream.of(tokens)
@@ -133,17 +133,17 @@ final class WildcardPattern {
         return parts.size() == 1 || resolved(context).isPresent();
     }
 
-    /** Returns true if a variable uses a key that matches the predicate. */
+    /** Returns true if any variable in the pattern refers to a key that is accepted by {@code keys}. */
     boolean uses(Predicate<ConditionKey> keys) {
         return parts.stream().anyMatch(part -> part instanceof Part.Variable variable && keys.test(variable.key()));
     }
 
-    /** Returns true if every matching text contains the character. */
+    /** Returns true if every string that matches this pattern contains the character. */
     boolean alwaysContains(char c) {
         return countLiteral(c) > 0;
     }
 
-    /** Returns true if some matching text contains the character. */
+    /** Returns true if a string that matches this pattern can contain the character. */
     boolean canContain(char c) {
         return alwaysContains(c) || !isFixed();
     }
@@ -205,7 +205,7 @@ final class WildcardPattern {
         return p == pattern.length;
     }
 
-    /** Returns true if the pattern can match a text that starts with the prefix, for some values of the variables. */
+    /** Returns true if a string with this prefix could match the pattern. Variables may take any value. */
     boolean canStartWith(String prefix) {
         for (boolean reached : positionsAfter(prefix)) {
             if (reached) {
@@ -215,7 +215,7 @@ final class WildcardPattern {
         return false;
     }
 
-    /** Returns true if the text matches for some values of the variables. */
+    /** Returns true if the text could match the pattern. Variables may take any value. */
     boolean canMatch(String text) {
         boolean[] positions = positionsAfter(text);
         return positions[positions.length - 1];

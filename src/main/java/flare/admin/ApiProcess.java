@@ -3,7 +3,7 @@ package flare.admin;
 import flare.model.FlareException;
 import java.time.Clock;
 
-/** The services behind the admin API of a running API process. Their results fail with {@link FlareException}. */
+/** The services that implement the admin API in an API process. They report errors as {@link FlareException}. */
 public record ApiProcess(
         MetadataReader reader,
         ClusterStatus status,

@@ -15,7 +15,7 @@ import java.util.function.Supplier;
 
 /** Controls the background workers. A pause is stored in the metadata and survives a leader change. */
 public interface BackgroundWork {
-    /** A worker that is served at {@code /admin/{name}}. All three operations return the worker's status record. */
+    /** A worker that can be queried, paused and resumed at {@code /admin/{name}}. Each operation returns its status. */
     record Pausable(
             String name,
             Supplier<CompletionStage<?>> status,
@@ -24,10 +24,10 @@ public interface BackgroundWork {
 
     List<Pausable> pausable();
 
-    /** Returns the progress of the workers of this process, or an empty list if none has run here. */
+    /** Returns the progress of this process's workers, or an empty list if no worker has run in this process. */
     List<WorkerStatus> workers();
 
-    /** Reclaims space in the whole cluster until nothing more can be freed. Fails with UNAVAILABLE without a leader. */
+    /** Reclaims all reclaimable space in the cluster. Fails with UNAVAILABLE if there is no leader. */
     CompletionStage<ReclaimResult> reclaimNow();
 
     /** Asks the data node at the URL for its identity and adds it to the node map. */
@@ -35,10 +35,10 @@ public interface BackgroundWork {
 
     CompletionStage<RebalanceStatus> rebalance();
 
-    /** Starts rebalancing, or cancels it until it is started again. */
+    /** Starts or cancels rebalancing. A cancellation stays in effect until rebalancing is started again. */
     CompletionStage<RebalanceStatus> setRebalance(boolean enabled);
 
-    /** Resumes repair and a stopped orphan sweep. The next sweep ignores the safety limit on the number of orphans. */
+    /** Resumes repair and the orphan sweep. The next sweep ignores the safety limit on the number of orphans. */
     CompletionStage<RepairStatus> resumeWithOrphanSweep();
 
     CompletionStage<ScrubStatus> startScrub();

@@ -7,7 +7,7 @@ import java.util.concurrent.CompletionStage;
 /** Admin access to bucket settings in their S3 format, with the same validation and error messages as in S3. */
 public interface BucketDocuments {
 
-    /** Returns all settings that are set. Fails with NO_SUCH_BUCKET. */
+    /** Returns the bucket's configured settings. Fails with NO_SUCH_BUCKET if the bucket does not exist. */
     CompletionStage<BucketSettings> of(BucketName bucket);
 
     /** @param document the S3 document for the setting, in XML or JSON */

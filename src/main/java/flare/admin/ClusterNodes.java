@@ -76,7 +76,7 @@ public final class ClusterNodes {
     }
 
     /**
-     * Changes a node's state. Fails with CONFLICT if the copies on the node do not allow the new state. Unless
+     * Changes a node's state. Fails with CONFLICT if the node holds copies that prevent the change. Unless
      * {@code forced} is set, it also fails if the change would needlessly lose copies or stop writes.
      */
     public CompletionStage<NodeStatus> setState(NodeId node, NodeState state, boolean forced) {
@@ -122,7 +122,7 @@ public final class ClusterNodes {
         }
     }
 
-    /** Repair stops if more than a third of the nodes are lost, and removing a node raises that fraction. */
+    /** Rejects a removal that would leave more than a third of the nodes in the lost state, which stops repair. */
     private static void rejectIfRepairWouldStop(List<Query.NodeUsage> nodes, NodeInfo leaving) {
         long lost = nodes.stream()
                 .filter(usage -> usage.node().state() == NodeState.LOST && usage.copies() > 0)
@@ -136,15 +136,15 @@ public final class ClusterNodes {
             throw new FlareException(
                     Fault.CONFLICT,
                     "Cannot remove node " + leaving.id() + ": " + lost + " of the remaining " + left
-                            + " nodes would be lost nodes with copies assigned to them. Repair stops if more than a "
+                            + " nodes are lost and still have copies assigned to them. Repair stops if more than a "
                             + "third of the nodes are in that state. Wait until their copies are recreated, add a "
                             + "node, or run 'flare node drain ID' for the nodes that will not return");
         }
     }
 
     /**
-     * Rejects marking a readable node as lost. The id was probably mistyped, and the node may hold the last copies of
-     * some chunks.
+     * Rejects marking a node as lost while it is still readable. The operator has probably mistyped the id, and the
+     * node may hold the last copies of some chunks.
      */
     private void rejectIfReadable(Query.NodeUsage usage) {
         NodeInfo node = usage.node();
@@ -179,8 +179,8 @@ public final class ClusterNodes {
                 .filter(other -> other.node().state() == NodeState.ACTIVE)
                 .count();
         return usage.node().state() == NodeState.DRAINING && usage.copies() > 0 && active < recorded.wantedCopies()
-                ? "the drain cannot finish: " + recorded.wantedCopies()
-                        + " copies per chunk need as many active nodes, but the cluster has " + active + ". Add a node"
+                ? "the drain cannot finish: it needs " + recorded.wantedCopies()
+                        + " active nodes, one per copy, but the cluster has " + active + ". Add a node"
                 : null;
     }
 
@@ -188,7 +188,7 @@ public final class ClusterNodes {
         return health.get().stream().collect(Collectors.toMap(NodeHealth::node, node -> node));
     }
 
-    /** @param health null if the node has not been probed yet */
+    /** Builds a node's status. {@code health} is null if the node has not been probed yet. */
     private static NodeStatus status(Query.NodeUsage usage, @Nullable NodeHealth health, @Nullable String stuck) {
         boolean usable = health != null && health.usable();
         String reason = health == null ? "not probed yet" : health.reason();

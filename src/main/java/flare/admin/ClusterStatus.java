@@ -21,7 +21,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/** The readiness and status of an API process, from the metadata and from this process's probes of the data nodes. */
+/** Computes an API process's readiness and status from the metadata and the health probes of the data nodes. */
 public final class ClusterStatus implements ProcessStatus {
     private static final String NOT_INITIALIZED = "the cluster is not initialized yet";
 
@@ -57,7 +57,7 @@ public final class ClusterStatus implements ProcessStatus {
                         failure == null ? clusterProblem(cluster) : Optional.of(describeReadFailure(failure))));
     }
 
-    /** @param first a problem with the metadata or the data nodes, which is listed first */
+    /** Lists the reasons why this process is not ready, starting with {@code first} if it is present. */
     private List<String> notReadyReasons(Optional<String> first) {
         List<String> reasons = new ArrayList<>(first.stream().toList());
         metadata.lostFiles().ifPresent(reasons::add);
@@ -133,7 +133,7 @@ public final class ClusterStatus implements ProcessStatus {
                 .toList();
     }
 
-    /** Counts the copies on lost nodes. Their chunks are not in the repair queue until healing has found them. */
+    /** Counts the copies on lost nodes separately, because their chunks may not be in the repair queue yet. */
     private static long copiesOnLost(List<NodeStatus> nodes) {
         return nodes.stream()
                 .filter(node -> node.state().equals("lost"))

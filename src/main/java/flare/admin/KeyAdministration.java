@@ -47,7 +47,7 @@ public final class KeyAdministration {
         return keys.state().thenApply(KeyAdministration::toJson);
     }
 
-    /** Returns warnings about the last known state of the keys, each with its remedy. */
+    /** Returns warnings and remedies for the encryption keys, based on their last known state. */
     List<String> warnings() {
         return EncryptionKeyCheck.of(keys.known()).stream()
                 .filter(finding -> finding.wayOut() != null)
@@ -74,7 +74,7 @@ public final class KeyAdministration {
                 state.file());
     }
 
-    /** Throws NO_SUCH_CONFIGURATION if this process does not have the key. */
+    /** Returns the requested file key in encrypted form. Throws NO_SUCH_CONFIGURATION if this process lacks the key. */
     public EncryptedKey fileKey(Optional<String> fingerprint) {
         return fingerprint
                 .flatMap(keys::fileKey)

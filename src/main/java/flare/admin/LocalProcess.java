@@ -11,7 +11,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** A process without metadata, which can report only on itself: a data-only process or a starting API process. */
+/** The status of a process that cannot access the metadata: a data-only process, or an API process during startup. */
 public final class LocalProcess implements ProcessStatus {
     /** The Raft status during startup. It shows no leader and no session, so that alerts fire if the startup hangs. */
     private static final Status.Raft NO_PEER_YET = new Status.Raft("", null, 0, false, 0, 0, false, 0, null);
@@ -38,7 +38,7 @@ public final class LocalProcess implements ProcessStatus {
                 null);
     }
 
-    /** @param step the current step of the startup, which completes "this process is starting: it …" */
+    /** Creates the status of a starting process. {@code step} supplies the current startup step as a verb phrase. */
     public static LocalProcess starting(Supplier<String> step) {
         Supplier<String> message = () -> "this process is starting: it " + step.get();
         return new LocalProcess(

@@ -37,7 +37,7 @@ public final class Locations {
         return locator.apply(question).thenApply(page -> of(question.bucket(), page, unreadable));
     }
 
-    /** @param unreadable the reason why each unreadable node cannot be read; not shown for lost nodes */
+    /** Converts a page to its JSON record. {@code unreadable} maps each unreadable node to the reason. */
     public static LocatedObject of(BucketName bucket, ObjectLocator.Page page, Map<NodeId, String> unreadable) {
         return new LocatedObject(
                 bucket.value(),

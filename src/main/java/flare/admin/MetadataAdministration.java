@@ -36,15 +36,15 @@ public final class MetadataAdministration {
         return metadata.export();
     }
 
-    /** Checks the rows of this process's metadata against each other. */
+    /** Checks that the rows of this process's metadata are consistent with each other. */
     public CompletionStage<FsckResult> fsck() {
         return metadata.fsck()
                 .thenApply(report -> new FsckResult(report.index(), report.rows(), report.problems(), report.first()));
     }
 
     /**
-     * Sets the metadata's time back to this server's clock if it is ahead of that clock. Fails with CONFLICT if the
-     * time stays ahead because the other voters' clocks are ahead too.
+     * Resets the log time to this server's clock if the log time is in the future. Fails with CONFLICT if the reset has
+     * no effect because the other voters' clocks are also ahead.
      */
     public CompletionStage<TimeReset> resetTime() {
         return reader.read(new Query.GetTime()).thenCompose(before -> {

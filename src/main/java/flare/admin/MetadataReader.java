@@ -10,7 +10,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/** Reads the metadata with a timeout, so that health checks and the status respond even if the metadata does not. */
+/** Reads the metadata with a timeout, so that health and status requests do not hang if the metadata is unavailable. */
 public record MetadataReader(Metadata metadata, Duration timeout) {
     /** Runs a query, and fails with UNAVAILABLE on timeout. The timeout does not cancel the query. */
     <R> CompletableFuture<R> read(Query<R> query) {

@@ -45,7 +45,7 @@ public final class OpenUploads {
         }
     }
 
-    /** The matches so far. The search collects one more than the limit to detect a truncated result. */
+    /** A search in progress. It collects one upload more than the limit, to detect whether the result is truncated. */
     private record Search(UploadFilter filter, Optional<Instant> createdBefore, List<Found> found) {
 
         void addIfMatching(BucketInfo bucket, UploadInfo upload) {

@@ -28,13 +28,15 @@ import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.javadsl.model.headers.RawHeader;
 
 /**
- * Calls between the admin APIs of API processes, for example to get the progress of background work, which only the
- * leader knows. Each call carries a token that is derived from the cluster secret and is valid for one call to one
- * process. The operator's admin token is never sent.
+ * Sends and authorizes admin calls between API processes, for example to get the progress of background work from the
+ * leader. Each call carries a token that is derived from the cluster secret and is valid for one call to one process.
+ * The operator's admin token is never sent.
  */
 public final class PeerCalls {
 
-    /** The only calls that a node token authorizes. Without this list it would grant full admin access. */
+    /**
+     * The only calls that a node token authorizes. Without this restriction, the token would grant full admin access.
+     */
     private static final Set<String> ALLOWED = Set.of(
             "GET /admin/status",
             "GET /admin/repair",

@@ -5,7 +5,7 @@ import flare.metadata.Query;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 
-/** The readiness and status that every process reports, whether or not it has the metadata. */
+/** The readiness and status of a process. Every process reports them, even without access to the metadata. */
 public interface ProcessStatus {
     /** Returns the reasons why the process cannot serve requests now, or an empty list. Never fails. */
     CompletionStage<List<String>> notReadyReasons();
@@ -13,6 +13,6 @@ public interface ProcessStatus {
     /** Returns the status. A missing Raft leader is reported in the status and is not a failure. */
     CompletionStage<Status> status();
 
-    /** Returns the space used by the first buckets. Fails if the metadata is unavailable. */
+    /** Returns the space used by the first {@code limit} buckets. Fails if the metadata is unavailable. */
     CompletionStage<Query.BucketSpacePage> bucketSpace(int limit);
 }

@@ -22,7 +22,7 @@ public final class RaftAdministration {
                         peers -> peers.stream().map(RaftAdministration::toJson).toList());
     }
 
-    /** Returns the members after the change. Fails with CONFLICT if the change would weaken the group. */
+    /** Applies the change and returns the new members. Fails with CONFLICT if the change is unsafe for the group. */
     public CompletionStage<List<RaftPeerStatus>> change(RaftChange change) {
         return metadata.peers().change(change).thenCompose(done -> list());
     }

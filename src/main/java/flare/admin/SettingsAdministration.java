@@ -34,7 +34,7 @@ public final class SettingsAdministration {
         return CommitLimit.submitAdmin(reader.metadata(), change).thenApply(SettingsAdministration::toJson);
     }
 
-    /** Completes an upgrade. Fails with CONFLICT while a voter is down or does not support the level. */
+    /** Raises the feature level to complete an upgrade. Fails with CONFLICT if a voter is down or too old. */
     public CompletionStage<Status.Cluster> raiseFeatureLevel(int level) {
         return reader.read(new Query.ListSessions()).thenCompose(sessions -> {
             List<String> missing =
@@ -50,7 +50,7 @@ public final class SettingsAdministration {
         });
     }
 
-    /** Raises one level per command, as the state machine requires. The state machine also rejects a downgrade. */
+    /** Raises the feature level one step at a time, because the state machine rejects jumps and downgrades. */
     private CompletionStage<Status.Cluster> raise(int from, int to) {
         int next = Math.min(from + 1, to);
         return CommitLimit.submitAdmin(reader.metadata(), new Command.RaiseFeatureLevel(next))

@@ -26,7 +26,7 @@ import java.util.stream.Collectors;
 /** Sets bucket quotas, and reports space usage together with the reasons why space has not been reclaimed yet. */
 public final class SpaceAdministration {
 
-    /** The number of freed copies that are examined per node to find out why they have not been deleted yet. */
+    /** The number of freed copies to sample on each node when diagnosing why their deletion is delayed. */
     private static final int FREED_SAMPLE_SIZE = 1_000;
 
     private final MetadataReader metadata;
@@ -88,7 +88,7 @@ public final class SpaceAdministration {
                 .toList();
     }
 
-    /** @param restored whether deletion is suspended after a restore until an operator resumes it */
+    /** Explains why space has not been reclaimed. {@code restored} is true if a restore has suspended deletion. */
     private CompletableFuture<List<String>> pendingReasons(
             Query.Space space, boolean restored, CompletableFuture<List<NodeStatus>> nodes) {
         CompletableFuture<Query.Sessions> sessions = metadata.read(new Query.ListSessions());
@@ -124,14 +124,14 @@ public final class SpaceAdministration {
         }
         if (space.heldBytes() > 0) {
             waiting.add(format(space.heldBytes())
-                    + " or more belong to no object, but are in blobs that other objects or parts still use "
-                    + "in part (after UploadPartCopy): the space is freed when all of those are deleted");
+                    + " or more belong to no object, but share blobs with other objects or parts (after "
+                    + "UploadPartCopy): the space is freed when those objects and parts are deleted");
         }
         if (space.uploadBytes() > 0) {
             waiting.add(format(space.uploadBytes()) + " are in parts of open uploads: see 'flare uploads list'");
         }
         if (space.deadBytes() > 0) {
-            waiting.add(format(space.deadBytes()) + " (not counting copies) are in unreferenced blobs:"
+            waiting.add(format(space.deadBytes()) + " (before replication) are in unreferenced blobs:"
                     + (restored ? " " + WorkerCursor.RESTORED : " their copies are being freed and deleted"));
         }
         return waiting;

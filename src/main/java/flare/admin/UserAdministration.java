@@ -94,7 +94,7 @@ public final class UserAdministration {
                                 Fault.NO_SUCH_USER_POLICY, "User '" + name + "' has no policy '" + policy + "'")));
     }
 
-    /** @param json the policy, or empty for the built-in policy of that name */
+    /** Attaches a policy to the user. If {@code json} is empty, attaches the built-in policy named {@code policy}. */
     public CompletionStage<UserStatus> setPolicy(UserName name, PolicyName policy, byte[] json) {
         UserPolicies.Checked checked = UserPolicies.validate(policy, json);
         return update(name, user -> users.setPolicy(user.id(), policy, Optional.of(checked.document())))

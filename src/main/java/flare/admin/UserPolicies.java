@@ -15,7 +15,7 @@ final class UserPolicies {
 
     private UserPolicies() {}
 
-    /** @param warnings one warning for each action or resource in the policy that has no effect */
+    /** A validated policy, with one warning for each action or resource that has no effect. */
     record Checked(byte[] document, List<String> warnings) {}
 
     /**

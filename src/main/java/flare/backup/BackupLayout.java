@@ -1,6 +1,6 @@
 package flare.backup;
 
-/** The layout of a backup: a header file, the state's files, and finally a list of the digests of all of them. */
+/** The layout of a backup: a header file, the metadata's data files, and finally a list of all files' digests. */
 final class BackupLayout {
 
     static final String HEADER = "flare-metadata-backup";

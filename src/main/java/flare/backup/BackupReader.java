@@ -18,7 +18,7 @@ public final class BackupReader {
     /** Receives the files of a backup. They are not verified until {@link #read} has returned. */
     public interface Target {
 
-        /** Called first. May throw to reject the backup. */
+        /** Receives the header before any file is opened. May throw an exception to reject the backup. */
         void header(BackupHeader header) throws IOException;
 
         /** Opens the output for a file, whose name has no directory part. The reader closes the stream. */
@@ -155,7 +155,7 @@ public final class BackupReader {
         }
     }
 
-    /** Reads the end marker: two zero blocks, and any further zeros with which a tool padded the tar record. */
+    /** Reads the tar end marker (two zero blocks) and any zero padding that a tar tool added after it. */
     private void readEnd() throws IOException {
         fill(piece, BackupLayout.END_BYTES);
         int length = BackupLayout.END_BYTES;

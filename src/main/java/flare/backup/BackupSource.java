@@ -19,8 +19,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Produces the bytes of a backup piece by piece, from files that must not change meanwhile. The backup is complete only
- * if it is read to the end. Only one thread at a time may read; any thread may close it once reading has stopped.
+ * Produces the bytes of a backup piece by piece. The source files must not change while they are read. The backup is
+ * complete only if it is read to the end. Only one thread at a time may read. Any thread may close the source once
+ * reading has stopped.
  */
 public final class BackupSource implements Closeable {
 
@@ -102,7 +103,9 @@ public final class BackupSource implements Closeable {
         return Optional.of(end.toByteArray());
     }
 
-    /** Closes the source. A concurrent call waits for the first one, because callers may delete the files afterward. */
+    /**
+     * Closes the source. Concurrent calls block until it is closed, because their callers may then delete the files.
+     */
     @Override
     public synchronized void close() throws IOException {
         if (closed.compareAndSet(false, true)) {

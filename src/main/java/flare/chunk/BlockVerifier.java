@@ -17,8 +17,7 @@ import org.apache.pekko.util.ByteString;
  * split into buffers of any size. The stage fails with {@link CorruptBlockException} if a block is corrupt or the input
  * ends early.
  *
- * <p>This is a custom stage because block and buffer boundaries differ. For each input buffer, it emits the blocks that
- * the buffer completes as one element, without copying.
+ * <p>This is a custom stage because block and buffer boundaries differ. All blocks that end in the same input buffer are emitted as one element, without copying.
  */
 public final class BlockVerifier extends GraphStage<FlowShape<ByteString, ByteString>> {
 
@@ -93,7 +92,7 @@ public final class BlockVerifier extends GraphStage<FlowShape<ByteString, ByteSt
 
         private ByteString unchecked = ByteString.emptyByteString();
 
-        /** Consumes a buffer and returns the requested part of the blocks that it completes. */
+        /** Consumes a buffer. Returns the newly verified bytes that lie within the requested range. */
         ByteString next(ByteString bytes) {
             int checked = verifyBlocks(bytes);
             if (checked == 0) {
@@ -108,7 +107,7 @@ public final class BlockVerifier extends GraphStage<FlowShape<ByteString, ByteSt
             return wantedPart;
         }
 
-        /** Verifies the blocks that end in {@code bytes}, and returns the position at which the last one ends. */
+        /** Verifies each block that ends within {@code bytes}. Returns the end offset of the last such block, or 0. */
         private int verifyBlocks(ByteString bytes) {
             int checked = 0;
             int at = 0;
@@ -133,7 +132,7 @@ public final class BlockVerifier extends GraphStage<FlowShape<ByteString, ByteSt
             return (long) block * BlockCrcs.BLOCK_BYTES;
         }
 
-        /** Trims bytes that start at offset {@code released} to the requested range. */
+        /** Trims {@code bytes} to the requested range. The bytes must start at chunk offset {@code released}. */
         private ByteString trim(ByteString bytes) {
             long from = Math.max(wanted.offset() - released, 0);
             long until = Math.min(wanted.end() - released, bytes.size());
@@ -183,8 +182,7 @@ public final class BlockVerifier extends GraphStage<FlowShape<ByteString, ByteSt
 
             @Override
             public void onUpstreamFinish() {
-                // The stage completes on its own after the last requested byte, so reaching this point means
-                // truncation.
+                // The stage completes itself after the last requested byte. If the input ends first, it was truncated.
                 blocks.requireComplete();
             }
         }

@@ -9,7 +9,7 @@ import org.apache.pekko.util.ByteString;
  * One chunk of a request body, as emitted by the {@link Chunker}.
  *
  * @param ordinal the position in the body, starting at 0
- * @param whole the bytes, if they were all buffered when the chunk was emitted, as for short bodies and last chunks
+ * @param whole the chunk's bytes if they were already fully buffered, which is typical of small chunks
  * @param endsBody true if this is known to be the last chunk; always false while the chunk is still streaming
  * @param bytes the bytes as a stream that must be run once; if this stream or the body fails, the other fails too
  */

@@ -48,8 +48,8 @@ public final class Chunker extends GraphStage<FlowShape<ByteString, Chunk>> {
      * Creates a chunker.
      *
      * @param chunkBytes the size of every chunk except the last
-     * @param holdBytes the first chunk is held back until the body exceeds this size or ends, so that the caller can
-     *     recognize a body that fits inline
+     * @param holdBytes the first chunk is held back until the body exceeds this size or ends. This lets the caller
+     *     detect a body that is small enough to be stored inline
      */
     public Chunker(int chunkBytes, int holdBytes) {
         this(chunkBytes, holdBytes, FLUSH_EVERY);

@@ -37,7 +37,7 @@ final class AdminConnection {
     /** The timeout for operations such as reclaim, which respond only when their work is done. */
     private static final Duration OPERATION_TIMEOUT = Duration.ofHours(1);
 
-    /** The longest pause within a response body. A busy server sends keep-alive white space much more often. */
+    /** The timeout for a pause in a response body. A busy server sends keep-alive bytes at much shorter intervals. */
     private static final Duration IDLE_TIMEOUT = Duration.ofMinutes(2);
 
     private static final int MAX_ERROR_BYTES = 64 * 1024;
@@ -83,15 +83,15 @@ final class AdminConnection {
         AdminConnection leader = to(raft.leaderUrl())
                 .orElseThrow(() -> new CommandFailedException(
                         ExitCode.FAILURE,
-                        "Only the leader can handle this command, and the token is not sent to it "
-                                + "automatically over an unencrypted connection. Run the command on the leader's "
-                                + "machine, or add --admin " + raft.leaderUrl()));
+                        "Only the leader can handle this command, but contacting it would send the admin "
+                                + "token unencrypted. Run the command on the leader's machine, or add --admin "
+                                + raft.leaderUrl()));
         return leader.isReachable() ? leader : this;
     }
 
     /**
-     * Returns a connection with a short timeout to another server of the cluster. Returns empty if this connection
-     * protects the token (with TLS or loopback) and the new connection would not.
+     * Returns a connection with a short timeout to another server of the cluster. Returns empty if that would expose
+     * the token: this connection uses TLS or loopback, but the new connection would use neither.
      */
     Optional<AdminConnection> to(String url) {
         boolean isTokenSafe = isPrivate(admin) && token != null && !token.isEmpty();

@@ -43,7 +43,9 @@ final class AwsJson {
             "CORSRule.AllowedHeader",
             "CORSRule.ExposeHeader");
 
-    /** The AWS CLI prints this response header with the rules. It only affects transitions, which Flare does not have. */
+    /**
+     * A response header that the AWS CLI prints with lifecycle rules. It affects only transitions, which Flare lacks.
+     */
     private static final String MINIMUM_SIZE_HEADER = "TransitionDefaultMinimumObjectSize";
 
     private final StringBuilder out = new StringBuilder();
@@ -51,7 +53,8 @@ final class AwsJson {
     private AwsJson() {}
 
     /**
-     * Throws {@link IllegalArgumentException} with the line of a syntax error, or the path of a value of the wrong type.
+     * Converts JSON to XML. Throws {@link IllegalArgumentException} that locates any syntax error or wrongly typed
+     * value.
      *
      * @param root the name of the XML root element
      */
@@ -63,7 +66,7 @@ final class AwsJson {
         return converter.out.toString();
     }
 
-    /** Escapes a carriage return as well, because XML parsers turn a literal one into a line feed. */
+    /** Escapes text for XML. Carriage returns are escaped too, because XML parsers convert them to line feeds. */
     static String escaped(String text) {
         return text.replace("&", "&amp;")
                 .replace("<", "&lt;")
@@ -75,7 +78,7 @@ final class AwsJson {
         try (JsonParser parser = JSON.createParser(json)) {
             JsonNode value = JSON.readTree(parser);
             if (root.equals("CORSConfiguration") && value != null && value.isArray()) {
-                // The AWS console shows only the list of rules.
+                // Accept a bare list of CORS rules, which is the format that the AWS console shows.
                 value = JSON.createObjectNode().set("CORSRules", value);
             }
             if (!(value instanceof ObjectNode document)) {

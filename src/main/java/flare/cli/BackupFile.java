@@ -14,8 +14,8 @@ import java.nio.file.StandardOpenOption;
 import java.util.Objects;
 
 /**
- * A backup file that is either complete and synced to disk or absent. It is written under a temporary name, and is
- * deleted unless it is committed. Only its owner can read it.
+ * Writes a backup file atomically and durably. The file is written under a temporary name, and is deleted unless it is
+ * committed. Only its owner can read it.
  */
 final class BackupFile implements Closeable {
 
@@ -52,7 +52,7 @@ final class BackupFile implements Closeable {
         return Channels.newOutputStream(channel);
     }
 
-    /** Gives the file its final name. Throws {@link CommandFailedException} if that name now exists. */
+    /** Gives the file its final name. Throws {@link CommandFailedException} if a file with that name already exists. */
     void commit() throws IOException {
         channel.force(true);
         try {

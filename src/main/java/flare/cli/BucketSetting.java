@@ -205,7 +205,7 @@ enum BucketSetting {
     }
 
     /**
-     * Returns the text of all elements with this name. A regex is enough, as the server writes no comments or CDATA.
+     * Returns the text of all elements with this name. A regex suffices because the server writes no comments or CDATA.
      */
     private static List<String> elements(String document, String element) {
         Pattern pattern = Pattern.compile("<" + element + ">(.*?)</" + element + ">", Pattern.DOTALL);

@@ -64,7 +64,8 @@ final class ClientConfigCommand implements Callable<Integer> {
     @Option(
             names = "--access-key",
             paramLabel = "KEY",
-            description = "Access key (default: the root access key). Its secret key is printed as a placeholder.")
+            description = "Access key to use (default: the root access key). A placeholder is printed instead of "
+                    + "its secret key.")
     private @Nullable String accessKey;
 
     @Option(names = "--show-secret", description = "Print the root secret key instead of " + SECRET + ".")

@@ -88,7 +88,7 @@ enum ClientTool {
                 server.endpoint, server.region, !server.virtualHost, server.accessKey, server.secretKey, server.bucket);
     }
 
-    /** Sets {@code acl_public}. Otherwise s3cmd copies ACLs with objects, which fails if ACLs are disabled. */
+    /** Sets {@code acl_public = False}. Otherwise s3cmd copies each object's ACL, which fails if ACLs are disabled. */
     private static String s3cmd(Server server) {
         String host = server.endpoint.getRawAuthority();
         return """

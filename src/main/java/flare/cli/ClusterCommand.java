@@ -81,9 +81,9 @@ final class ClusterCommand extends CommandGroup {
         @Option(
                 names = "--port",
                 paramLabel = "BASE",
-                description = "S3 port of api-1; further nodes count up from it (default: 8000). Admin ports "
-                        + "start at BASE+100, Raft ports at BASE+200, data ports at BASE+300, and the data "
-                        + "nodes' admin ports at BASE+400.")
+                description = "S3 port of api-1 (default: 8000). The other nodes use consecutive ports. Admin "
+                        + "ports start at BASE+100, Raft ports at BASE+200, data ports at BASE+300, and the "
+                        + "data nodes' admin ports at BASE+400.")
         private @Nullable Integer port;
 
         @Option(
@@ -153,7 +153,7 @@ final class ClusterCommand extends CommandGroup {
                     : Optional.of(option + " " + existing + ", not " + given);
         }
 
-        /** Returns the plan with the heap size, settings and JVM options replaced by those given. */
+        /** Returns the plan with its heap size, settings and JVM options overridden by the command-line options. */
         private ClusterPlan applyTo(ClusterPlan plan) {
             return plan.with(
                     or(heap, plan.heapMebibytes()),
@@ -303,7 +303,7 @@ final class ClusterCommand extends CommandGroup {
                 progress.show(ready, awaited, () -> ready + " of " + awaited + " nodes are ready, waiting for " + next);
     }
 
-    /** Prints the state of the nodes with {@code --json}, and nothing otherwise. */
+    /** Prints the state of the nodes if {@code --json} was given. */
     private int done(CommonOptions common, LocalCluster cluster) {
         if (common.json) {
             show(common, cluster);

@@ -30,7 +30,10 @@ final class DocumentFile {
         return text.startsWith(BYTE_ORDER_MARK) ? text.substring(1) : text;
     }
 
-    /** A document starts with a byte order mark or an ASCII character, so its first bytes show the encoding (RFC 4627, section 3). */
+    /**
+     * Detects the encoding from the first bytes. This works because a document starts with a byte order mark or an
+     * ASCII character (RFC 4627, section 3).
+     */
     private static Charset detect(byte[] bytes) {
         if (bytes.length < Integer.BYTES) {
             return StandardCharsets.UTF_8;

@@ -98,7 +98,7 @@ public final class FlareCommand implements Runnable {
                 Stream.of(line), line.getSubcommands().values().stream().flatMap(FlareCommand::everyCommand));
     }
 
-    /** Prints the error, suggestions and a pointer to the help. The full usage would push the error off the screen. */
+    /** Prints a usage error with suggestions. Omits the full help text, which would push the error off the screen. */
     private static int report(ParameterException error) {
         CommandLine command = error.getCommandLine();
         PrintWriter err = command.getErr();

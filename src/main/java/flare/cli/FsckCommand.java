@@ -25,8 +25,8 @@ import picocli.CommandLine.Spec;
             "Checks blob references and copies, objects and versions, per-node totals and queues. The check"
                     + " reads a checkpoint, changes nothing and can take minutes. Each Raft peer has its own copy of "
                     + "the metadata, so run it against each peer.",
-            "If only one peer has problems, replace it with 'flare raft'. If all peers have them, use "
-                    + "'flare metadata import --repair'.",
+            "If only one peer has problems, replace that peer with 'flare raft'. If all peers have "
+                    + "problems, use 'flare metadata import --repair'.",
             "With --disks, compares the chunk records with the data nodes' disks in both directions. Add "
                     + "--repair to heal missing copies."
         },

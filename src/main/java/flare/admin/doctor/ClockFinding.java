@@ -7,14 +7,14 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Optional;
 
-/** Rates the clock skew between this process and another one. */
+/** Turns the clock skew between this process and another process into a finding. */
 final class ClockFinding {
 
     static final String NAME = "clock";
 
     private static final Duration WARN_SKEW = Duration.ofSeconds(5);
 
-    /** The skew above which a process rejects requests that were signed using the other clock. */
+    /** Above this clock skew, signed requests are rejected. */
     private static final Duration FAIL_SKEW = Duration.ofMinutes(15);
 
     private ClockFinding() {}
@@ -32,7 +32,9 @@ final class ClockFinding {
                 : Finding.ok(NAME, subject, value);
     }
 
-    /** Returns a finding only if the metadata's time is ahead of the latest of the API processes' clocks. */
+    /**
+     * Returns a finding if the log time is ahead of {@code latestClock}, the most advanced clock of any API process.
+     */
     static Optional<Finding> ofMetadata(Instant metadataTime, Instant latestClock) {
         Duration ahead = Duration.between(latestClock, metadataTime);
         if (ahead.compareTo(Command.ResetTime.TOLERANCE) <= 0) {

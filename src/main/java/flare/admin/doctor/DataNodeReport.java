@@ -24,7 +24,7 @@ public record DataNodeReport(long clockMillis, String disk, long quarantined) {
      * A data node in the node map.
      *
      * @param unusable the reason why the node cannot accept new copies, or empty if it can
-     * @param measure measures the fsync latency; empty for a node in this process, which {@link DiskCheck} covers
+     * @param measure measures the fsync latency; empty for a local node, because {@link DiskCheck} measures local disks
      */
     public record Node(
             NodeInfo info,

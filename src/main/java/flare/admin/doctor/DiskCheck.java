@@ -24,9 +24,7 @@ public final class DiskCheck implements Check {
     static final String SYNC = "fsync";
     private static final String SPACE = "space";
 
-    /**
-     * The latency that causes a warning. It is above the time of one hard disk rotation, which an uncached fsync needs.
-     */
+    /** The fsync latency that triggers a warning. It allows for one hard disk rotation per uncached fsync. */
     private static final Duration SLOW = Duration.ofMillis(20);
 
     /** At this latency, clients time out before their writes are acknowledged. */
@@ -38,7 +36,6 @@ public final class DiskCheck implements Check {
     private final Executor executor;
     private final AtomicBoolean measuring = new AtomicBoolean();
 
-    /** @param executor an executor whose threads may block */
     public DiskCheck(List<CheckedDirectory> directories, Executor executor) {
         this.directories = List.copyOf(directories);
         this.executor = executor;

@@ -27,7 +27,9 @@ public final class EncryptionKeyCheck implements Check {
         return keys.state().thenApply(EncryptionKeyCheck::of);
     }
 
-    /** Returns the findings for a key state. If no keys exist yet, only an unusable key file is reported. */
+    /**
+     * Returns the findings for the state of the keys. Before any key exists, only checks that the key file is usable.
+     */
     public static List<Finding> of(State state) {
         if (state.keys().isEmpty()) {
             return state.fileProblem().stream()
@@ -75,7 +77,8 @@ public final class EncryptionKeyCheck implements Check {
                 ? List.of(Finding.ok(
                         NAME,
                         state.file(),
-                        "decrypts all master keys. Keep a backup: encrypted objects are lost " + "without this file"))
+                        "the file can decrypt all master keys. Keep a backup: encrypted objects are lost "
+                                + "without this file"))
                 : findings;
     }
 }

@@ -24,7 +24,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Queries every data node from this process, and checks that there are enough nodes for the configured copies. */
+/** Probes every data node from this process, and checks that there are enough nodes for the configured copy count. */
 public final class NodesCheck implements Check {
 
     private static final String NAME = "data node";
@@ -75,8 +75,8 @@ public final class NodesCheck implements Check {
                 all.stream().filter(node -> node.unusable().isEmpty()).toList();
         Set<String> zones = usable.stream().map(node -> node.info().zone()).collect(Collectors.toSet());
         int quorum = Quorum.of(wanted, writeQuorum);
-        String value = wanted + " wanted, " + usable.size() + " of " + all.size() + " nodes usable, in " + zones.size()
-                + (zones.size() == 1 ? " zone" : " zones");
+        String value = wanted + (wanted == 1 ? " copy" : " copies") + " wanted, " + usable.size() + " of " + all.size()
+                + " nodes usable, in " + zones.size() + (zones.size() == 1 ? " zone" : " zones");
         if (usable.size() < quorum) {
             return Finding.fail(
                     COPIES,
@@ -105,14 +105,14 @@ public final class NodesCheck implements Check {
                         COPIES,
                         "the cluster",
                         value,
-                        "The failure of one zone loses several copies of a chunk. Spread the nodes over " + wanted
+                        "A zone failure would lose several copies of a chunk. Spread the nodes over " + wanted
                                 + " zones")
                 : Finding.ok(COPIES, "the cluster", value);
     }
 
     /**
-     * Returns true if the nodes without a zone are spread over several machines and at least two of them share a
-     * machine. Placement may then put several copies of a chunk on that machine.
+     * Returns true if placement may put several copies of a chunk on one machine. This is possible if the nodes that
+     * have no zone run on several machines, and one of those machines runs more than one node.
      */
     private static boolean machinesMayHoldSeveralCopies(List<DataNodeReport.Node> usable) {
         List<Machine> machines = usable.stream()

@@ -11,13 +11,13 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** Compares this process's limit on open files with the number that its settings may require. */
+/** Checks that this process's limit on open files is high enough for the configured number of connections. */
 public final class OpenFilesCheck implements Check {
 
     private static final String NAME = "open files";
     private static final Pattern LIMIT = Pattern.compile("^Max open files +(\\d+|unlimited) ", Pattern.MULTILINE);
 
-    /** Above this fraction of the limit, the next burst of connections may fail. */
+    /** If more than this fraction of the limit is in use, the next burst of connections may fail. */
     private static final double FAIL_FRACTION = 0.8;
 
     private final Path self;
@@ -25,7 +25,7 @@ public final class OpenFilesCheck implements Check {
 
     /**
      * @param self the path of {@code /proc/self}
-     * @param needed the connections that the settings allow, plus other open files
+     * @param needed the number of file descriptors needed for the maximum number of connections and for other files
      */
     public OpenFilesCheck(Path self, long needed) {
         this.self = self;

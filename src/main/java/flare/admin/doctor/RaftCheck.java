@@ -18,7 +18,7 @@ public final class RaftCheck implements Check {
 
     private static final String NAME = "metadata";
 
-    /** The lag in log entries above which a peer is reported. A busy cluster writes this many in one or two seconds. */
+    /** A peer is reported if it lags by more than this many log entries, which is one or two seconds of heavy load. */
     private static final long MAX_LAG = 50_000;
 
     private final Metadata metadata;
@@ -117,7 +117,7 @@ public final class RaftCheck implements Check {
                 ? Finding.warn(
                         NAME,
                         "voters",
-                        voters + ", which tolerates no more failures than " + (voters - 1),
+                        voters + " voters tolerate no more failures than " + (voters - 1) + " would",
                         "Add another voter with 'flare raft add'")
                 : Finding.ok(NAME, "voters", Integer.toString(voters));
     }
@@ -134,7 +134,8 @@ public final class RaftCheck implements Check {
 
     private Finding votes(RaftStatus status, List<RaftPeerView> peers) {
         if (!renamesDurable && peers.size() == 1) {
-            return Finding.ok(NAME, "votes of " + status.peer(), "the only peer, so no second leader is possible");
+            return Finding.ok(
+                    NAME, "votes of " + status.peer(), "this is the only peer, so there can never be two leaders");
         }
         return renamesDurable
                 ? Finding.ok(NAME, "votes of " + status.peer(), "survive a power loss")

@@ -13,8 +13,8 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /**
- * Checks that the files that this process read at startup would still be usable after a restart. Logs each problem when
- * it appears and when it is resolved. The metadata directory and the encryption key file are not covered here, because
+ * Checks that the files needed at startup are still usable, so that a restart would succeed. Logs each problem when it
+ * appears and when it is resolved. The metadata directory and the encryption key file are not covered here, because
  * they have their own checks, which also suspend writes.
  */
 public final class RequiredFilesCheck implements Check {
@@ -22,13 +22,13 @@ public final class RequiredFilesCheck implements Check {
     private static final Logger LOG = LoggerFactory.getLogger(RequiredFilesCheck.class);
     private static final String NAME = "next start";
 
-    /** Reads a file in the same way as the startup does. */
+    /** Reads a file exactly as the server does at startup. */
     @FunctionalInterface
     public interface Probe {
 
         /**
-         * Returns a description of a valid but possibly harmful change to the file, or empty if there is none. Throws
-         * an exception whose message gives the reason if the file would make the next startup fail.
+         * Reads the file. Returns a description if the file is valid but has changed in a possibly harmful way. Throws
+         * an exception with the reason if the file would make the next startup fail.
          */
         Optional<String> read();
     }
@@ -86,7 +86,7 @@ public final class RequiredFilesCheck implements Check {
             return Finding.fail(
                     NAME,
                     subject,
-                    "the next start could not use this file: " + e.getMessage(),
+                    "this file would be unusable at the next startup: " + e.getMessage(),
                     "To fix this, " + file.remedy());
         }
     }
@@ -100,7 +100,9 @@ public final class RequiredFilesCheck implements Check {
         }
         for (Finding earlier : problems) {
             if (now.stream().noneMatch(problem -> problem.subject().equals(earlier.subject()))) {
-                LOG.info("{} is ready for the next start again", earlier.subject());
+                LOG.info(
+                        "The problem with {} is resolved, so the file is usable at the next startup",
+                        earlier.subject());
             }
         }
         problems = now;

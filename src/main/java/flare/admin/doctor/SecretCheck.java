@@ -93,7 +93,7 @@ public final class SecretCheck implements Check {
         }
     }
 
-    /** Returns true if another user, such as root, owns the file, so that this process needs group access to it. */
+    /** Returns true if this process can read the file only through its group, because another user owns the file. */
     private boolean needsGroupAccess(Path path) throws IOException {
         boolean unknown = user.equals("?");
         return !unknown

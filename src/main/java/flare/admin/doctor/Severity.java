@@ -3,8 +3,8 @@ package flare.admin.doctor;
 /** The severity of a finding, in ascending order. */
 public enum Severity {
     OK,
-    /** The subject works, but is at risk. */
+    /** The checked component works, but is at risk. */
     WARN,
-    /** The subject does not work, or it will lose data in the next failure that it is supposed to tolerate. */
+    /** The checked component does not work, or has lost the fault tolerance that it should have. */
     FAIL
 }

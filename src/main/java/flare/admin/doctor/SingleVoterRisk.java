@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Detects a cluster whose chunks survive the loss of a disk but whose metadata does not. Without the metadata, all
- * copies of the chunks are useless.
+ * Detects a cluster in which a disk failure would destroy the metadata, although the chunks would survive. The chunks
+ * are useless without the metadata.
  */
 public final class SingleVoterRisk {
 

@@ -54,7 +54,7 @@ public final class WeightsCheck implements Check {
         Map<String, Long> onVolume = known.stream()
                 .map(WeightsCheck::volume)
                 .collect(Collectors.groupingBy(Function.identity(), Collectors.counting()));
-        // If there are at most as many nodes as copies, every node stores all data regardless of its weight.
+        // Unless there are more nodes than copies per chunk, every node stores all data regardless of its weight.
         boolean holdAll = known.size() <= wantedCopies;
         List<Load> loads = known.stream()
                 .map(view -> new Load(
@@ -94,8 +94,8 @@ public final class WeightsCheck implements Check {
         return Finding.warn(
                 NAME,
                 id + " at " + load.node.node().url(),
-                "its disk has " + percent
-                        + " % of the capacity that other nodes have for the same share of the data, so it will fill up first",
+                "relative to its share of the data, its disk has only " + percent
+                        + " % of the capacity of the other nodes, so it will fill up first",
                 holdsAll
                         ? "This node stores a copy of everything because the number of nodes does not"
                                 + " exceed the number of copies. Add a node or give this node a larger disk"

@@ -18,7 +18,7 @@ public final class AdminAccess {
     enum Verdict {
         GRANTED,
         TOKEN_REQUIRED,
-        /** The port is exposed but no token is set. Access is denied, so that forgetting the token is safe. */
+        /** The port is exposed but no token is set. Access is denied, in case the operator forgot to set a token. */
         CLOSED,
         WEB_PAGE
     }
@@ -70,7 +70,7 @@ public final class AdminAccess {
         if (host.isNamedHost()) {
             return host.address().equalsIgnoreCase("localhost");
         }
-        // The parser rejects network requests without a host, and a web page cannot omit it.
+        // An empty host is safe: the HTTP parser rejects network requests without one, and browsers always send it.
         return host.isEmpty() || host.getInetAddresses().iterator().next().isLoopbackAddress();
     }
 }

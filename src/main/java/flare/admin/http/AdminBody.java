@@ -16,7 +16,7 @@ import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.stream.javadsl.Sink;
 import org.apache.pekko.util.ByteString;
 
-/** The body of an admin request. It is read even if no route needs it, because an unread body stalls its connection. */
+/** The body of an admin request. It is always read, because an unread body would stall the connection. */
 public final class AdminBody {
     /** The maximum body size. If a body is longer, reading stops and the connection is closed. */
     private static final long MAX_BYTES = 64 * 1024;
@@ -41,7 +41,7 @@ public final class AdminBody {
         return request.withEntity(HttpEntities.EMPTY);
     }
 
-    /** Starts to read the body, and returns a request from which {@link #of} can get it. */
+    /** Starts reading the body and attaches it to the returned request. Use {@link #of} to retrieve it. */
     static HttpRequest attach(HttpRequest request, ActorSystem<?> system) {
         return request.addAttribute(ATTRIBUTE, new AdminBody(request, system));
     }

@@ -128,7 +128,7 @@ public final class AdminPort {
     }
 
     private CompletionStage<HttpResponse> handle(HttpRequest request, Function<HttpRequest, Verdict> check) {
-        // Every response has a fixed media type, so Accept must not lead to content negotiation and a 406.
+        // Remove the Accept header so that Pekko never responds with 406. Every response has a fixed media type.
         HttpRequest prepared = AdminBody.attach(request, system).removeHeader("Accept");
         return handler.thenCompose(routes -> routes.apply(prepared.addAttribute(ACCESS, check.apply(request))))
                 .exceptionally(failure -> ErrorResponses.of(request.getUri().path(), failure));
@@ -140,7 +140,7 @@ public final class AdminPort {
         return handleRejections(ErrorResponses.REJECTIONS, () -> route);
     }
 
-    /** Fails a request that the server's guard has marked as malformed or as exceeding a limit. */
+    /** Rejects a request if the HTTP guard has marked it as malformed or as exceeding a limit. */
     private static Route applyGuardHeaders(HttpRequest request) {
         Optional<HttpHeader> violation = request.getHeader(GuardHeaders.VIOLATION);
         if (violation.isPresent()) {

@@ -28,9 +28,9 @@ abstract class AdminRoutes extends AllDirectives {
     abstract Route route();
 
     /**
-     * Creates the JSON marshaller. Pekko's {@link Jackson} class loads {@code application.conf} when it is initialized,
-     * which fails if the file belongs to an embedding application and cannot be resolved on its own. In that case, this
-     * method returns a marshaller that does not use the class.
+     * Creates the JSON marshaller. Pekko's {@link Jackson} class loads {@code application.conf} during class
+     * initialization. This can fail if the file belongs to an application that embeds Flare and has unresolved
+     * substitutions. This method then falls back to a marshaller that does not use Pekko's class.
      */
     private static Marshaller<Object, RequestEntity> jsonMarshaller() {
         try {
@@ -83,7 +83,7 @@ abstract class AdminRoutes extends AllDirectives {
         return extractRequest(request -> onSuccess(AdminBody.of(request), inner));
     }
 
-    /** Responds to a wrong method with a 405 that lists the allowed methods only in its body. */
+    /** Responds to an unsupported method with a 405 that lists the allowed methods in its body, not in a header. */
     final Route withoutAllowHeader(Supplier<Route> inner) {
         return mapResponse(
                 response -> response.removeHeader("Allow"), () -> handleRejections(ErrorResponses.REJECTIONS, inner));

@@ -40,7 +40,7 @@ final class BucketRoutes extends AdminRoutes {
                 delete(() -> json(documents.remove(bucket(query), query.require("setting"))))));
     }
 
-    /** Removes the quota if the query has neither limit. */
+    /** Sets the bucket's quota, or removes it if the request specifies no limits. */
     private CompletionStage<BucketQuota> setQuota(QueryParameters query) {
         return space.setQuota(
                 bucket(query),

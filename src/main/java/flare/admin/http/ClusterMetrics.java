@@ -67,8 +67,8 @@ final class ClusterMetrics {
                 sessions -> sessions.live().size());
         gauge(
                 "flare.reclaim.read.mark",
-                "Oldest Raft log index that a read in progress may depend on. Copies that were freed after "
-                        + "it are not deleted yet",
+                "Oldest Raft log index that a read in progress may depend on. Deletion of copies freed "
+                        + "since that index is deferred",
                 Status::sessions,
                 sessions -> sessions.lowestReadMark() == null ? Double.NaN : (double) sessions.lowestReadMark());
     }
@@ -102,7 +102,7 @@ final class ClusterMetrics {
     }
 
     private void stored(String kind, ToDoubleFunction<SpaceTotals.Stored> value) {
-        counted("flare.space.stored." + kind + ".bytes", "Bytes that users stored", value);
+        counted("flare.space.stored." + kind + ".bytes", "Logical size of the stored data in bytes", value);
     }
 
     private void counted(String name, String description, ToDoubleFunction<SpaceTotals.Stored> value) {
@@ -117,7 +117,7 @@ final class ClusterMetrics {
         gauge(name, description, Status::space, space -> value.applyAsDouble(space.raw()));
     }
 
-    /** @param page the usage of the first buckets; empty if bucket metrics are disabled or unavailable */
+    /** Updates the gauges. {@code page} holds the per-bucket usage, and is empty if that is disabled or unavailable. */
     void update(Status status, Optional<Query.BucketSpacePage> page) {
         latest = status;
         boolean counted = page.map(Query.BucketSpacePage::counted).orElse(false);

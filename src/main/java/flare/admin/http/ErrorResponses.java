@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
 final class ErrorResponses {
     private static final Logger LOG = LoggerFactory.getLogger(ErrorResponses.class);
 
-    /** Handles a wrong method. Passes on a request whose path did not match. */
+    /** Responds with 405 to an unsupported method. Requests whose path did not match are left to later routes. */
     static final RejectionHandler REJECTIONS = RejectionHandler.newBuilder()
             .handleAll(MethodRejection.class, rejections -> Directives.complete(methodNotAllowed(rejections)))
             .build();

@@ -60,7 +60,7 @@ public final class LeaderProxy {
         };
     }
 
-    /** Returns the local status with the leader's workers, plus any local workers that have an alarm. */
+    /** Returns this process's status, with the leader's list of workers plus any local workers that have an alarm. */
     private CompletionStage<HttpResponse> status(HttpRequest request) {
         return localStatus(request).thenCompose(result -> {
             Status own = result.status();
@@ -74,7 +74,7 @@ public final class LeaderProxy {
         });
     }
 
-    /** Forwards the request. Handles it locally if this process is the leader or the leader does not respond. */
+    /** Forwards the request to the leader. Handles it locally if this process is the leader or forwarding fails. */
     private CompletionStage<HttpResponse> forwardToLeader(HttpRequest request, Duration timeout) {
         String path = request.getUri().path();
         return localStatus(HttpRequest.GET(STATUS))

@@ -36,7 +36,7 @@ final class MetadataRoutes extends AdminRoutes {
                 at("/admin/fsck/disks/repair", () -> post(() -> compareDisks(true))));
     }
 
-    /** Streams at the client's pace. A failure aborts the response, so a partial backup never looks complete. */
+    /** Streams a backup to the client. A failure aborts the response, so a partial backup never looks complete. */
     private Route export() {
         return onSuccess(metadata.export(), backup -> {
             Source<ByteString, NotUsed> bytes = Source.unfoldResource(

@@ -15,7 +15,7 @@ import org.apache.pekko.http.javadsl.model.ContentTypes;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.javadsl.server.Route;
 
-/** Status, doctor and metrics, which every process serves whether or not it has the metadata. */
+/** The status, doctor and metrics routes. Every process serves them, even without access to the metadata. */
 final class ProcessRoutes extends AdminRoutes {
     private final ProcessStatus process;
     private final Doctor doctor;

@@ -11,7 +11,7 @@ import org.apache.pekko.http.javadsl.model.Query;
 
 /** The query of an admin request. An invalid parameter causes a {@link FlareException} with INVALID_ARGUMENT. */
 record QueryParameters(Query query) {
-    /** Rejects all other parameters. The result keeps only the last value of a repeated parameter. */
+    /** Rejects any parameter that is not in {@code names}. Keeps only the last value of a repeated parameter. */
     QueryParameters allowOnly(String... names) {
         Map<String, String> values = query.toMap();
         for (String name : values.keySet()) {

@@ -17,8 +17,8 @@ import org.apache.pekko.util.ByteString;
 
 /**
  * Keeps the connection alive during a call that may exceed the idle timeout. If the result is not ready after one
- * interval, this class sends status 200 and then an empty line per interval. The JSON result follows at the end. It is
- * an {@link ErrorBody} if the call failed.
+ * keep-alive interval, this class sends status 200 and then one empty line per interval. The body ends with the JSON
+ * result, or with an {@link ErrorBody} if the call failed.
  */
 final class SlowResponses {
 
@@ -40,7 +40,9 @@ final class SlowResponses {
                 respond(ok.exceptionally(failure -> ErrorResponses.of(uri.path(), failure)))));
     }
 
-    /** @param work a response with a strict entity; must not fail */
+    /**
+     * Sends keep-alive lines until {@code work} completes. {@code work} must yield a strict response and never fail.
+     */
     CompletionStage<HttpResponse> respond(CompletionStage<HttpResponse> work) {
         return Timeouts.within(interval, work, () -> startStreaming(work), system);
     }

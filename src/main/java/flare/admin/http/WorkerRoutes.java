@@ -33,7 +33,7 @@ final class WorkerRoutes extends AdminRoutes {
                 postJson(path + "/resume", worker.resume()));
     }
 
-    /** Without {@code orphans=true}, leaves the request to the generic route. */
+    /** Resumes the orphan sweep if the query has {@code orphans=true}. Otherwise, the normal resume route applies. */
     private Route resumeOrphanSweepIfRequested(QueryParameters query) {
         return query.getBoolean("orphans") ? json(work.resumeWithOrphanSweep()) : reject();
     }

@@ -1,4 +1,4 @@
 package flare.admin.json;
 
-/** @param more whether more uploads matched than the limit allowed; those are still open */
+/** The result of aborting uploads. {@code more} is true if the limit was reached and matching uploads remain open. */
 public record AbortedUploads(int aborted, boolean more) {}

@@ -51,8 +51,8 @@ public final class AdminJson {
     }
 
     /**
-     * Writes indented JSON and leaves {@code out} open. Iterators in the value are streamed, so they may be larger than
-     * memory, and their exceptions are rethrown unwrapped.
+     * Writes indented JSON and leaves {@code out} open. Iterators in the value are streamed, so the output does not
+     * have to fit in memory. An exception from an iterator is rethrown unwrapped.
      */
     public static void write(Writer out, Object value) throws IOException {
         try {

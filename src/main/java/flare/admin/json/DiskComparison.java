@@ -10,20 +10,20 @@ import org.jspecify.annotations.Nullable;
  * @param finished whether the comparison has completed
  * @param error the reason why the comparison stopped early, or null
  * @param chunks the chunks checked so far
- * @param ofChunks the chunks in the metadata when the comparison started
+ * @param ofChunks the total number of chunks in the metadata when the comparison started
  * @param copies the recorded copies of the checked chunks
  * @param onDisks the copies found on disks
  * @param inFlight the copies on disks whose upload has no known outcome yet
  * @param missing the recorded copies that are absent or incomplete on their node
  * @param repaired the missing copies that are being recreated, if repair was requested
  * @param lost the chunks that have no recorded copy left
- * @param doubtful the chunks of which no copy was found, but some of whose nodes could not be queried
+ * @param doubtful the chunks that may be lost: no copy was found, but some nodes could not be queried
  * @param orphans the copies on disks that nothing refers to
- * @param unlocated the copies of referenced chunks that are on a node that the chunk's record does not list
- * @param foreign the copies on disks that belong to sessions that this cluster never issued
+ * @param unlocated the copies of live chunks that were found on a node not listed in the chunk's record
+ * @param foreign the copies on disks whose session id is unknown to this cluster
  * @param notAsked the nodes that were not fully checked, each with the reason
  * @param first descriptions of the first findings
- * @param damaged the first object versions and parts that have data in lost chunks
+ * @param damaged a sample of the object versions and parts that are affected by lost chunks
  */
 public record DiskComparison(
         boolean finished,

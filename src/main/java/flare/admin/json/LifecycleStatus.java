@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
  * The JSON of {@code GET /admin/lifecycle}.
  *
  * @param state expiring, waiting (for midnight), paused, or restored. After a restore, nothing is deleted until repair
- *     is resumed with its orphan sweep.
+ *     and the orphan sweep are resumed.
  * @param buckets the number of buckets with lifecycle rules
  * @param waiting some of the buckets whose rules have not been applied yet
  * @param midnight the next midnight

@@ -2,7 +2,7 @@ package flare.admin.json;
 
 import org.jspecify.annotations.Nullable;
 
-/** The body of {@code POST /admin/users/{name}/keys}. Both keys are given, or both are omitted and generated. */
+/** The body of {@code POST /admin/users/{name}/keys}. Specify both keys, or omit both to have them generated. */
 public record NewKey(@Nullable String accessKey, @Nullable String secretKey) {
 
     @Override

@@ -18,9 +18,7 @@ public record Readiness(boolean ready, List<String> reasons) {
         return new Readiness(ready, reasons.stream().map(Readiness::headline).toList());
     }
 
-    /**
-     * Returns the part of a reason before its first colon or semicolon, or a fixed text if that part contains a path.
-     */
+    /** Cuts a reason off at its first colon or semicolon. Returns a generic text if the result would reveal a path. */
     private static String headline(String reason) {
         String headline = reason.split("[:;]", 2)[0];
         return headline.contains("/") || headline.contains("\\") ? "see 'flare status' for the reason" : headline;

@@ -26,7 +26,7 @@ public record ScrubStatus(
     /**
      * @param ended the end time, or null while the pass is running
      * @param copies the copies whose node responded
-     * @param kept the bad copies that stay recorded because no other copy was known to be good
+     * @param kept the bad copies that were kept because no other copy was known to be good
      * @param damaged the chunks without a good copy
      * @param unanswered the copies whose node did not respond
      */

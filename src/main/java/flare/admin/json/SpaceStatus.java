@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The JSON of {@code GET /admin/space}.
  *
- * @param buckets one page of buckets, sorted by name; their byte counts are 0 until {@code totals} is counted
+ * @param buckets one page of buckets, sorted by name; their byte counts are 0 while {@code totals.counted} is false
  * @param next the {@code after} parameter for the next page, or null on the last page
  * @param waiting the reasons why some space has not been reclaimed yet
  */
@@ -44,7 +44,7 @@ public record SpaceStatus(
      * @param objects the number of current versions
      * @param olderVersions the number of noncurrent versions and delete markers
      * @param uploads the number of open multipart uploads
-     * @param maxBytes the quota on the sum of the three byte counts, or null
+     * @param maxBytes the quota on the total size of all versions and open uploads, or null
      * @param maxObjects the quota on {@code objects} plus {@code olderVersions}, or null
      */
     public record BucketSpace(

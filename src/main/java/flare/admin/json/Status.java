@@ -57,7 +57,7 @@ public record Status(
      * @param leading whether this process is the leader and is ready to serve
      * @param sessionLive whether this process has a live session, which it needs for writes
      * @param voters the number of voters, or 0 if unknown
-     * @param leaderUrl the leader's admin API, which reports the cluster's background work; null if unknown
+     * @param leaderUrl the URL of the leader's admin API, which reports the cluster's background work; null if unknown
      */
     public record Raft(
             String peer,
@@ -78,7 +78,7 @@ public record Status(
      */
     public record Sessions(List<Session> live, @Nullable Long lowestReadMark) {}
 
-    /** @param url the process's admin API, or null if the process registered none */
+    /** A live session. {@code url} is the address of the process's admin API, or null if it did not register one. */
     public record Session(
             long id,
             String process,

@@ -2,7 +2,7 @@ package flare.admin.json;
 
 import java.util.List;
 
-/** @param more whether more uploads matched than the limit allowed */
+/** A list of open uploads. {@code more} is true if the list was truncated at the limit. */
 public record UploadList(List<UploadStatus> uploads, boolean more) {
 
     public UploadList {

@@ -203,7 +203,7 @@ class ClusterChecksTest {
         metadata.copies = 1;
         assertThat(bad(raft())).isEmpty();
         peer("b", "follower", true, 0);
-        assertThat(onlyBad(raft()).value()).isEqualTo("2, which tolerates no more failures than 1");
+        assertThat(onlyBad(raft()).value()).isEqualTo("2 voters tolerate no more failures than 1 would");
     }
 
     @Test
@@ -253,7 +253,7 @@ class ClusterChecksTest {
 
         assertThat(findings.get(0).severity()).isEqualTo(severity);
         assertThat(findings.get(0).value())
-                .isEqualTo("3 wanted, " + usable + " of " + (usable + 1) + " nodes usable, in 1 zone");
+                .isEqualTo("3 copies wanted, " + usable + " of " + (usable + 1) + " nodes usable, in 1 zone");
         assertThat(bad(findings.subList(1, findings.size()))).isEmpty();
     }
 

@@ -51,7 +51,7 @@ class ClusterNodesTest extends AdminPortFixture {
         health.set(2, healthy(3));
 
         assertThat(json(setState("draining")).path("stuck").asText())
-                .isEqualTo("the drain cannot finish: 3 copies per chunk need as many active nodes, but the"
+                .isEqualTo("the drain cannot finish: it needs 3 active nodes, one per copy, but the"
                         + " cluster has 2. Add a node");
         assertThat(json(setState("active")).path("stuck").isNull()).isTrue();
     }
@@ -88,7 +88,7 @@ class ClusterNodesTest extends AdminPortFixture {
 
         assertThat(rejected.status().intValue()).isEqualTo(409);
         assertThat(json(rejected).path("error").asText())
-                .startsWith("Cannot remove node 2: 1 of the remaining 2 nodes would be lost nodes with copies");
+                .startsWith("Cannot remove node 2: 1 of the remaining 2 nodes are lost and still have copies");
     }
 
     private HttpResponse setState(String state) {
