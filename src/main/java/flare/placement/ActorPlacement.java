@@ -13,7 +13,10 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Scheduler;
 import org.apache.pekko.actor.typed.javadsl.AskPattern;
 
-/** Implements {@link Placement} by asking the {@link PlacementActor}. One ask per chunk costs a few microseconds. */
+/**
+ * Implements {@link Placement} with one request to the {@link PlacementActor} per chunk. Each request costs only a few
+ * microseconds.
+ */
 public final class ActorPlacement implements Placement {
 
     /** The actor does no I/O, so a timeout means that it has stopped. */

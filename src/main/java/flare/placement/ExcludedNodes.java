@@ -6,8 +6,8 @@ import java.util.Set;
 /**
  * Nodes that must not receive a new copy of a chunk.
  *
- * @param holders nodes that keep or are receiving a copy; new copies also avoid their zones if possible
- * @param avoided nodes that are excluded without affecting their zones; may overlap with the holders
+ * @param holders nodes that have or are receiving a copy. Their zones are also avoided if possible.
+ * @param avoided nodes to exclude, although their zones may still be used. This set may overlap with the holders.
  */
 public record ExcludedNodes(Set<NodeId> holders, Set<NodeId> avoided) {
 

@@ -10,11 +10,11 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Chooses the nodes that have been chosen least often relative to their weights. Ties go to the lower node id.
+ * Selects the nodes that have received the fewest copies relative to their weights. Ties go to the lower node id.
  *
- * <p>This strategy replaces {@link RoundRobin} where rotation would be uneven. For example, when a lost node's copies
- * are healed, the excluded nodes follow the same pattern as the rotation, so one node would get twice its share.
- * Rotation would also favor the first node of a zone that has several nodes.
+ * <p>This strategy is used instead of {@link RoundRobin} when rotation would distribute copies unevenly. For example,
+ * when healing replaces a lost node's copies, rotation would give one node twice its share, because the surviving
+ * copies were placed by the same rotation. Rotation would also favor the first node of each zone.
  */
 final class LeastChosen {
 
@@ -27,8 +27,8 @@ final class LeastChosen {
     }
 
     /**
-     * Returns a strategy for a changed map. The counts are kept, because otherwise the lowest node ids would get most
-     * copies whenever nodes often join and leave. The counts are reset only if a node's zone or weight has changed.
+     * Returns the strategy to use with a new map. The per-node counts are kept unless a node's zone or weight has
+     * changed. Resetting them whenever a node joins or leaves would favor the nodes with the lowest ids.
      */
     LeastChosen withMap(PlacementMap changed) {
         LeastChosen next = new LeastChosen(changed);
@@ -41,7 +41,7 @@ final class LeastChosen {
         known.forEach(node -> next.chosen.put(node, chosen.getOrDefault(node, 0.0)));
         for (Candidate added : changed.usable()) {
             if (!known.contains(added.node())) {
-                // Start a new node just below the other counts, so that it is chosen next but gets no burst of copies.
+                // Give a new node a slightly lower count than the others. It is then chosen next, but is not flooded.
                 double least = changed.usable().stream()
                         .filter(other ->
                                 known.contains(other.node()) && other.zone().equals(added.zone()))
@@ -74,11 +74,11 @@ final class LeastChosen {
     }
 
     /**
-     * Raises the count of each slow node to the lowest count of the other nodes in its zone. Otherwise a node that was
-     * skipped for a while would afterwards get all copies of its zone and become slow again.
+     * Raises the count of each slow node to the lowest count among the other nodes in its zone. A slow node is skipped,
+     * so its count falls behind. Without this adjustment, it would receive all of its zone's copies after it recovers.
      *
-     * <p>If the zone has only slow nodes, the highest of the other zones' minimums is used, because nodes in small
-     * zones get the most copies.
+     * <p>If all nodes in a zone are slow, this method takes the lowest count in each other zone and uses the highest of
+     * these values, because nodes in small zones get the most copies.
      */
     private void alignSlowNodes(Set<NodeId> slow) {
         Map<Integer, Double> leastOfZone = new HashMap<>();

@@ -32,7 +32,7 @@ public final class PlacementActor extends AbstractBehavior<PlacementActor.Comman
         }
     }
 
-    /** Sets the strategy from the cluster's replicated settings. */
+    /** Switches to the strategy that is configured in the cluster's settings. */
     public record StrategyChanged(Strategy strategy) implements Command {}
 
     public record Placed(List<NodeId> nodes) {}
@@ -53,8 +53,7 @@ public final class PlacementActor extends AbstractBehavior<PlacementActor.Comman
      * Creates the actor.
      *
      * @param strategy the strategy to use until the first {@link StrategyChanged}
-     * @param slowNodes identifies slow nodes, which are chosen only to reach the number of copies or to spread over
-     *     zones
+     * @param slowNodes identifies slow nodes. A slow node is chosen only if there are too few other nodes or zones.
      */
     public static Behavior<Command> create(Strategy strategy, SlowNodeTracker slowNodes) {
         return Behaviors.setup(context -> new PlacementActor(context, strategy, slowNodes));
@@ -82,7 +81,7 @@ public final class PlacementActor extends AbstractBehavior<PlacementActor.Comman
         return this;
     }
 
-    /** Returns true if rotation is even. It is not while a node is slow, because the next node would get its copies. */
+    /** Returns true if round-robin would be even. Skipping a slow node would double the next node's load. */
     private boolean isRotationFair() {
         return map.isRotationFair()
                 && map.usable().stream().map(Candidate::node).noneMatch(slowNodes::lags);

@@ -41,8 +41,8 @@ final class PlacementMap {
     }
 
     /**
-     * Returns true if plain rotation gives each node its share. That needs equal weights, and either one zone or one
-     * zone per node. Otherwise the first node of a zone is picked for every rotation that starts in another zone.
+     * Returns true if round-robin gives each node a fair share. This requires equal weights, and that the nodes are
+     * either all in one zone or all in different zones. In other layouts, round-robin favors each zone's first node.
      */
     boolean isRotationFair() {
         return isRotationFair;

@@ -26,8 +26,8 @@ import java.util.function.Predicate;
 public final class RebalancePlan {
 
     /**
-     * Two nodes count as balanced if their usage differs by at most this fraction of a node's share. A node may still
-     * end up differing from its share by twice this fraction.
+     * Two nodes count as balanced if their usage differs by at most this fraction of their fair share. After a
+     * rebalance, a node's usage may still differ from its fair share by up to twice this fraction.
      */
     private static final double TOLERANCE = 0.05;
 
@@ -42,9 +42,7 @@ public final class RebalancePlan {
     private final Map<NodeId, Long> bytes = new HashMap<>();
     private final double bytesPerWeight;
 
-    /**
-     * Creates a plan from all ACTIVE nodes. An unusable node keeps its share but receives no copies.
-     */
+    /** Creates a plan for all ACTIVE nodes. Unusable nodes count when computing fair shares, but get no copies. */
     public RebalancePlan(Strategy strategy, List<Fill> fills) {
         this.strategy = strategy;
         // A chunk's target nodes must not depend on which nodes are currently healthy.
@@ -66,7 +64,7 @@ public final class RebalancePlan {
         return (long) share(fill(node).candidate());
     }
 
-    /** Estimates how many of the copies must move, from the bytes that nodes hold above their shares. */
+    /** Estimates how many copies must move, based on how far the nodes exceed their fair shares. */
     public long surplusCopies(long copies) {
         double surplus = nodes.values().stream()
                 .map(Fill::candidate)
@@ -80,10 +78,10 @@ public final class RebalancePlan {
     }
 
     /**
-     * Names a node that currently accepts no copies, if there is one. More moves may be needed once that node recovers,
-     * even if this pass found none.
+     * Returns a message that names an unusable node, if there is one. The rebalance is then not finished, because
+     * copies may have to move to that node once it recovers.
      *
-     * @param awaited returns true for nodes to ignore because their recovery triggers another pass anyway
+     * @param awaited selects unusable nodes to ignore. Their recovery triggers another pass anyway.
      */
     public Optional<String> blockedReason(Predicate<NodeId> awaited) {
         return targets.usable().stream()
@@ -93,7 +91,7 @@ public final class RebalancePlan {
                 .map(node -> "node " + node + " is not accepting copies");
     }
 
-    /** Returns the next move for a chunk, or empty if it needs none or has a copy on a node outside the plan. */
+    /** Returns the chunk's next move. Empty if no move is needed or a copy is on a node outside the plan. */
     public Optional<Move> move(ChunkRecord chunk) {
         if (!nodes.keySet().containsAll(chunk.nodes())) {
             return Optional.empty();
@@ -167,7 +165,7 @@ public final class RebalancePlan {
                         .thenComparing(Move::from, Comparator.reverseOrder()));
     }
 
-    /** Returns true if the move balances usage, or spreads the chunk over more zones without using a fuller node. */
+    /** Returns true if the move evens out usage, or improves the zone spread without targeting a fuller node. */
     private boolean isWorthwhile(Move move, int spreadGain) {
         return spreadGain > 0 ? usageDifference(move) >= -TOLERANCE : spreadGain == 0 && improvesBalance(move);
     }
@@ -193,7 +191,7 @@ public final class RebalancePlan {
         return fullness(move.from(), 0) - fullness(move.to(), 0);
     }
 
-    /** Returns the node's bytes plus an adjustment, as a fraction of its share. */
+    /** Returns the node's usage, including {@code extraBytes}, as a fraction of its fair share. */
     private double fullness(NodeId node, long extraBytes) {
         return (bytes.getOrDefault(node, 0L) + extraBytes) / share(fill(node).candidate());
     }

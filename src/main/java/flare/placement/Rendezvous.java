@@ -11,7 +11,7 @@ import java.util.List;
  */
 final class Rendezvous {
 
-    /** 2^-53: a 53-bit integer times this is in [0, 1). */
+    /** 2^-53. Multiplying a 53-bit integer by this constant gives a value in [0, 1). */
     private static final double UNIT = 0x1.0p-53;
 
     private Rendezvous() {}
@@ -33,7 +33,7 @@ final class Rendezvous {
         hash = mix(hash ^ chunk.ordinal());
         hash = mix(hash ^ candidate.node().value());
         double uniform = ((hash >>> 11) + 0.5) * UNIT;
-        // StrictMath gives identical results on every machine, so that all API nodes agree on a chunk's nodes.
+        // Use StrictMath, whose results are identical on every machine, because all API nodes must agree.
         return -candidate.weight() / StrictMath.log(uniform);
     }
 

@@ -64,8 +64,9 @@ public final class SlowNodeTracker {
             if (lagsNow != lags) {
                 LOG.info(
                         lagsNow
-                                ? "Node {} is slow for {} and is skipped while other nodes are available"
-                                : "Node {} is no longer slow for {}",
+                                ? "Node {} is serving {} slowly and will be skipped while other nodes"
+                                        + " are available"
+                                : "Node {} is serving {} at normal speed again",
                         node,
                         transfers);
             }
@@ -90,7 +91,7 @@ public final class SlowNodeTracker {
         }
     }
 
-    /** Records a transfer that has ended, or that was found to be slow before it ended. */
+    /** Records whether a transfer was slow. A slow transfer may be recorded before it has ended. */
     public void recordTransfer(NodeId node, boolean late) {
         History history = histories.get(node);
         if (history == null) {

@@ -12,7 +12,7 @@ final class ZoneSpread {
 
     private ZoneSpread() {}
 
-    /** Chooses the nodes. {@code preference} has a value for each of {@code map.usable()}, and higher is better. */
+    /** Chooses the nodes. {@code preference} holds one score per usable node, and higher scores are preferred. */
     static List<NodeId> choose(PlacementMap map, double[] preference, PlacementRequest request) {
         List<Candidate> usable = map.usable();
         int[] zoneCounts = map.zoneCounts(request.excluded().holders());

@@ -78,14 +78,14 @@ import org.jspecify.annotations.Nullable;
 public final class Repair {
 
     /**
-     * Pause between on-demand reclaim rounds. It is short because a round without work is cheap, and more space can
-     * become reclaimable with every session renewal.
+     * Pause between the rounds of an on-demand reclaim. The pause is short because idle rounds are cheap, and because
+     * any session renewal can make more space reclaimable.
      */
     private static final Duration RECLAIM_PAUSE = Duration.ofMillis(250);
 
     private static final int VERIFICATIONS_PER_NODE = 4;
 
-    /** Failed steps are retried quickly, because most failures only mean that no leader has been elected yet. */
+    /** Retries per repair interval after a failed step. Most failures end as soon as a leader is elected. */
     private static final int RETRIES_PER_INTERVAL = 4;
 
     /**
@@ -100,10 +100,10 @@ public final class Repair {
     /**
      * Inputs for data node discovery.
      *
-     * @param configured the configured addresses and those of this process's own data nodes
+     * @param configured the configured node addresses, plus the addresses of this process's own data nodes
      * @param withCurrentScheme converts a registered address to the URL scheme (HTTP or HTTPS) that is currently in use
-     * @param identify requests the health and identity of whichever node runs at an address
-     * @param nodeMap the actor to notify of nodes that must not receive new copies
+     * @param identify requests the health and identity of the node at an address
+     * @param nodeMap the actor that is told which nodes must not receive new copies
      */
     public record NodeSources(
             Supplier<List<URI>> configured,
@@ -265,8 +265,7 @@ public final class Repair {
                 new ReturnWatch(metadata, new ReturnWatch.NodeChecks(usable, unusable), settings.interval(), term),
                 upgrade(settings.finishUpgradeAfter()),
                 new UploadExpiry(metadata, settings, term),
-                // Pause after a metadata restore, because the backup may contain lifecycle rules that were changed
-                // since.
+                // Pause lifecycle expiration after a metadata restore, because the restored rules may be outdated.
                 pausedAfterRestore(pausable(expiry, Flag.resumedBy(expiry.name(), "lifecycle"))),
                 pausedAfterRestore(new ReclaimWorker(metadata, dependencies.dataNodes(), settings, nanoTime, term)),
                 pausedAfterRestore(sweep(term)),

@@ -1,3 +1,3 @@
-/** Loading of RocksDB's native library, which the metadata and the pack index share. */
+/** Loads RocksDB's native library, which is used by both the metadata store and the pack index. */
 @org.jspecify.annotations.NullMarked
 package flare.rocksdb;

@@ -36,7 +36,7 @@ final class Exchange {
 
     private static final String ID_HEADER = "x-amz-request-id";
     private static final String HOST_HEADER = "x-amz-id-2";
-    /** Tells a client that signed for the wrong region which region to use, even if the response has no body. */
+    /** Reports the bucket's region, so that a client can correct its region even if the error has no body. */
     private static final String REGION_HEADER = "x-amz-bucket-region";
 
     /** The status that nginx logs when a client disconnects before the response. */
@@ -120,8 +120,8 @@ final class Exchange {
     HttpResponse finish(HttpResponse response) {
         HttpResponse identified = response.addHeaders(regionHeader).addHeaders(idHeaders(requestInfo()));
         if (body.expectsContinueWithoutBody()) {
-            // If botocore expects "100 Continue" and gets the final response instead, it assumes that the connection
-            // closes. On a connection that stays open, it misreads the next response and hangs for a minute.
+            // Close the connection, because botocore assumes that it is closed if "100 Continue" was never sent. If the
+            // connection stayed open, botocore would misread the next response and hang for a minute.
             identified = identified.addHeader(Connection.create("close"));
         }
         if (hasClientLeft()) {

@@ -57,7 +57,7 @@ public final class LocalClient {
     private final Login login;
     private final HttpRequest template;
 
-    /** @param request the request being served. Every call inherits its source address and TLS state. */
+    /** @param request the incoming request. All calls use its source address and TLS state. */
     public LocalClient(ActorSystem<?> system, S3Endpoint endpoint, Login login, HttpRequest request) {
         this.system = system;
         this.endpoint = endpoint;

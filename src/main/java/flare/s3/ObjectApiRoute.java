@@ -47,7 +47,7 @@ final class ObjectApiRoute extends AllDirectives {
                     Future<org.apache.pekko.http.scaladsl.model.HttpResponse>>
             handler;
 
-    // Route.handler would run every continuation on the dispatcher. Only asyncHandler accepts another executor.
+    // Use the deprecated asyncHandler because it accepts an executor. Route.handler always uses the dispatcher.
     @SuppressWarnings("deprecation")
     ObjectApiRoute(S3Endpoint endpoint, Materializer materializer) {
         this.endpoint = endpoint;

@@ -14,12 +14,12 @@ import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Rejects requests with invalid HTTP framing, including the violations that {@link RequestGuard} has marked. */
+/** Rejects requests with invalid HTTP framing, including requests that {@link RequestGuard} has flagged. */
 final class RequestFraming {
 
     private RequestFraming() {}
 
-    /** Operations that store their body. If the request had no length, they would silently store an empty object. */
+    /** Uploads, which require a body length. Without one, they would silently store an empty object. */
     private static final Set<S3Route> UPLOAD_ROUTES =
             Set.of(ObjectRoute.PUT_OBJECT, ObjectRoute.UPLOAD_PART, BucketRoute.POST_OBJECT);
 
@@ -41,7 +41,7 @@ final class RequestFraming {
         }
     }
 
-    /** Throws MISSING_CONTENT_LENGTH for an upload without a length. Other requests need none (RFC 9112 6.3). */
+    /** Throws MISSING_CONTENT_LENGTH for an upload without a length. Other requests may omit it (RFC 9112 6.3). */
     static void requireLength(Operation operation, Headers headers) {
         if (UPLOAD_ROUTES.contains(operation.route()) && headers.has(GuardHeaders.NO_LENGTH)) {
             throw new FlareException(

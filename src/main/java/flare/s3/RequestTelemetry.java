@@ -6,7 +6,7 @@ import java.time.Clock;
 import java.util.function.Consumer;
 
 /**
- * The source of request ids and the sink for request metrics and the access log.
+ * Generates request ids, and receives finished requests for metrics and the access log.
  *
  * @param finished called for each request after its response has ended
  */

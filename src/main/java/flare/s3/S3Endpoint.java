@@ -285,8 +285,7 @@ public final class S3Endpoint implements Function<HttpRequest, CompletionStage<H
         if (revealsExistence && !rights.mayList()) {
             return Authorization.denied(principal, operation.name());
         }
-        // In a copy, the response headers describe the target. They must not report a delete marker that was found at
-        // the source.
+        // For a copy, the response headers describe the target, so do not report the source's delete marker.
         return operation.route().rule().copies() && error.deleteMarker().isPresent()
                 ? new FlareException(error.fault(), String.valueOf(error.getMessage()), error)
                 : error;

@@ -1,16 +1,18 @@
 package flare.s3;
 
-import flare.s3.wire.ObjectHeaders;
 import org.apache.pekko.http.javadsl.model.Uri;
 import org.apache.pekko.http.javadsl.settings.ServerSettings;
 
 /** Pekko HTTP settings for the S3 endpoint. Pekko's defaults would reject or alter requests that S3 allows. */
 public final class S3EndpointSettings {
 
-    /** S3 and {@link ObjectHeaders} limit the names and values of user metadata to 2 KiB in total. */
+    /** A single metadata name can be almost 2 KiB long, which is S3's limit for all user metadata. */
     private static final int MAX_HEADER_NAME_LENGTH = 2 * 1024 + "x-amz-meta-".length();
 
-    /** S3 limits metadata by size, not by count. {@link flare.http.server.RequestGuard} limits the header size. */
+    /**
+     * The header count limit is high because S3 restricts only the size of metadata, not the number of entries. The
+     * total header size is limited by {@link flare.http.server.RequestGuard}.
+     */
     private static final int MAX_HEADERS = 256;
 
     private S3EndpointSettings() {}
@@ -24,7 +26,7 @@ public final class S3EndpointSettings {
 
     /** Returns settings that leave headers unchanged. Any other server that forwards S3 requests must use them too. */
     public static ServerSettings withRawHeaders(ServerSettings base) {
-        // Without modeled header parsing, values arrive exactly as sent and the handlers validate them.
+        // Disable Pekko's typed header parsing, so that the handlers receive and validate the values as sent.
         return base.withParserSettings(base.getParserSettings()
                 .withModeledHeaderParsing(false)
                 .withMaxHeaderNameLength(MAX_HEADER_NAME_LENGTH)

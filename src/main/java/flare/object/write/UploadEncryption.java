@@ -12,7 +12,7 @@ import org.apache.pekko.NotUsed;
 import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 
-/** The encryption step of one upload attempt. Without a key, it passes the data through at no extra cost. */
+/** The encryption step of one upload attempt. If the upload has no key, the data passes through unchanged. */
 sealed interface UploadEncryption {
 
     static UploadEncryption begin(UploadSpec spec) {

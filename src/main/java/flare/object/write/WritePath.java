@@ -42,7 +42,7 @@ public final class WritePath {
 
     private static final int MD5_BYTES = 16;
     private static final double PRESSURE_THRESHOLD = 0.75;
-    /** Minimum size for which the quota is checked before the body is read. The commit always checks it. */
+    /** Uploads of at least this size get an early quota check. The commit checks the quota for every upload. */
     private static final long QUOTA_CHECK_BYTES = 1 << 20;
 
     private final ObjectEnvironment environment;
@@ -180,7 +180,7 @@ public final class WritePath {
         });
     }
 
-    /** Runs the upload if the limits allow it. Whatever the outcome, releases its memory and discards an unread body. */
+    /** Runs the upload if the limits allow it. Always frees the reserved memory and discards an unread body. */
     private <T> CompletionStage<T> withAdmission(UploadSpec spec, Body body, Supplier<CompletionStage<T>> upload) {
         Reservation memory;
         try {
@@ -215,7 +215,7 @@ public final class WritePath {
         }
     }
 
-    /** Returns true if uploads are close to being rejected because of their number or their memory use. */
+    /** Returns true if the number of uploads or their memory use is close to the limit. */
     public boolean isUnderPressure() {
         return admission.isHeapUnderPressure()
                 || metrics.uploads.get()

@@ -37,7 +37,7 @@ import java.util.function.Supplier;
  */
 public final class DiskFsck {
 
-    /** Maximum number of findings listed, as in the metadata check. Further findings are only counted. */
+    /** Maximum number of findings to list. Further findings are only counted. */
     private static final int MAX_FINDINGS = 1_000;
 
     private static final int MAX_ATTEMPTS = 30;
@@ -72,7 +72,7 @@ public final class DiskFsck {
     private final List<String> first = new ArrayList<>();
     private final LostChunks lostChunks = new LostChunks();
 
-    /** Creates a check that reads {@code batch} chunks per page, and repairs if {@code repair} is present. */
+    /** Creates a check that reads {@code batch} chunks per page. If {@code repair} is empty, it only reports. */
     public DiskFsck(
             BlockingMetadata metadata,
             DataNodes dataNodes,
@@ -89,8 +89,10 @@ public final class DiskFsck {
     }
 
     /**
-     * Checks the next page of chunks. The last step instead finds the objects that use lost chunks. Returns false if
-     * the check had already finished. This method blocks, and throws UNAVAILABLE after a long metadata outage.
+     * Checks the next page of chunks. After the last page, one more step finds the objects that use lost chunks. This
+     * method blocks, and throws UNAVAILABLE after a long metadata outage.
+     *
+     * @return false if the check had already finished
      */
     public boolean step() {
         if (ended) {
@@ -207,7 +209,7 @@ public final class DiskFsck {
         }
     }
 
-    /** Rechecks copies that the node's inventory lacks. They may have been written or moved since it was listed. */
+    /** Rechecks copies that are absent from the node's inventory, because the inventory may be out of date. */
     private void recheckMissing(NodeId node, Map<ChunkId, SeenChunk> unseen) {
         Map<ChunkId, Verdict> verdicts = verify(
                 node,
@@ -316,7 +318,7 @@ public final class DiskFsck {
     }
 
     private void count(SeenChunk observed) {
-        // A dead blob's chunk lists no nodes, because its copies are being freed.
+        // The node list is empty if the chunk's blob is no longer referenced and its copies are being freed.
         List<NodeId> recorded = observed.chunk.nodes();
         chunks++;
         copies += recorded.size();

@@ -33,7 +33,7 @@ public final class DiskRepair {
     /** The number of missing copies removed from their records, and the chunks without a good copy. */
     record Outcome(int repaired, Set<ChunkId> damaged) {}
 
-    /** Repairs each chunk, given the nodes whose copy is missing. Safe to retry after a partial failure. */
+    /** Repairs the chunks. {@code missing} maps each chunk to the nodes that lack their copy. Safe to retry. */
     Outcome repair(Map<ChunkRecord, List<NodeId>> missing) {
         long bytes = 0;
         Set<ChunkId> damaged = new HashSet<>();

@@ -58,7 +58,7 @@ public final class OrphanSweep implements Worker {
     private static final class Visit {
         final Query.NodeUsage usage;
         Optional<ChunkId> after = Optional.empty();
-        /** Number of further orphans to expect on this node, because its copies were dropped while it was LOST. */
+        /** Remaining number of expected orphans. Copies that were dropped while the node was LOST are orphans. */
         long expected;
         /** Number of consecutive timeouts. */
         int unanswered;
@@ -96,7 +96,7 @@ public final class OrphanSweep implements Worker {
     private Optional<Findings> lastPass = Optional.empty();
     private long nextPassNanos;
     private Optional<String> alarm = Optional.empty();
-    /** The last start command seen when the alarm was raised. Only a later command can acknowledge the alarm. */
+    /** The latest start command at the time of the alarm. Only a newer start command clears the alarm. */
     private OptionalLong startBeforeAlarm = OptionalLong.empty();
 
     private long freed;

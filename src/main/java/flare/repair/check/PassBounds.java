@@ -18,7 +18,7 @@ final class PassBounds {
 
     PassBounds(List<Query.SessionInfo> live) {
         live.forEach(session -> writeMarks.put(session.id(), session.writeMark()));
-        // A session's id is the log index at which it was opened. Without live sessions, no blob counts as new.
+        // Session ids are log indexes, so the newest session has the highest id. With no sessions, no blob is new.
         newestSession = live.stream().mapToLong(Query.SessionInfo::id).max().orElse(Long.MAX_VALUE);
     }
 

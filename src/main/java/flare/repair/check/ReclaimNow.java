@@ -20,9 +20,11 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reclaims space on demand. Alternates between the reclaim worker and the orphan sweep until a round finds nothing and
- * the nodes' trash is empty, or until the timeout. It pauses between rounds, because sessions advance their read marks
- * and report aborted uploads only when they renew. It observes the same rate limit as the background workers.
+ * Reclaims space on demand. Each round runs the reclaim worker and the orphan sweep. Rounds repeat until nothing is
+ * left to reclaim and the nodes' trash is empty, or until the timeout expires. The repair rate limit applies.
+ *
+ * <p>Between rounds, this class waits for sessions to renew, because only a renewal advances a session's read mark and
+ * reports its aborted uploads.
  */
 public final class ReclaimNow {
 
@@ -56,7 +58,7 @@ public final class ReclaimNow {
         while (true) {
             List<String> remains = runRound(end);
             boolean stopped = sweep.alarm().isPresent();
-            // Do not start a round just before the deadline, because its incomplete report would replace this one.
+            // Do not start another round just before the deadline. It would be cut short and give an incomplete report.
             if (remains.isEmpty() || stopped || timing.isOver(end - pause.toNanos())) {
                 return new ReclaimReport(reclaim.stats().done(), orphans, remains);
             }
@@ -97,7 +99,7 @@ public final class ReclaimNow {
     /** Runs reclaim until it is idle or the deadline passes. Under load it may never become idle. */
     private void drainReclaim(long end) {
         while (!(reclaim.step() instanceof Step.Idle) && !timing.isOver(end)) {
-            // Each step is bounded, and every step that is not idle makes progress.
+            // The loop condition does the work. Each step is bounded, and makes progress unless it is idle.
         }
     }
 

@@ -39,16 +39,17 @@ import java.util.function.LongSupplier;
 public class ReclaimWorker implements Worker {
 
     private static final Duration HUNG_BACKOFF = Duration.ofMinutes(1);
-    /** Backoff for a node whose calls fail slowly, as calls to a powered-off machine do. */
+    /** Backoff for a node whose calls take a long time to fail, for example because its machine is powered off. */
     private static final Duration UNREACHABLE_BACKOFF = Duration.ofSeconds(15);
 
     /**
-     * Number of scans per repair interval while there are copies to delete. Pausing between scans batches the
-     * deletions, which matters because each scan skips over all recently cleared rows and adds one or two log entries.
+     * Number of scans per repair interval while there are copies to delete. Pausing between scans lets deletions
+     * accumulate into batches. This reduces overhead, because each scan must skip all recently cleared rows and writes
+     * one or two log entries.
      */
     private static final int BATCHES_PER_INTERVAL = 10;
 
-    /** Time budget per node and step, because the other nodes wait for the step to end. */
+    /** Maximum time to spend on one node in a step. The limit keeps a slow node from delaying the other nodes. */
     private static final Duration STEP_BUDGET = Duration.ofSeconds(1);
 
     private final BlockingMetadata metadata;
@@ -61,9 +62,8 @@ public class ReclaimWorker implements Worker {
     /** Nodes that the current scan has finished. The scan ends, and the worker pauses, when all nodes are finished. */
     private final Set<NodeId> walked = new HashSet<>();
     /**
-     * Number of consecutive failed attempts for each node that confirmed no deletion in its last attempt. Such a node
-     * is first asked to delete a single copy. A different copy is chosen each time, in case one copy causes the
-     * failures.
+     * Number of consecutive attempts in which each node failed to delete anything. The next attempt on a failing node
+     * starts with a single copy. That copy differs each time, in case one particular copy causes the failures.
      */
     private final Map<NodeId, Integer> consecutiveFailures = new HashMap<>();
 
@@ -95,7 +95,7 @@ public class ReclaimWorker implements Worker {
     public Step step() {
         progress |= freeDeadBlobs();
         boolean more = false;
-        // Read the sessions first. A session opened after this read cannot pin any row listed below (I13).
+        // Read the sessions before the FREED rows. A session opened later cannot be using those copies (I13).
         long below = freeableBelow(metadata.read(new Query.ListSessions()));
         List<Deletion> deletions = new ArrayList<>();
         for (Query.NodeUsage usage : metadata.read(new Query.ListNodes())) {
@@ -111,7 +111,9 @@ public class ReclaimWorker implements Worker {
             more |= advanceCursor(deletion);
             silent.addAll(deletion.errors);
         }
-        note = silent.isEmpty() ? "" : "waiting for nodes that cannot delete now: " + String.join("; ", silent);
+        note = silent.isEmpty()
+                ? ""
+                : "waiting for nodes that currently cannot delete copies: " + String.join("; ", silent);
         if (more || (progress && lastDead.size() == settings.batch())) {
             return new Step.Busy(0);
         }
@@ -174,8 +176,8 @@ public class ReclaimWorker implements Worker {
             int before = deleted.size();
             for (int i = 0; i < calls.size(); i++) {
                 try {
-                    // Both true and false mean that the freed copy is gone. After a metadata restore, the node may hold
-                    // a newer copy that the metadata does not list. The orphan sweep handles that copy once the row is
+                    // Ignore the result, because the freed copy is gone either way. After a metadata restore, the node
+                    // may still hold a newer, unrecorded copy. The orphan sweep handles that copy once the FREED row is
                     // cleared.
                     var unused = calls.get(i).join();
                     deleted.add(due.get(i));
@@ -203,8 +205,8 @@ public class ReclaimWorker implements Worker {
         List<Command.FreedCopy> due =
                 rows.stream().filter(row -> row.index() < below).toList();
         if (node.state() == NodeState.LOST) {
-            // A LOST node cannot confirm deletions, so clear its rows now. If it returns, the orphan sweep finds the
-            // files.
+            // A LOST node cannot confirm deletions, so clear its rows now. If the node comes back, the orphan sweep
+            // finds the leftover copies.
             deletion.deleted.addAll(due);
         } else if (isHung(node.id())) {
             deletion.errors.add("node " + node.id() + " did not respond recently");
@@ -225,7 +227,7 @@ public class ReclaimWorker implements Worker {
         return deletion;
     }
 
-    /** Returns true if the node is in backoff after a timeout. Waiting for it would delay all other nodes. */
+    /** Returns true if the node timed out recently. Such a node is skipped, because it would delay the others. */
     private boolean isHung(NodeId node) {
         Long until = backoffUntilNanos.get(node);
         return until != null && nanoTime.getAsLong() - until < 0;
@@ -240,7 +242,7 @@ public class ReclaimWorker implements Worker {
                     return deleteOn(one, limit.toNanos());
                 })
                 .toList();
-        // Wait longer than the limit, because the last calls may start just before it and then take as long again.
+        // Wait longer than the limit. A call can start just before the limit expires and then run for a full timeout.
         chains.forEach(chain -> metadata.await(chain, limit.multipliedBy(3)));
         for (Deletion one : deletions) {
             if (one.unconfirmed) {
@@ -254,8 +256,8 @@ public class ReclaimWorker implements Worker {
     }
 
     /**
-     * Deletes copies on one node, a few at a time. Stops if the rows were listed too long ago, because this process may
-     * have been paused while a new leader added one of the copies back to its chunk's record.
+     * Deletes copies on one node, a few at a time. Stops once the list of FREED rows is too old to be trusted. This
+     * process may have been suspended in the meantime, and a new leader may have put one of the copies back into use.
      */
     private CompletionStage<Void> deleteOn(Deletion one, long limitNanos) {
         Optional<DataNode> node = dataNodes.find(one.node.id());

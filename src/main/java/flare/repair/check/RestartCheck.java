@@ -22,10 +22,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Checks after each restart of a data node that the node still has its recorded copies. A disk that is restored from an
- * image taken since the node's last start passes the incarnation check, but lacks everything written after the image
- * was taken. Without this check, the loss would go unnoticed until a read or a scrub. Copies from uploads that were
- * still in flight during the check are covered only by the scrub.
+ * Checks after each restart of a data node that the node still has its recorded copies. This detects a disk that was
+ * restored from a recent image. If the image was taken after the node's previous start, the incarnation number looks
+ * correct, but all later writes are missing. Without this check, the loss would go unnoticed until a read or a scrub.
+ * Copies of uploads that are in flight during the check are verified only by the scrub.
  */
 public final class RestartCheck implements Worker {
 
@@ -39,7 +39,7 @@ public final class RestartCheck implements Worker {
      */
     static final int RETRY_INTERVALS = 150;
 
-    /** The backoff of an incomplete check. It lasts {@code polls} polls and ends at poll number {@code until}. */
+    /** The backoff after an incomplete check. It lasts {@code polls} polling rounds, until round {@code until}. */
     private record Wait(String start, long until, long polls) {}
 
     private record Called(DataNode node, CompletionStage<NodeHealth> health) {}
@@ -51,11 +51,11 @@ public final class RestartCheck implements Worker {
     private final int batch;
     private final long term;
 
-    /** The id of the last process that was checked for each node, or an empty string if none was. */
+    /** For each node, the process id at its last complete check, or an empty string if it was never checked. */
     private final Map<NodeId, String> checked = new HashMap<>();
 
     private final Map<NodeId, Wait> waits = new TreeMap<>();
-    /** Number of chunks without a good copy that each node's check found. */
+    /** For each checked node, the number of chunks that were found to have no good copy. */
     private final Map<NodeId, Long> damaged = new TreeMap<>();
 
     private long polls;
@@ -138,7 +138,7 @@ public final class RestartCheck implements Worker {
         return metadata.read(new Query.GetWorker(cursor(node))).cursor().position();
     }
 
-    /** Returns the node's cursor name. Names may contain only letters, so digits are mapped to a to j. */
+    /** Returns the node's cursor name. Names cannot contain digits, so 0-9 are replaced by the letters a-j. */
     private static String cursor(NodeId node) {
         StringBuilder letters = new StringBuilder(NAME + "-");
         node.toString().chars().forEach(digit -> letters.append((char) ('a' + digit - '0')));

@@ -38,7 +38,7 @@ final class RestartScan {
     static final class Visit {
 
         private final DataNode node;
-        /** The id of the node's process that is being checked. */
+        /** The process id of the node that is being checked. */
         final String start;
 
         /** Copies in the current page of records that have not appeared in the node's inventory yet. */
@@ -50,7 +50,7 @@ final class RestartScan {
 
         private boolean abandoned;
 
-        /** True if some copies could not be checked, or are bad but were kept because no good copy is known. */
+        /** True if some copies could not be checked, or if bad copies were kept because no good copy is known. */
         boolean incomplete;
 
         /** Number of chunks with a missing or corrupt copy on any node. */
@@ -59,7 +59,7 @@ final class RestartScan {
         /** Number of chunks in {@link #bad} that have no good copy. Each chunk is counted for only one node. */
         long damaged;
 
-        /** True if some copy could not be checked, so that {@link #damaged} may be too low. */
+        /** True if some copy could not be checked. In that case, {@link #damaged} may be too low. */
         boolean doubtful;
 
         Visit(DataNode node, String start) {
@@ -169,7 +169,7 @@ final class RestartScan {
     /** Verifies a few of the copies that the inventory lacks, and returns the bytes read. */
     private long verifySome(NodeId id, Visit visit) {
         List<ChunkRecord> some = visit.unseen.stream().limit(BATCH_SIZE).toList();
-        // The inventory may be stale, in which case most of these copies are new and do exist.
+        // Ask the node first. Its inventory may be stale, so these copies may simply be too new to be listed.
         List<ChunkRecord> lacking = badCopies.withoutGoodCopy(id, some);
         Set<NodeId> lost = badCopies.lostNodes();
         long bytes = 0;
@@ -181,7 +181,7 @@ final class RestartScan {
             visit.doubtful |= found.unanswered() > 0;
             visit.incomplete |= found.isIncomplete();
         }
-        // The check above skips LOST nodes. Mark the visit incomplete, so that it is repeated if the node returns.
+        // The check above skips LOST nodes. Mark this node's check as incomplete, so that it is repeated later.
         visit.incomplete |= lost.contains(id);
         some.forEach(chunk -> visit.unseen.remove());
         return bytes;

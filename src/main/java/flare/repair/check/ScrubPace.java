@@ -12,9 +12,9 @@ final class ScrubPace {
     static final double PLANNED_SHARE = 0.8;
     /** Fraction of the period after which an incomplete pass is repeated. */
     static final double RETRY_SHARE = 0.125;
-    /** Maximum rate of a delayed pass, as a multiple of the normal rate, so that it does not overload the disks. */
+    /** Maximum speedup of a pass that is behind schedule. The limit prevents overloading the disks. */
     static final int MAX_CATCH_UP = 4;
-    /** Timestamps further in the future than this came from a wrong clock and are ignored. */
+    /** A timestamp that is more than this far in the future is ignored, because it came from a wrong clock. */
     private static final long MAX_AHEAD_MILLIS = Duration.ofHours(1).toMillis();
 
     private final ScrubSettings settings;

@@ -23,7 +23,7 @@ record ScrubState(
 
     private static final String LAST = "last-";
 
-    /** Starts a pass. If this interrupts a pass, its count of damaged chunks is kept until the new pass completes. */
+    /** Starts a new pass. An interrupted pass's count of damaged chunks is kept until the new pass completes. */
     ScrubState begin(long nowMillis, long newStart) {
         ScrubPass known = running && pass.damaged() > last.damaged() ? last.withDamaged(pass.damaged()) : last;
         return new ScrubState(

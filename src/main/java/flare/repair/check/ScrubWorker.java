@@ -117,13 +117,13 @@ final class ScrubWorker implements Worker {
         try {
             return checkSome(now);
         } catch (RuntimeException e) {
-            // Chunks taken from the page may not have been checked, so read it again from the last checked chunk.
+            // Discard the page, so that the next step reloads it and does not skip any unchecked chunks.
             page.clear();
             throw e;
         }
     }
 
-    /** Verifies as much data as the rate allows in about one second, so that pausing the scrub takes effect quickly. */
+    /** Verifies about one second's worth of data. Steps are short so that a pause takes effect quickly. */
     private Step checkSome(ScrubState before) {
         ScrubState now = before;
         long beganNanos = clocks.nanoTime().getAsLong();
@@ -174,7 +174,7 @@ final class ScrubWorker implements Worker {
         savedNanos = clocks.nanoTime().getAsLong();
     }
 
-    /** Totals for the nodes that are scrubbed, and the LOST nodes that are skipped. */
+    /** The total bytes and copies to scrub, and the set of LOST nodes, which are not scrubbed. */
     private record Held(long bytes, long copies, Set<NodeId> lost) {}
 
     private Held held() {

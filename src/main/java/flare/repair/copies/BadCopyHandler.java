@@ -57,7 +57,7 @@ public final class BadCopyHandler {
                 .toList();
     }
 
-    /** Returns the chunks for which the node has no good copy or does not respond. */
+    /** Returns the chunks whose copy on the node is missing, corrupt or could not be verified. */
     public List<ChunkRecord> withoutGoodCopy(NodeId node, List<ChunkRecord> chunks) {
         Map<ChunkId, Map<NodeId, Verdict>> verdicts = verifier.verify(chunks.stream()
                 .map(chunk -> new ChunkRecord(chunk.id(), chunk.length(), chunk.crc32c(), List.of(node)))
@@ -90,7 +90,7 @@ public final class BadCopyHandler {
                     corrupt.contains(node) ? "corrupt" : "missing");
             kept += anyGood && dropIfStillBad(chunk, node, checkedAt) ? 0 : 1;
         }
-        // A copy that has moved since the record was read may be good in its new location.
+        // Report damage only if every copy is confirmed bad. A copy that has just moved may be good on its new node.
         boolean isDamaged = !bad.isEmpty() && !anyGood && bad.size() == verdicts.size();
         if (isDamaged) {
             LOG.error(

@@ -30,7 +30,7 @@ public final class CopyRemoval {
             others = List.copyOf(others);
         }
 
-        /** Returns the copy on {@code node}, which a new copy on {@code by} replaces. */
+        /** Describes the old copy on {@code node} as redundant, given a new copy on node {@code by}. */
         public static RedundantCopy replaced(ChunkRecord chunk, NodeId node, NodeId by) {
             List<NodeId> others = new ArrayList<>(chunk.nodes());
             others.remove(node);
@@ -45,7 +45,7 @@ public final class CopyRemoval {
         this.metadata = metadata;
     }
 
-    /** Removes the copies in one log entry, fenced by the term. Returns those that were removed. */
+    /** Removes the copies in one log entry, unless the Raft term has changed. Returns the removed copies. */
     public List<RedundantCopy> drop(List<RedundantCopy> copies, long term) {
         Map<RedundantCopy, CompletionStage<Command.Done>> started = new LinkedHashMap<>();
         for (RedundantCopy copy : copies) {
@@ -67,9 +67,11 @@ public final class CopyRemoval {
     }
 
     /**
-     * Clears a FREED row that prevents the node from receiving a new copy of the chunk, and returns true if it did. The
-     * row is cleared only if its deletion is blocked because reclaim is paused or reads are in flight, which can last
-     * for hours. Otherwise the row disappears soon anyway, and a deletion in flight could remove the new copy.
+     * Clears a FREED row that prevents the node from receiving a new copy of the chunk. Returns true if it was cleared.
+     *
+     * <p>The row is cleared only if the old copy cannot be deleted yet, because reclaim is paused or reads are in
+     * flight. That state can last for hours. In all other cases, the old copy may be in the middle of being deleted,
+     * and that deletion could remove the new copy.
      */
     public boolean clearBlockedDeletion(ChunkId chunk, NodeId node) {
         Optional<Command.FreedCopy> row =

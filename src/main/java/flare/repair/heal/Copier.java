@@ -42,8 +42,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Each copy is first planned by committing a PENDING row. The target node then pulls the chunk, trying one source
  * after another until the data matches the chunk's record. On success the new location is committed, and otherwise the
- * PENDING row becomes FREED (I12, I15). A source that reports its own copy as missing or corrupt is dropped from the
- * record, but only after another source has supplied a good copy.
+ * PENDING row becomes FREED (I12, I15). If a source's copy turns out to be missing or corrupt, that copy is removed
+ * from the record, but only after another source has supplied good data.
  */
 public final class Copier {
 
@@ -140,9 +140,9 @@ public final class Copier {
     }
 
     /**
-     * Plans, pulls and commits the copies. All plans share one log entry and all commits share another, so that the
-     * Raft latency is paid per batch instead of per chunk. If the outcome of a plan is unknown, this method finishes
-     * the pulls that have started and then throws that plan's failure.
+     * Plans, pulls and commits the copies. The PENDING rows are written in one log entry and the new locations in
+     * another, so the Raft latency is paid per batch instead of per chunk. If writing a PENDING row fails with an
+     * unknown outcome, this method finishes the pulls that have started and then throws that error.
      */
     private List<Result> copyAll(
             List<Planned> planned, Function<Planned, Optional<PlannedPull>> elsewhere, Map<NodeId, NodeInfo> nodes) {
@@ -178,7 +178,7 @@ public final class Copier {
                 chunk, target, target.map(to -> metadata.start(new Command.PlanCopy(chunk.id(), to.id, term))));
     }
 
-    /** Waits for the plan to commit. Returns empty if there is no target or the plan was rejected. */
+    /** Waits until the PENDING row is committed. Returns empty if there is no target or the row was rejected. */
     private Optional<PlannedPull> awaitPlan(Planned planned) {
         if (planned.target.isEmpty() || planned.generation.isEmpty()) {
             return Optional.empty();
@@ -212,8 +212,8 @@ public final class Copier {
                 return plan;
             }
         }
-        // A node may have been rejected only because it has a FREED copy of this chunk. Its deletion can be blocked for
-        // hours or until an operator acts, so try to clear that row.
+        // A node may have been rejected only because it still has a FREED row for this chunk. Such a row can remain for
+        // hours, or until an operator acts, so try to clear it.
         return excluded.stream()
                 .filter(node -> removal.clearBlockedDeletion(rejected.chunk.id(), node))
                 .findFirst()
@@ -306,9 +306,9 @@ public final class Copier {
     }
 
     /**
-     * Resolves a PENDING row whose copy was not committed. The target is checked first, because it may hold a good
-     * copy: a pull may have finished late, or the copy may predate a node loss or a metadata restore. That copy may be
-     * the last one, and abandoning the plan would delete it.
+     * Resolves a PENDING row whose copy was not committed. Checks the target node first, because abandoning the row
+     * would delete any copy there, which might be the chunk's last good copy. The target can have a good copy if a pull
+     * finished late, or if the copy is left over from before a node loss or a metadata restore.
      */
     Settled settle(ChunkRecord chunk, NodeId target, long generation) {
         Verdict found = pullTargets.isHung(target) ? Verdict.NO_RESPONSE : verifyCopy(chunk, target);
@@ -338,7 +338,7 @@ public final class Copier {
                 LOG.debug("Cannot abandon the copy of chunk {} on node {}: {}", chunk, target, e.getMessage());
                 return Settled.PENDING;
             }
-            // The PENDING row is gone, because its commit was applied and the response was lost.
+            // The PENDING row no longer exists. The copy was already committed, but the response was lost.
         }
         return Settled.ABANDONED;
     }

@@ -5,8 +5,8 @@ import flare.worker.Worker;
 import java.util.Optional;
 
 /**
- * Prevents healing and rebalancing from planning copies concurrently. Each step finishes the pulls that it started, so
- * healing can assume that no pull is running for a PENDING row that it finds. Healing has priority over rebalancing.
+ * Prevents healing and rebalancing from creating copies at the same time. Healing has priority. Every step waits for
+ * its own pulls to finish, so healing can assume that a leftover PENDING row has no running pull.
  */
 public final class CopyPlanningLock {
 

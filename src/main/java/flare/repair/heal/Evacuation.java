@@ -21,13 +21,13 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Moves copies off LOST and DRAINING nodes ("leaving" nodes). It scans all chunks repeatedly for as long as such a node
+ * Moves copies off LOST and DRAINING nodes ("leaving" nodes). Scans all chunks repeatedly for as long as such a node
  * has copies. An urgent scan first handles the chunks that have only one copy outside LOST nodes, and a full scan
  * follows. The scan restarts when another node becomes LOST.
  *
- * <p>The old copy is dropped only after the new one is verified and committed (I15), because a LOST node that returns
- * may hold the last good copy. For the same reason, a copy on a LOST node stays recorded if no node can accept a
- * replacement. If the copy were dropped, it would be deleted when the node returns.
+ * <p>The old copy is dropped only after the new one is verified and committed (I15). If no node can accept a
+ * replacement, the old copy stays recorded, even on a LOST node. That node may come back with the chunk's last good
+ * copy, and a dropped copy would then be deleted.
  */
 final class Evacuation {
 
@@ -65,8 +65,8 @@ final class Evacuation {
     /**
      * Scans the next page of chunks, and moves their copies off LOST and DRAINING nodes.
      *
-     * @param trimming true if healing may be removing excess copies. Healing removes the copies on LOST and DRAINING
-     *     nodes first, so chunks that have enough other copies are skipped here.
+     * @param trimming true if healing may be removing excess copies. In that case, chunks that have enough copies on
+     *     other nodes are skipped, because healing will remove their copies from the LOST and DRAINING nodes.
      */
     Moved step(List<Query.NodeUsage> usages, HealTargets targets, boolean trimming) {
         Map<NodeId, NodeInfo> nodes = HealWorker.nodes(usages);
@@ -79,11 +79,11 @@ final class Evacuation {
             return Moved.NOTHING;
         }
         if (!lostBefore.containsAll(lost)) {
-            // Chunks that the scan has already passed may now have only one copy.
+            // Restart the scan. Another node is LOST, so chunks that were already scanned may now have only one copy.
             beginWalk(true);
         }
         NodeSnapshot snapshot = new NodeSnapshot(nodes, targets);
-        // End the backoff early only if a node has become available. Other health changes cannot unblock a copy.
+        // End the backoff early only if a node has become available, because no other health change would help.
         boolean isBack = unreachableSources.stream().anyMatch(targets.sources()::contains);
         if (!isBack
                 && backoff.isActive(begun -> begun.nodes.equals(nodes) && !targets.hasNewNodesSince(begun.targets))) {
@@ -120,7 +120,7 @@ final class Evacuation {
                 .orElse(Integer.MAX_VALUE);
     }
 
-    /** Processes one page. Skips chunks with at least {@code enough} copies on nodes that are staying. */
+    /** Processes one page. Skips chunks that already have {@code enough} copies on ACTIVE nodes. */
     private Moved scanPage(NodeSnapshot snapshot, int enough) {
         Map<NodeId, NodeInfo> nodes = snapshot.nodes;
         List<ChunkRecord> page = metadata.read(new Query.ScanChunks(after, settings.batch()));
@@ -214,7 +214,7 @@ final class Evacuation {
         return new Moved(bytes, changed, more);
     }
 
-    /** Returns one LOST node with a copy of the chunk, or else a DRAINING one. Later scans handle the rest. */
+    /** Returns a LOST node that has a copy of the chunk, or else a DRAINING node. Each scan moves only one copy. */
     private static Optional<NodeId> leavingNode(ChunkRecord chunk, Map<NodeId, NodeInfo> nodes) {
         return Stream.of(NodeState.LOST, NodeState.DRAINING)
                 .flatMap(state -> on(state, chunk, nodes).stream())

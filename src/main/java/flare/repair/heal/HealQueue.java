@@ -31,8 +31,9 @@ final class HealQueue {
     private static final int MAX_ROWS = 10_000;
 
     /**
-     * Limits the time wasted on unhealable chunks. A pass heals for this multiple of the wasted time before it returns
-     * to the head of the queue. The backoff after a pass is this multiple of the time spent on empty scans.
+     * Limits the time wasted on chunks that cannot be healed. A pass returns to the head of the queue only after its
+     * useful time exceeds its wasted time by this factor. The time spent scanning without finding work is also
+     * multiplied by this factor to give the backoff after the pass.
      */
     private static final int WASTED_TIME_FACTOR = 4;
 
@@ -74,7 +75,7 @@ final class HealQueue {
         }
     }
 
-    /** Returns the next batch, which may be empty. A batch never mixes chunks with too few and too many copies. */
+    /** Returns the next batch, which may be empty. Under- and over-replicated chunks are never in the same batch. */
     List<RepairItem> next(HealTargets targets) {
         long now = nanoTime.getAsLong();
         deferredUntilNanos.values().removeIf(until -> now - until >= 0);
@@ -118,7 +119,7 @@ final class HealQueue {
 
     /** Returns the number of chunks with too few or too many copies. Large numbers are estimates. */
     long left() {
-        // The counter can go negative, because a chunk that lacks several copies is healed several times.
+        // The counter can go negative, because it is decremented for each new copy rather than for each chunk.
         return Math.max(0, left);
     }
 
@@ -132,7 +133,7 @@ final class HealQueue {
         pass.triedNanos = nanoTime.getAsLong();
     }
 
-    /** Splits the time of the last batch into useful and wasted time, in proportion to the failures. */
+    /** Splits the last batch's duration into useful and wasted time, based on the fraction of failed chunks. */
     private void accountForLastBatch() {
         if (pass.tried > 0) {
             long nanos = pass.triedNanos - pass.handedOutNanos;
@@ -154,7 +155,7 @@ final class HealQueue {
         List<RepairItem> page = metadata.read(new Query.ListRepairs(pass.after, settings.batch()));
         boolean isLast = page.size() < settings.batch();
         if (pass.after.isEmpty()) {
-            // A partial page is the whole queue. Otherwise use the counter, which may be an estimate.
+            // If the first page is not full, it holds the whole queue. Otherwise use the stored, approximate count.
             left = isLast
                     ? page.size()
                     : Math.max(page.size(), metadata.read(new Query.GetCounts()).repairs());
@@ -215,8 +216,8 @@ final class HealQueue {
         if (!pass.skipped) {
             obstacle = "";
             if (pass.healed) {
-                // Start another pass. A chunk that gained a good copy but lost a bad one still needs healing, and the
-                // cursor has already passed it.
+                // Start another pass. If a chunk's bad copy was dropped while the chunk was being healed, the chunk is
+                // still short of copies, but the cursor has already passed it.
                 pass = new Pass(targets);
                 return;
             }

@@ -25,12 +25,12 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Restores the wanted number of copies of each chunk, starting with the chunks that have the fewest. It also moves
- * copies off LOST and DRAINING nodes ({@link Evacuation}).
+ * Restores the wanted number of copies of each chunk, starting with the chunks that have the fewest. Also moves copies
+ * off LOST and DRAINING nodes ({@link Evacuation}).
  *
- * <p>No other worker plans copies concurrently, and each step finishes the pulls that it started. A PENDING row that
- * exists between steps was therefore left by a dead coordinator, a late commit or an unreachable target. Such rows are
- * resolved before any other work.
+ * <p>Each step first resolves leftover PENDING rows, which result from a coordinator crash, a late commit or an
+ * unreachable target. These rows cannot belong to a running pull, because no other worker creates copies at the same
+ * time and each step waits for its own pulls.
  */
 public final class HealWorker implements Worker {
 
@@ -39,10 +39,10 @@ public final class HealWorker implements Worker {
     /** Maximum poll interval. It is short because fast healing reduces the risk of data loss and polls are cheap. */
     private static final Duration MAX_POLL_INTERVAL = Duration.ofMillis(300);
 
-    /** During urgent evacuation (chunks with one copy left), the ratio of evacuation time to heal queue time. */
+    /** An urgent evacuation (of chunks with one copy left) gets this many times as much time as the heal queue. */
     private static final int URGENT_SHARE = 4;
 
-    /** Limit on {@link #aheadNanos}, so that a task that ran alone for days is not then starved for days. */
+    /** Limit on {@link #aheadNanos}. Without it, a task that ran alone for days would then be starved for days. */
     private static final long MAX_AHEAD_NANOS = Duration.ofMinutes(1).toNanos();
 
     private final BlockingMetadata metadata;
@@ -57,7 +57,7 @@ public final class HealWorker implements Worker {
     private long leftoversDueNanos;
     private boolean evacuated;
     private long stepBeganNanos;
-    /** Time that evacuation has used beyond its share. Negative if the heal queue is ahead. */
+    /** How much more than its fair share of time evacuation has used. Negative if it has used less. */
     private long aheadNanos;
 
     private long done;
@@ -198,8 +198,8 @@ public final class HealWorker implements Worker {
     }
 
     /**
-     * Raises an alarm and returns true if too many nodes are LOST. Losing this many at once is more likely caused by a
-     * mistake or a network failure than by dead disks.
+     * Raises an alarm and returns true if too many nodes are LOST. When many nodes are lost at once, the cause is more
+     * likely an operator error or a network failure than failed disks.
      */
     private boolean tooManyLost(List<Query.NodeUsage> usages) {
         long lost = usages.stream()
@@ -252,8 +252,11 @@ public final class HealWorker implements Worker {
             } else if (upToDate.contains(item)) {
                 queue.defer(chunk, ExcessCopies.tooFewGood(chunk));
             } else {
-                // The copies setting has been raised, but the chunk's row has not been updated yet.
-                queue.defer(chunk, "chunk " + chunk.id() + " is waiting to be updated to " + wanted + " wanted copies");
+                // The "copies" setting was raised, but this chunk's record still has the old value.
+                queue.defer(
+                        chunk,
+                        "chunk " + chunk.id() + " has not yet been updated to the new setting of " + wanted
+                                + " copies");
             }
             bytes += upToDate.contains(item) ? chunk.length() * chunk.nodes().size() : 0;
         }

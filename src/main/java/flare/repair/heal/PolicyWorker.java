@@ -20,7 +20,7 @@ import java.util.Optional;
  */
 public final class PolicyWorker implements Worker {
 
-    /** Cursor keys that record which start request the running scan and the last completed scan belong to. */
+    /** Cursor keys. They store the start command number of the running scan and of the last completed scan. */
     private static final String WALKING = "walking";
 
     private static final String WALKED = "walked";
@@ -57,7 +57,7 @@ public final class PolicyWorker implements Worker {
         boolean begun = cursor.number(WALKING) == state.started();
         Optional<ChunkId> after = begun ? position(cursor) : Optional.empty();
         if (!begun || left < 0) {
-            // This overestimates when resuming another coordinator's scan, but the exact number is unknown.
+            // The total is too high when resuming another coordinator's scan, but the exact remainder is unknown.
             left = metadata.read(new Query.GetCounts()).chunks();
         }
         List<ChunkRecord> page = metadata.read(new Query.ScanChunks(after, batch));

@@ -21,7 +21,7 @@ final class PullTargets {
 
     private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
 
-    /** Backoff as a multiple of the pull timeout, so that a hung node wastes at most a fifth of the healing time. */
+    /** Backoff for a hung node, in pull timeouts. It limits the wasted time to a fifth of the healing time. */
     private static final int BACKOFF_TIMEOUTS = 4;
 
     private final Predicate<NodeId> healthy;
@@ -43,7 +43,7 @@ final class PullTargets {
 
     static DataNodeException unavailable(NodeId target) {
         return new DataNodeException(
-                Kind.UNREACHABLE, "node " + target + " is hung or unreachable and receives no copies");
+                Kind.UNREACHABLE, "cannot copy to node " + target + ", because it is hung or unreachable");
     }
 
     /** Returns the pull's result, or a failure if it times out or the target becomes unhealthy. */

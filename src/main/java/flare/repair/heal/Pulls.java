@@ -24,7 +24,7 @@ final class Pulls {
 
     private static final Logger LOG = LoggerFactory.getLogger(Pulls.class);
 
-    /** A copy whose PENDING row is committed, so that it may be pulled. */
+    /** A planned copy. Its PENDING row has been committed, so the pull may start. */
     record PlannedPull(ChunkRecord chunk, NodeId target, DataNode node, long generation) {}
 
     record Pulled(List<NodeId> failed) {}
@@ -44,9 +44,9 @@ final class Pulls {
     }
 
     /**
-     * Schedules a pull within the configured parallelism. Pulls are spaced out because a steady flow disturbs clients
-     * less than bursts do. They are started at twice the repair rate, so that the spacing does not slow repair below
-     * that rate.
+     * Schedules a pull, subject to the limit on parallel pulls. Pulls are spread over time, because a steady flow
+     * disturbs clients less than bursts do. The pace is twice the configured repair rate, so that it never becomes the
+     * bottleneck.
      *
      * @param before the earlier pulls of this step
      * @param nodes the node map, for the sources' ids and addresses

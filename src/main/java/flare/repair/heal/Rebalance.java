@@ -23,12 +23,12 @@ import java.util.function.Predicate;
 /** Reports on rebalancing, and starts or cancels it. */
 public final class Rebalance {
 
-    /** Cursor keys for the request numbers ({@link #latestRequest}) of the last started and the last completed scan. */
+    /** Cursor keys. They store the {@link #latestRequest} of the last started and of the last completed scan. */
     static final String WALKED = "walked";
 
     static final String BALANCED = "balanced";
 
-    /** Cursor key for the {@link ReturnWatch} count as it was when the last completed scan started. */
+    /** Cursor key that stores the {@link ReturnWatch} count from the start of the last completed scan. */
     static final String RETURNS = "returns";
 
     private final Metadata metadata;
@@ -51,7 +51,7 @@ public final class Rebalance {
                 .thenApply(all -> report(stored.join(), returns.join(), strategy(cluster.join()), usages.join()));
     }
 
-    /** Requests a rebalance, even if nothing has changed since the last one. Does not wait for it. */
+    /** Requests a rebalance, even if nothing has changed since the last one. Does not wait for it to finish. */
     public CompletionStage<RebalanceReport> start() {
         return control(Command.WorkerAction.START);
     }

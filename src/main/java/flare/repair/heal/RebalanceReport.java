@@ -7,7 +7,7 @@ import java.util.List;
 public record RebalanceReport(State state, List<NodeFill> nodes) {
 
     public enum State {
-        /** Every copy is on a node where the placement strategy wants it. */
+        /** Every copy is placed according to the placement strategy. */
         BALANCED,
         /** A node change or an operator triggered a rebalance. It is running, or waiting for healing to finish. */
         MOVING,

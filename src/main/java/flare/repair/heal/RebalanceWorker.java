@@ -62,8 +62,8 @@ public final class RebalanceWorker implements Worker {
     private long walkedFor;
     private long returns;
     /**
-     * The earliest time at which a node that becomes usable again may trigger another scan. A nearly full node can
-     * switch between usable and unusable every few seconds.
+     * The earliest time at which a node's recovery may trigger another scan. This limits the scan frequency, because a
+     * nearly full node can switch between usable and unusable every few seconds.
      */
     private long nextReturnNanos;
 
@@ -129,7 +129,7 @@ public final class RebalanceWorker implements Worker {
                 .collect(Collectors.toSet());
         long wanted = Rebalance.latestRequest(stored);
         if (walkedFor != wanted) {
-            // Save before scanning, so that a node change during the scan counts as a new request.
+            // Save the request number before scanning, so that a node change during the scan counts as a new request.
             save(Map.of(Rebalance.WALKED, wanted));
             walkedFor = wanted;
             beginWalk();
@@ -137,8 +137,8 @@ public final class RebalanceWorker implements Worker {
             return new Step.Idle(settings.interval());
         }
         if (after.isEmpty()) {
-            // Leave nodes that return during this scan to the next scan, so that a flapping node cannot keep this one
-            // from finishing.
+            // Read the count of node recoveries only when a scan starts. Otherwise a flapping node could prevent the
+            // scan from ever finishing.
             returns = returnsNow;
             backoff.startWalk(usableNodes);
         }
@@ -151,9 +151,8 @@ public final class RebalanceWorker implements Worker {
     }
 
     /**
-     * Returns true if rebalancing need not wait for evacuation, because no copies need evacuating or evacuation has
-     * made no progress for a while. Evacuation can be stuck indefinitely: if a chunk's last copy is on an unreadable
-     * node, it stays there until its object is deleted.
+     * Returns true if rebalancing may proceed, because evacuation has nothing to do or has made no progress for a
+     * while. Evacuation can be stuck indefinitely, for example if a chunk's last copy is on an unreadable node.
      */
     private boolean areStuck(List<Query.NodeUsage> leaving, List<Query.NodeUsage> all) {
         long now = nanoTime.getAsLong();
@@ -213,7 +212,7 @@ public final class RebalanceWorker implements Worker {
 
     private Step endWalk(RebalancePlan plan, long bytes) {
         boolean moved = movedInWalk > 0;
-        // Back off if a move failed, because each immediate retry could cost a full copy.
+        // Back off if a move failed, because each immediate retry could transfer the whole chunk again.
         String obstacle = blocked.isEmpty() && !moved
                 ? plan.blockedReason(ReturnWatch.awaited(metadata)).orElse("")
                 : blocked;
@@ -270,7 +269,7 @@ public final class RebalanceWorker implements Worker {
         try {
             return copier.copyTo(targets, nodes);
         } catch (FlareException e) {
-            // Record the failure, because the scan moves past these chunks and must not report the cluster as balanced.
+            // Remember the failure. The scan skips these chunks, so it must not report the cluster as balanced.
             blocked = String.valueOf(e.getMessage());
             throw e;
         }

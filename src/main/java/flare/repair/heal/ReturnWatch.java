@@ -17,9 +17,9 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
- * Counts the times that a node becomes usable again. Chunks that were written while the node was unusable may have two
- * copies in one zone or on one machine. A node's return changes nothing else in the metadata, so
- * {@link RebalanceWorker} uses this count to start another scan.
+ * Counts how often nodes become usable again. {@link RebalanceWorker} starts another scan when the count changes,
+ * because chunks that were written while a node was unusable may have two copies in one zone or on one machine. The
+ * count is needed because a node's recovery changes nothing else in the metadata.
  */
 public final class ReturnWatch implements Worker {
 
@@ -51,7 +51,7 @@ public final class ReturnWatch implements Worker {
         return stored.cursor().number(RETURNS);
     }
 
-    /** Returns a predicate for the nodes that are recorded as unusable, whose return will be counted. */
+    /** Returns a predicate that matches the nodes recorded as unusable. Their recovery increments the count. */
     static Predicate<NodeId> awaited(BlockingMetadata metadata) {
         Set<String> away = away(metadata.read(new Query.GetWorker(NAME)));
         return node -> away.contains(node.toString());
@@ -81,7 +81,7 @@ public final class ReturnWatch implements Worker {
                 away.add(node.toString());
             }
         }
-        // The size of a cursor is limited, and no ordinary outage affects more nodes than this.
+        // Truncate the list, because the cursor has a size limit. Ordinary outages affect far fewer nodes.
         away = away.stream().limit(MAX_TRACKED_NODES).collect(Collectors.toCollection(TreeSet::new));
         if (isBack || !away.equals(before)) {
             WorkerCursor cursor =

@@ -7,8 +7,8 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
- * Delays the next full chunk scan when a scan could not finish its work. Scans are expensive, so if a scan made no
- * progress, the backoff is several times the scan's duration. A relevant node change ends the backoff early.
+ * Delays the next full chunk scan when a scan could not finish its work. Scans are expensive, so after a scan without
+ * progress the backoff is several times that scan's duration. A change to the nodes can end the backoff early.
  *
  * @param <N> the node state that the scan depends on
  */

@@ -14,8 +14,8 @@ import java.util.stream.Collectors;
  * after the host.
  *
  * <p>If several existing machines have no zone, as in clusters created by older versions, a new machine gets no zone
- * either. It would otherwise be the only other zone, and would have to store a copy of every chunk, however small its
- * disks are.
+ * either. Otherwise the cluster would have just two zones, and the new machine would have to store a copy of every
+ * chunk, regardless of its capacity.
  */
 final class DefaultZone {
 
@@ -30,7 +30,7 @@ final class DefaultZone {
         }
         List<NodeInfo> others =
                 nodes.stream().filter(node -> node.state() != NodeState.REMOVED).toList();
-        // Use the most common zone, because a node may have moved to this machine and kept its old zone.
+        // Use the most common zone on this machine. Its nodes can differ if one was moved here from another machine.
         Map<String, Long> neighbors = others.stream()
                 .filter(node -> Machine.of(node.url()).equals(machine))
                 .collect(Collectors.groupingBy(NodeInfo::zone, Collectors.counting()));

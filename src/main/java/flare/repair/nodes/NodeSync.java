@@ -116,14 +116,14 @@ public final class NodeSync implements Worker {
             members.stream()
                     .filter(node -> Machine.of(node.url()).isLoopback())
                     .forEach(node -> notes.add("node " + node.id() + " is registered at " + node.url()
-                            + ", which other machines cannot reach; set flare.bind to an address that they "
-                            + "can reach and restart it"));
+                            + ", which other machines cannot reach; set flare.bind to a reachable address and"
+                            + " restart the node"));
         }
     }
 
     private record Response(URI url, long incarnation, UUID process) {}
 
-    /** The last observed start of a node, and whether it was from a restored disk. */
+    /** A node's last observed startup. {@code restored} is true if the node started from a restored disk. */
     private record Start(UUID process, long incarnation, boolean restored) {}
 
     private Map<UUID, List<Response>> probe(Set<URI> urls, Optional<UUID> cluster) {
@@ -186,13 +186,13 @@ public final class NodeSync implements Worker {
             if (responses.size() > 1) {
                 notes.add("node " + known.id() + " responds at "
                         + responses.stream().map(one -> one.url().toString()).collect(Collectors.joining(" and "))
-                        + "; these are the same process, using " + response.url());
+                        + "; these addresses belong to the same process, so Flare uses " + response.url());
             }
             update(known, response);
         }
     }
 
-    /** Prefers the registered address, unless it is a loopback address and the node now also has another one. */
+    /** Chooses one of a node's addresses. Prefers non-loopback addresses, and among those the registered one. */
     private Response preferred(List<Response> responses, @Nullable NodeInfo node) {
         List<Response> found = responses.stream()
                 .filter(one -> !Machine.of(one.url()).isLoopback())
@@ -236,7 +236,7 @@ public final class NodeSync implements Worker {
                 notes.add("cannot update the record of node " + node.id() + ": " + e.getMessage());
             }
         } else if (!response.url().equals(node.url())) {
-            // Moving a node requires a restart, so a different address with the same incarnation is only an alias.
+            // A node that really moved would have restarted with a new incarnation, so this address is only an alias.
             notes.add("node " + node.id() + " responds at " + response.url() + " but not at its registered address "
                     + node.url() + "; restart it to register the new address");
         }
@@ -244,14 +244,14 @@ public final class NodeSync implements Worker {
     }
 
     /**
-     * Returns true if the node started from a restored disk. Compares with the last start that this process saw rather
-     * than with the metadata, because another process may already have recorded the current start.
+     * Returns true if the node started from a restored disk. The incarnation is compared with the last one that this
+     * process observed. The metadata cannot be used, because another process may already have recorded the new value.
      */
     private boolean isRestored(NodeInfo node, Response response) {
         Start before = starts.get(node.id());
         return before != null
                 && (before.process.equals(response.process())
-                        // The flag is cleared once an operator sets the node ACTIVE.
+                        // The node no longer counts as restored once an operator sets it ACTIVE.
                         ? before.restored && node.state() != NodeState.ACTIVE
                         : response.incarnation() <= before.incarnation);
     }
@@ -261,20 +261,20 @@ public final class NodeSync implements Worker {
                 node.id(),
                 "restored disk: the node started with incarnation " + response.incarnation() + ", but incarnation "
                         + node.incarnation() + " was already recorded");
-        // Read the state again, because an operator may have changed it during the probes.
+        // Read the node's state again, because an operator may have changed it while the nodes were being probed.
         NodeState state = nodes().stream()
                 .filter(now -> now.id().equals(node.id()))
                 .map(NodeInfo::state)
                 .findFirst()
                 .orElse(node.state());
         if (state == NodeState.ACTIVE) {
-            // Record the problem as DRAINING, which lasts until an operator acts. The incarnation check alone would
-            // stop detecting it after a few more restarts.
+            // Set the node to DRAINING, which lasts until an operator acts. The incarnation check alone is not enough,
+            // because the node would pass it again after a few more restarts.
             metadata.submit(new Command.SetNodeState(node.id(), NodeState.DRAINING));
             changes++;
         } else if (state == NodeState.LOST && !heldBack.contains(node.id())) {
-            // Mark the node LOST as if an operator had, which disables automatic reactivation. Otherwise, after a few
-            // restarts, it would become ACTIVE with recorded copies that it does not have.
+            // Mark the node LOST as if an operator had done so, which disables automatic reactivation. Otherwise the
+            // node would become ACTIVE after a few restarts, although some of its recorded copies are missing.
             metadata.submit(new Command.MarkLost(node.id(), OptionalLong.empty()));
             heldBack.add(node.id());
             changes++;

@@ -27,8 +27,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Failure detector for data nodes. Marks an ACTIVE node LOST if it has not responded for the configured time, or
- * DRAINING if it has reported a failed disk for the configured time (the disk may still be readable). Reactivates a
- * node that a coordinator marked LOST once it has been healthy for a while without restarting.
+ * DRAINING if it has reported a failed disk for the configured time (the disk may still be readable). A node that was
+ * marked LOST automatically becomes ACTIVE again once it has been healthy for a while without restarting.
  *
  * <p>Time is measured on this process's monotonic clock, starting at its election. Time during which this process was
  * paused is not counted. No node is marked LOST while most nodes are unreachable, because this process is then probably
@@ -68,7 +68,7 @@ public final class NodeWatch implements Worker {
     private final LongSupplier nanoTime;
     private final long term;
 
-    /** The time at which each ACTIVE node last responded, or its timer was restarted. */
+    /** For each ACTIVE node, the time of its last response or of the last reset of its timeout. */
     private Map<NodeId, Long> seenNanos = new HashMap<>();
     /** The time since which each ACTIVE node has continuously reported a failed disk. */
     private Map<NodeId, Long> failedSinceNanos = new TreeMap<>();
@@ -215,7 +215,7 @@ public final class NodeWatch implements Worker {
     private boolean takeOutOfService(Command<Command.Done> command, String rejectionPrefix) {
         if (3 * (outOfService + 1) > members) {
             rejections.add(rejectionPrefix + (outOfService + 1) + " of " + members
-                    + " nodes would be out of service, and more than a third suggests a mistake or a network failure");
+                    + " nodes would be out of service, which exceeds the safety limit of one third");
             return false;
         }
         try {
@@ -244,8 +244,7 @@ public final class NodeWatch implements Worker {
                     : before;
             if (now - since.sinceNanos > returnAfterNanos) {
                 reactivate(node);
-                // If the command was rejected, wait a full period before retrying, because each attempt adds a log
-                // entry.
+                // If reactivation was rejected, wait a full period before retrying. Each attempt adds a log entry.
                 since = new Responding(node.incarnation(), now);
             }
             latest.put(node.id(), since);

@@ -34,7 +34,7 @@ public final class OpenAuthenticator implements Authenticator {
         }
     }
 
-    /** Returns content that is checked against the declared hash or framing. Chunk signatures are not verified. */
+    /** Returns the body, checked against its declared hash or chunk framing. Chunk signatures are not verified. */
     static RequestContent content(S3Request head, RequestBody body) {
         Optional<String> declared = head.headers().first(SignatureAuthenticator.PAYLOAD_HEADER);
         if (declared.isEmpty()) {

@@ -82,8 +82,8 @@ public record PostPolicy(Instant expiration, List<Condition> conditions) {
     /**
      * Checks the form and returns the allowed file size. Throws {@link FlareException} with ACCESS_DENIED.
      *
-     * @param form the fields by lower-case name. The file name must already be substituted in {@code key}, because
-     *     otherwise it could be used to bypass a condition on the key.
+     * @param form the fields by lower-case name. The file name must already be substituted into {@code key}. Otherwise
+     *     a client could bypass a condition on the key by choosing the file name.
      */
     public AllowedLength check(Map<String, String> form, BucketName bucket, Instant now) {
         if (now.isAfter(expiration)) {

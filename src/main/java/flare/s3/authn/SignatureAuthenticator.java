@@ -41,7 +41,7 @@ public final class SignatureAuthenticator implements Authenticator {
         try {
             Optional<SignatureClaim> claim = verifier.claim(WireHead.of(head, body));
             if (claim.isEmpty() && operation.route() == BucketRoute.POST_OBJECT) {
-                // A form is signed in its fields, so ignore any payload hash in the headers.
+                // A POST form carries its signature in its fields, so ignore any payload hash in the headers.
                 return CompletableFuture.completedFuture(
                         new AuthenticatedRequest(Principal.ANONYMOUS, head, RequestContent.unverified(body)));
             }

@@ -40,8 +40,8 @@ import java.util.function.Consumer;
 
 /**
  * Authorizes a request after authentication and before its handler runs. The route table gives the action, and
- * {@link PolicyEvaluator} makes the decision. The bucket's metadata is read once, and an object's metadata only if the
- * decision depends on it. Requests from root need no metadata, unless they have an ACL or expected-owner header.
+ * {@link PolicyEvaluator} makes the decision. The bucket's metadata is read once. An object's metadata is read only if
+ * the decision depends on it. Requests from root need no metadata, unless they have an ACL or expected-owner header.
  */
 public final class Authorization implements Authorizer {
 

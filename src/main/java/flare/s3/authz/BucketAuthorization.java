@@ -36,7 +36,7 @@ import java.util.function.Consumer;
 final class BucketAuthorization {
 
     private static final String LIST = "s3:ListBucket";
-    /** Maps an action to the action that is required instead if the request specifies a version. */
+    /** Maps each action to its versioned equivalent, which is required if the request specifies a version id. */
     private static final Map<String, String> VERSION_ACTIONS = Map.of(
             "s3:GetObject", "s3:GetObjectVersion",
             "s3:DeleteObject", "s3:DeleteObjectVersion",
@@ -56,7 +56,7 @@ final class BucketAuthorization {
             ObjectRoute.GET_ATTRIBUTES,
             ObjectRoute.GET_TAGGING,
             ObjectRoute.GET_ACL);
-    /** Routes that are authorized only after the request body is parsed, because it supplies their condition keys. */
+    /** Routes that are authorized only after the body is parsed, because the body supplies condition keys. */
     private static final Set<S3Route> LOCKS = Set.of(ObjectRoute.PUT_RETENTION, ObjectRoute.PUT_LEGAL_HOLD);
 
     private static final Set<Fault> MISSING =
@@ -99,7 +99,7 @@ final class BucketAuthorization {
         }
         String ofVersion = VERSION_ACTIONS.get(action);
         if (ofVersion == null) {
-            throw new IllegalStateException(action + " has no equivalent for versions");
+            throw new IllegalStateException("The action " + action + " has no versioned equivalent");
         }
         return ofVersion;
     }
@@ -238,8 +238,8 @@ final class BucketAuthorization {
     }
 
     /**
-     * Authorizes the request, and returns a check to apply to the version that is actually read. Fails the stage
-     * instead of throwing, so that the caller's recovery steps always run.
+     * Authorizes the request, and returns a check to apply to the version that is actually read. Errors are returned as
+     * a failed stage instead of being thrown, so that the caller's error handlers always run.
      */
     private CompletionStage<Consumer<ObjectInfo>> check(AccessRequest request, VersionRef object) {
         try {
@@ -275,8 +275,7 @@ final class BucketAuthorization {
     }
 
     private boolean isAllowed(String action, String key, Optional<ObjectInfo> object) {
-        // A listing can also check permissions on each listed object. Remove the listing's own condition keys, because
-        // they do not apply to an object.
+        // This check may be for an object in a listing. Remove the condition keys that apply only to listings.
         RequestContext ofObject = context.toBuilder()
                 .put("s3:prefix", List.of())
                 .put("s3:delimiter", List.of())

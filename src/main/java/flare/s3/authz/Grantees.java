@@ -16,7 +16,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Collectors;
 
-/** Checks that the users in an ACL or policy exist. Otherwise a grant could apply to a user who is created later. */
+/** Checks that the users in an ACL or policy exist, so that a user created later cannot inherit a grant. */
 public final class Grantees {
 
     private final UserService users;

@@ -56,9 +56,9 @@ final class RequestContexts {
     }
 
     /**
-     * Returns the value of the {@code s3:x-amz-content-sha256} condition key. A value that comes from the query is used
-     * only if the body is verified against it. That is the case only in a Signature Version 4 URL, and only if the
-     * parameter is spelled exactly {@code X-Amz-Content-Sha256}.
+     * Returns the value of the {@code s3:x-amz-content-sha256} condition key. A hash in the query string is used only
+     * if the body is verified against that hash. This requires a Signature Version 4 URL in which the parameter is
+     * spelled exactly {@code X-Amz-Content-Sha256}.
      */
     private static Optional<String> payload(S3Request head) {
         RawTarget target = head.target();

@@ -68,7 +68,7 @@ final class UploadConditionKeys {
         this.access = access;
     }
 
-    /** Adds the upload's condition keys to the context. Reads the upload only if a policy depends on them. */
+    /** Adds the upload's condition keys to the context. The upload is read only if a policy uses these keys. */
     CompletionStage<RequestContext> addTo(RequestContext context, Caller caller, Operation operation, S3Request head) {
         if (!ROUTES.contains(operation.route()) || !PolicyEvaluator.dependsOnWriteSettings(caller, access)) {
             return CompletableFuture.completedFuture(context);
@@ -92,8 +92,8 @@ final class UploadConditionKeys {
                     if (operation.route() == ObjectRoute.COMPLETE_UPLOAD) {
                         return inheritFromObject(request, key);
                     }
-                    // Do not let the request reach the handler. An upload with this id could exist by then, and its
-                    // settings would not have been checked.
+                    // Fail here instead of in the handler. Otherwise an upload with this id could be created in the
+                    // meantime, and the handler would use it although its settings were never checked.
                     return isAllowed(request, context)
                             ? CompletableFuture.<RequestContext>failedFuture(error)
                             : CompletableFuture.completedFuture(context);
@@ -101,8 +101,8 @@ final class UploadConditionKeys {
     }
 
     /**
-     * Takes the keys from the object instead of the upload. A client repeats CompleteMultipartUpload if the response
-     * was lost, and by then the upload has been replaced by the object.
+     * Takes the condition keys from the completed object. This is needed when a client retries CompleteMultipartUpload
+     * after a lost response, because the upload no longer exists by then.
      */
     private CompletionStage<RequestContext> inheritFromObject(AccessRequest request, ObjectKey key) {
         return services.objects()
@@ -132,7 +132,7 @@ final class UploadConditionKeys {
                 == Decision.ALLOWED;
     }
 
-    /** Returns the context of every CreateMultipartUpload request that would result in these settings. */
+    /** Returns a context for each CreateMultipartUpload request that could have produced these settings. */
     private List<RequestContext> candidates(RequestContext request, Settings settings) {
         ObjectExtras extras = settings.extras();
         String storageClass = StorageClass.of(settings.attributes());
@@ -178,7 +178,7 @@ final class UploadConditionKeys {
         return all;
     }
 
-    /** @param isDefault true if the value is the default, so that the original request may have omitted it */
+    /** @param isDefault true if the value is the default, in which case the request may have omitted it */
     private static List<RequestContext> with(
             List<RequestContext> candidates, String name, String value, boolean isDefault) {
         List<RequestContext> all = new ArrayList<>(isDefault ? candidates : List.of());

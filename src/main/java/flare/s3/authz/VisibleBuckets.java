@@ -60,7 +60,7 @@ public final class VisibleBuckets {
                 || mayList(user, listAll, bucket, account.apply(bucket.owner()))));
     }
 
-    /** Returns up to {@code limit} visible buckets. The page's {@code next} never names a hidden bucket. */
+    /** Returns up to {@code limit} visible buckets. The next-page marker never reveals a hidden bucket. */
     public CompletionStage<BucketPage> list(BucketService buckets, String prefix, String after, int limit) {
         return scan(buckets, prefix, after, limit, new ArrayList<>());
     }
@@ -80,7 +80,7 @@ public final class VisibleBuckets {
         });
     }
 
-    /** Returns true if the user may list the top level of the bucket, or any prefix in the user's policies. */
+    /** Returns true if the user may list the bucket's top level or any prefix named in the user's policies. */
     private static boolean mayList(Caller user, AccessRequest listAll, BucketInfo bucket, String account) {
         RequestContext context = listAll.context().toBuilder()
                 .put("s3:ResourceAccount", account)

@@ -22,8 +22,8 @@ import java.util.Set;
 
 /**
  * Condition keys for the settings that a request stores: ACL, lock, encryption, storage class and tags. Each key has
- * the parsed value that the operation will use. If the operation ignores a header, no key is set for that header, so
- * that it cannot be used to satisfy a condition.
+ * the parsed value that the operation will use. Headers that the operation ignores produce no key, so that a client
+ * cannot satisfy a condition with a header that has no effect.
  */
 final class WriteConditionKeys {
 
@@ -41,7 +41,7 @@ final class WriteConditionKeys {
     static void add(RequestContext.Builder context, Operation operation, Headers headers, Instant now) {
         boolean writesObject = NewObjectAcl.appliesTo(operation);
         if (writesObject || SET_ACL.contains(operation.route())) {
-            // Root's id is not needed here. Only stored ACLs represent root by an empty id that must be replaced.
+            // Root's id is not needed here. It is only used to expand the empty id that stands for root in stored ACLs.
             AclHeaders.parse(headers).ifPresent(acl -> addAcl(context, acl, ""));
         }
         if (writesObject) {
@@ -61,7 +61,7 @@ final class WriteConditionKeys {
         }
     }
 
-    /** Adds the lock that a PutObjectRetention or PutObjectLegalHold document contains. */
+    /** Adds the condition keys for the lock in a PutObjectRetention or PutObjectLegalHold request. */
     static RequestContext withLock(RequestContext context, VersionLock lock, Instant now) {
         RequestContext.Builder builder = context.toBuilder();
         addLock(builder, lock, now);
@@ -78,9 +78,9 @@ final class WriteConditionKeys {
     }
 
     /**
-     * Adds the keys for a new object's settings. The encryption algorithm is validated only after authorization, so
-     * that a policy that denies an unsupported algorithm causes a 403, as in S3. The storage class and the redirect
-     * location are used exactly as sent, because they are also stored that way.
+     * Adds the condition keys for a new object's settings. The encryption algorithm is not validated yet. As in S3, an
+     * algorithm that is both unsupported and denied by a policy therefore results in a 403. The storage class and the
+     * redirect location are used exactly as sent, because they are also stored that way.
      */
     private static void addObjectSettings(RequestContext.Builder context, Headers headers, Instant now) {
         VersionLock lock = WriteOptions.requested(headers).lock();

@@ -40,7 +40,7 @@ final class AttributesXml {
         });
     }
 
-    /** Unlike other operations, GetObjectAttributes returns a composite checksum without the suffix {@code -N}. */
+    /** Removes the {@code -N} suffix from a composite checksum. Only GetObjectAttributes omits this suffix. */
     private static Checksum withoutPartCount(Checksum checksum) {
         return new Checksum(checksum.algorithm(), checksum.value().replaceFirst("-[0-9]+$", ""), checksum.type());
     }

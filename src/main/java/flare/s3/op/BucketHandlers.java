@@ -40,7 +40,7 @@ public final class BucketHandlers {
     /** The only region in which S3 returns 200 if the owner creates an existing bucket again. */
     private static final String LEGACY_REGION = "us-east-1";
 
-    /** The errors that occur if the body is really an object's data instead of a CreateBucketConfiguration. */
+    /** Errors that suggest that the body is object data rather than a CreateBucketConfiguration. */
     private static final Set<Fault> NOT_A_CONFIGURATION = EnumSet.of(Fault.MALFORMED_XML, Fault.ENTITY_TOO_LARGE);
 
     private final BucketService buckets;
@@ -132,7 +132,8 @@ public final class BucketHandlers {
 
     /**
      * Reads the CreateBucketConfiguration and returns its tags. If the host name matches another bucket, the request
-     * may really be a virtual-hosted-style upload to that bucket. In that case, the body must be a valid configuration.
+     * may be a misrouted virtual-hosted-style upload. Such a request is accepted only if its body is a valid
+     * configuration.
      */
     private CompletionStage<Map<String, String>> readConfiguration(BucketRef name, AuthorizedRequest request) {
         return virtualHostCheck

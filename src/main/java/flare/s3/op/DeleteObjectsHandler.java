@@ -113,8 +113,8 @@ public final class DeleteObjectsHandler {
                     .exceptionally(failure -> {
                         FlareException error = S3Errors.of(failure);
                         if (error.fault() == Fault.NO_SUCH_BUCKET) {
-                            // Fail the whole request, because this error applies to every key and some clients check
-                            // only the status.
+                            // Fail the whole request. The error applies to every key, and some clients check only the
+                            // HTTP status.
                             throw error;
                         }
                         return new Result(requested, Optional.empty(), Optional.of(error));

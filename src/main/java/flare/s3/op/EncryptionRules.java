@@ -32,7 +32,7 @@ public final class EncryptionRules {
         XmlElement rule = root.only("Rule").allowOnly(BY_DEFAULT, BUCKET_KEY, BLOCKED);
         List<String> blocked =
                 rule.child(BLOCKED).map(EncryptionRules::blockedTypes).orElse(List.of());
-        // As in S3, a rule may name only the blocked types. The default is then SSE-S3.
+        // As in S3, a rule may list only blocked encryption types. The default encryption is then SSE-S3.
         if (blocked.isEmpty() || rule.child(BY_DEFAULT).isPresent()) {
             requireSseS3(rule.only(BY_DEFAULT));
         }
@@ -74,7 +74,7 @@ public final class EncryptionRules {
         };
     }
 
-    /** Returns the configuration of a new bucket that encrypts by default. */
+    /** Returns the configuration for a new bucket that has default encryption enabled. */
     public static byte[] document() {
         return document(false, List.of());
     }

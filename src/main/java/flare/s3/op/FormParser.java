@@ -66,8 +66,8 @@ final class FormParser {
     private int headerBytes;
     private int partHeaderLines;
     /**
-     * The delimiters that can come next. The first delimiter determines the line ending of all later ones. It is
-     * normally CRLF, but handwritten forms may use LF.
+     * The possible next delimiters. After the first delimiter, all others must use the same line ending. That line
+     * ending is normally CRLF, but handwritten forms may use LF.
      */
     private List<Delimiter> delimiters;
     /**
@@ -76,7 +76,7 @@ final class FormParser {
      */
     private ByteString pending = ByteString.fromArray(LF);
 
-    /** A line break, two dashes, the boundary and a suffix: another line break, or the two dashes that close the form. */
+    /** A part delimiter: a line break, "--" and the boundary, followed by a line break or the closing "--". */
     private static final class Delimiter {
         final byte[] bytes;
         final byte[] suffix;

@@ -16,7 +16,7 @@ import java.util.Optional;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.javadsl.model.headers.RawHeader;
 
-/** The response that a form requests for a successful upload: a status code or a redirect. */
+/** The response to a successful form upload, as specified in the form: a status code or a redirect. */
 record FormResponse(int status, Optional<URI> redirect) {
 
     private static final int SEE_OTHER = 303;

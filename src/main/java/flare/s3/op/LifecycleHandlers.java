@@ -73,7 +73,7 @@ public final class LifecycleHandlers {
                 .thenApply(done -> Responses.empty(204));
     }
 
-    /** Returns the minimum-size header. Terraform polls the configuration until this header has the expected value. */
+    /** Returns the header for the minimum transition size. Terraform polls until it has the expected value. */
     private static HttpHeader minimumSize(LifecycleRules rules) {
         return RawHeader.create(HeaderList.TRANSITION_SIZE, rules.minimumSize());
     }

@@ -34,7 +34,7 @@ final class LifecycleXml {
 
     private static final String ROOT = "LifecycleConfiguration";
 
-    /** Enough for 1,000 rules that each use every feature. */
+    /** The XML element limit. It is enough for 1,000 rules that each use every feature. */
     private static final int MAX_ELEMENTS = 64_000;
 
     private static final Pattern NUMBER = Pattern.compile("-?[0-9]{1,18}");

@@ -18,7 +18,7 @@ import java.util.regex.Pattern;
  */
 final class MinioListing {
 
-    /** Metadata names that are valid in an XML element name. The listing omits all other metadata. */
+    /** Matches metadata names that are safe to use in XML element names. Listings omit all other metadata. */
     private static final Pattern XML_NAME = Pattern.compile("[-._a-z0-9]*");
 
     private static final Pattern WORD_START = Pattern.compile("(?<=^|-)[a-z]");

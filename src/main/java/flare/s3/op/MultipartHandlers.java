@@ -170,8 +170,8 @@ public final class MultipartHandlers {
                                 upload, parts, checksum, type, size, customerKey, condition));
                     })
                     .thenCompose(stored -> {
-                        // Check the encryption headers against the object. If this request is a retry, the upload no
-                        // longer exists, so they have not been checked yet.
+                        // Check the encryption headers against the completed object. On a retry, they could not be
+                        // checked earlier, because the upload no longer exists.
                         EncryptionHeaders.requireMatch(headers, stored.extras());
                         if (stored.extras().checksum().isPresent()) {
                             CustomerKey.requireForPart(stored.extras().encryption(), customerKey);

@@ -78,9 +78,8 @@ public final class NewBucketConfig {
     }
 
     /**
-     * Returns the object ownership for a request that does not specify one. If the request has the ACL {@code private},
-     * ACLs are enabled, because a client that sends this ACL (as rclone does by default) also sends ACLs with its
-     * objects.
+     * Returns the object ownership for a request that does not specify one. ACLs are enabled if the request has the ACL
+     * {@code private}. Clients that send this ACL, such as rclone, also send ACLs when they upload objects.
      */
     private Ownership defaultOwnership(Optional<Acl> given) {
         boolean isPrivate = given.filter(Acl.DEFAULT::equals).isPresent();
@@ -88,8 +87,8 @@ public final class NewBucketConfig {
     }
 
     /**
-     * Throws BUCKET_ALREADY_OWNED unless the existing bucket already has the requested settings. S3 would reset the ACL
-     * instead, but a request that looks harmless should not make a bucket public or private.
+     * Throws BUCKET_ALREADY_OWNED unless the existing bucket already has the requested settings. S3 resets the ACL in
+     * this case. Flare does not, because repeating CreateBucket should not silently make a bucket public or private.
      */
     static void requireSame(BucketInfo bucket, Map<DocumentKind, Document> documents, Headers headers) {
         BucketAccess existing = BucketAccess.of(bucket);

@@ -122,8 +122,8 @@ public final class ObjectHandlers {
     }
 
     /**
-     * Adds the part count and the checksum. The checksum is omitted for a range, unless the range is a part that was
-     * requested by number or covers the whole object.
+     * Adds the part count and the checksum. A partial response includes a checksum only if a part was requested by
+     * number or the range covers the whole object.
      */
     private static HttpResponse withPartHeaders(
             HttpResponse plain,

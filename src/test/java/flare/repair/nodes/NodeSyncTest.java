@@ -228,7 +228,8 @@ class NodeSyncTest {
         sync.step();
         assertThat(node().url()).isEqualTo(HERE);
         assertThat(sync.stats().note())
-                .contains("http://here:1 and http://there:2; these are the same process, using http://here:1");
+                .contains(
+                        "http://here:1 and http://there:2; these addresses belong to the same process, so Flare uses http://here:1");
         assertThat(distrusted).isEmpty();
 
         named.remove(HERE);

@@ -231,7 +231,7 @@ class NodeWatchTest {
         assertThat(watch.stats().alarm())
                 .hasValue(
                         "the disk of node 3 has failed, but its copies will not be rebuilt until you run 'flare node drain 3':"
-                                + " 3 of 6 nodes would be out of service, and more than a third suggests a mistake or a network failure");
+                                + " 3 of 6 nodes would be out of service, which exceeds the safety limit of one third");
         down(4);
         pass(LOST_AFTER_SECONDS + 4);
         assertThat(state(4)).isEqualTo(NodeState.ACTIVE);
