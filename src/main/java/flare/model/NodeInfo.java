@@ -9,7 +9,8 @@ import java.util.UUID;
  *
  * @param zone the failure domain; copies of a chunk are placed in different zones if possible
  * @param weight the node's share of new chunks relative to other nodes; must be positive
- * @param incarnation the highest start count that the node has reported. If the node later reports a lower count, its disk was restored to an earlier state.
+ * @param incarnation the highest start count that the node has reported. If the node later reports a lower count, its
+ *     disk was restored to an earlier state.
  */
 public record NodeInfo(NodeId id, UUID uuid, URI url, String zone, double weight, long incarnation, NodeState state) {
 

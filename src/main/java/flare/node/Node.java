@@ -53,7 +53,8 @@ public final class Node implements AutoCloseable {
     /**
      * Starts a process's components.
      *
-     * @param shutdown an initially empty stack that collects the started components. Another thread can close it to abort the startup, which may otherwise wait hours for other processes
+     * @param shutdown an initially empty stack that collects the started components. Another thread can close it to
+     *     abort the startup, which may otherwise wait hours for other processes
      * @param onFailure called on a fatal error, after which this process's state cannot be trusted
      */
     public static Node start(Settings settings, ShutdownStack shutdown, Consumer<Throwable> onFailure) {

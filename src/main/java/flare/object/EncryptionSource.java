@@ -7,7 +7,8 @@ import java.util.Optional;
 /**
  * The locations from which this process gets the key that unwraps the master keys.
  *
- * @param marker a file that shows that the key file was created, which lets Flare detect a lost key file; empty if the key file is in the data directory
+ * @param marker a file that shows that the key file was created, which lets Flare detect a lost key file; empty if the
+ *     key file is in the data directory
  * @param chunks the directories of the data nodes in this process
  * @param peers the processes to ask if the key file lacks a key
  */

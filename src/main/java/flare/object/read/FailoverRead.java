@@ -28,7 +28,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Streams one {@link ChunkRange} from one copy at a time. If the copy fails, is corrupt, ends early or stalls, the read
- * continues at the same offset on the next copy. The read also switches copies if a hedged request ({@link Hedging}) succeeds before the current copy delivers its next byte. The stream completes only after the last byte, and fails if no copy is left (I10).
+ * continues at the same offset on the next copy. The read also switches copies if a hedged request ({@link Hedging})
+ * succeeds before the current copy delivers its next byte. The stream completes only after the last byte, and fails if
+ * no copy is left (I10).
  *
  * <pre>
  *   copy a ──verified──┐
