@@ -61,7 +61,8 @@ export function ownHeaders() {
 }
 
 /**
- * Fires an event if an error status concerns the session. A 409 can have other causes, so the current user is checked.
+ * Fires "login" if the HTTP status shows that the session has expired, or "other" if a different user has logged in.
+ * Status 409 can also have unrelated causes, so the server is first asked who is logged in.
  * @param {number} status
  */
 export async function noticeStatus(status) {

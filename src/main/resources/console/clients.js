@@ -2,7 +2,7 @@
 
 /**
  * @typedef {object} Server
- * @property {string} endpoint without a path
+ * @property {string} endpoint the server URL, without a path
  * @property {string} region
  * @property {string} accessKey
  * @property {string} secretKey

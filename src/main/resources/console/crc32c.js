@@ -2,7 +2,7 @@
 
 const POLYNOMIAL = 0x82f63b78;
 
-/** Table n holds the effect of a byte on the checksum n bytes later. */
+/** Lookup tables for the slicing-by-8 algorithm. Table n holds the CRC of each byte value followed by n zero bytes. */
 const TABLES = Array.from({ length: 8 }, () => new Uint32Array(256));
 for (let byte = 0; byte < 256; byte++) {
   let sum = byte;

@@ -4,11 +4,11 @@ import { deleteObjects, listObjects, listVersions } from './objects.js';
 /**
  * @typedef {object} Selection
  * @property {string} bucket
- * @property {string[]} keys object keys; a key that ends with "/" selects a whole folder, and '' the whole bucket
+ * @property {string[]} keys object keys; a key that ends with "/" selects a whole folder, and an empty key selects the whole bucket
  * @property {boolean} versions true to delete older versions and delete markers too
  */
 
-/** @typedef {{ key: string, version?: string }[]} Batch at most 1,000 */
+/** @typedef {{ key: string, version?: string }[]} Batch at most 1,000 objects or versions */
 
 /**
  * @param {Selection} selection

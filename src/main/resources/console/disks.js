@@ -1,8 +1,8 @@
-/** Data nodes that share a disk. Its free space is shown once, with the first of them. */
+/** Helpers for data nodes that share a disk. The disk's free space is shown only for the first node on that disk. */
 
 /**
  * Returns a label such as "Same disk as node 1", or an empty string for the first node on a disk.
- * @param {any} node of /admin/nodes
+ * @param {any} node an entry from /admin/nodes
  * @param {any[]} nodes all nodes in the order shown
  */
 export function sharedDisk(node, nodes) {

@@ -1,14 +1,14 @@
 /** Estimates the remaining time of a task from samples of its remaining work. */
 
 const WINDOW_MILLIS = 90_000;
-/** Minimum observation time for an estimate. */
+/** No estimate is given until progress has been observed for this long. */
 const LEAST_MILLIS = 8_000;
 
 export class Eta {
   /** @type {{ at: number, left: number }[]} */
   #seen = [];
 
-  /** @param {number} left @param {number} [at] milliseconds */
+  /** @param {number} left @param {number} [at] the time of the sample, in epoch milliseconds */
   see(left, at = Date.now()) {
     if (this.#seen.length > 0 && left > (this.#seen.at(-1)?.left ?? 0)) {
       // The remaining work grew, so the earlier samples no longer apply.

@@ -47,7 +47,7 @@ export function ago(iso) {
 
 /** @param {number} seconds */
 export function duration(seconds) {
-  // Below two minutes, rounding to minutes would be wrong by up to a third.
+  // Show durations below two minutes in seconds, because rounding them to minutes would be too inaccurate.
   if (seconds < 120) {
     return `${Math.ceil(seconds)} s`;
   }

@@ -23,7 +23,7 @@ export const WORKERS = /** @type {Record<string, string>} */ ({
 });
 
 /**
- * @param {any} status of /admin/status
+ * @param {any} status the response of /admin/status
  * @returns {Concern[]}
  */
 export function concerns(status) {

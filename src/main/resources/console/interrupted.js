@@ -30,7 +30,7 @@ export const interrupted = {
   remember({ bucket, key, file }) {
     put({ bucket, key }, [{ bucket, key, size: file.size }]);
     let release = () => {};
-    // The lock shows other tabs that this tab is running the upload.
+    // Hold a Web Lock, so that other tabs can tell that this upload is still running.
     void navigator.locks?.request(lock({ bucket, key }), { ifAvailable: true }, () => {
       return new Promise((resolve) => {
         release = () => resolve(undefined);

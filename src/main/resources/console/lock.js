@@ -7,17 +7,17 @@ import { s3, text } from './s3.js';
 
 /**
  * @typedef {object} Retention
- * @property {"" | "GOVERNANCE" | "COMPLIANCE"} mode empty: no retention
- * @property {string} until an ISO 8601 time; empty without a mode
+ * @property {"" | "GOVERNANCE" | "COMPLIANCE"} mode empty if there is no retention
+ * @property {string} until an ISO 8601 time; empty if there is no retention
  */
 
 /**
- * A part is undefined if the user lacks the permission to read it.
+ * The lock settings of a version. A field is undefined if the user lacks permission to read it.
  * @typedef {{ retention: Retention | undefined, hold: boolean | undefined }} Lock
  */
 
 /**
- * Returns null if the bucket has no object lock, or if the user may read neither part.
+ * Reads the retention and the legal hold. Returns null if Object Lock is disabled or the user is not allowed to read either.
  * @param {Target} target
  * @returns {Promise<Lock | null>}
  */
@@ -34,7 +34,8 @@ export async function readLock(target) {
 }
 
 /**
- * Returns the document, null if nothing is set, or undefined if it is not available.
+ * Reads the retention or the legal hold as XML. Returns null if it is not set, and undefined if Object Lock is disabled or
+ * access is denied.
  * @param {Target} target
  * @param {string} part
  */
@@ -57,7 +58,7 @@ async function readPart({ bucket, key, version }, part) {
 export const isActive = ({ mode, until }) => mode !== '' && Date.parse(until) > Date.now();
 
 /**
- * Returns true if the change ends, shortens or changes the mode of an active retention. S3 allows that only with a governance bypass.
+ * Returns true if an active retention would be removed, shortened or switched to another mode. This requires a governance bypass.
  * @param {Retention} stored
  * @param {Retention} wanted
  */

@@ -41,7 +41,8 @@ const RENAMED = ['cache-control', 'content-disposition'];
 export async function facts(bucket, key, version, signal) {
   const headers = { 'x-amz-checksum-mode': 'ENABLED' };
   const response = await s3('HEAD', bucket, key, { query: { versionId: version }, headers, signal });
-  // The server renames some stored headers so that they don't affect this page. The original names hold the console's own values.
+  // The server adds the prefix "x-flare-" to some of the object's headers, so that the browser does not act on them.
+  // The same headers without the prefix describe the console's response, not the object, so they are skipped.
   const all = response
     .headers()
     .filter(([name]) => !RENAMED.includes(name))
@@ -78,7 +79,7 @@ export async function changeMetadata(bucket, key, etag, type, metadata) {
   await copyObject({ bucket, key }, { bucket, key }, { headers, etag });
 }
 
-/** Decodes RFC 2047 encoded description, which S3 uses for non-ASCII values. @param {string} value */
+/** Decodes RFC 2047 encoded words, which S3 uses for non-ASCII values. @param {string} value */
 export function decodeWords(value) {
   return value.replace(/=\?utf-8\?([bq])\?([^?]*)\?=(\s+(?==\?))?/gi, (_, kind, coded) => {
     const plain =

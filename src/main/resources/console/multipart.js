@@ -53,7 +53,7 @@ async function storedParts({ bucket, key, signal }, upload) {
  * Resumes or creates an upload. An existing upload is resumed only if its first stored part matches this file.
  * @param {Target} target
  * @param {(number: number) => Blob} piece
- * @param {Record<string, string>} headers of a new upload
+ * @param {Record<string, string>} headers the headers to send if a new upload is created
  */
 export async function begin(target, piece, headers) {
   for (const id of await openUploads(target)) {

@@ -3,7 +3,7 @@ import { checksumOf } from './crc32c.js';
 import { children, escaped, s3, text } from './s3.js';
 
 /**
- * @typedef {object} Item a row of a folder
+ * @typedef {object} Item an object or a subfolder in a folder listing
  * @property {string} key
  * @property {boolean} folder
  * @property {number} size
@@ -11,7 +11,7 @@ import { children, escaped, s3, text } from './s3.js';
  * @property {string} [marker] the version id of the delete marker, if the object is deleted
  */
 
-/** @typedef {{ items: Item[], next: string }} Page next: empty on the last page */
+/** @typedef {{ items: Item[], next: string }} Page a page of a listing; "next" is empty on the last page */
 
 /**
  * @typedef {object} Version
@@ -98,7 +98,7 @@ export async function listVersions({ bucket, prefix = '', deep = true, after = '
 }
 
 /**
- * Lists the objects in a folder whose latest version is a delete marker.
+ * Lists the deleted objects in a folder. An object is deleted if its latest version is a delete marker.
  * @param {{ bucket: string, prefix: string, token?: string, signal?: AbortSignal }} wanted
  * @returns {Promise<Page>}
  */
@@ -157,7 +157,7 @@ export async function copyObject(from, to, { headers, onlyNew = false, etag } = 
 }
 
 /**
- * Renames an object. If the source is overwritten concurrently, it is not deleted, so no write is lost.
+ * Renames an object by copying and deleting it. If the source is overwritten meanwhile, it is kept so that the write is not lost.
  * @param {string} bucket
  * @param {string} from
  * @param {string} to the new key, which must not exist

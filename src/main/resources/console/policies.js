@@ -1,7 +1,7 @@
 /** Generates bucket and user policies, and preserves the statements that the console did not write. */
 import { or, s3 } from './s3.js';
 
-/** @typedef {"read" | "write"} Level "write" includes read access */
+/** @typedef {"read" | "write"} Level the access level; "write" also allows reading */
 
 /**
  * @typedef {object} Permissions the permissions that the form can edit

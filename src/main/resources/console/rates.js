@@ -1,7 +1,7 @@
-/** Prepares the server's metrics history for display. */
+/** Prepares the metrics history from /admin/figures for display. */
 import { duration, number, size } from './format.js';
 
-/** @typedef {{ end: string, stepSeconds: number, figures: Record<string, (number | null)[]> }} MetricsHistory of /admin/figures */
+/** @typedef {{ end: string, stepSeconds: number, figures: Record<string, (number | null)[]> }} MetricsHistory */
 
 /** @typedef {{ title: string, now: string, span: string, values: number[] }} Rate */
 

@@ -4,7 +4,7 @@
  * @typedef {object} Route
  * @property {string} screen
  * @property {string} name a bucket name, a user name, or empty
- * @property {string} path of a folder or an object in the bucket
+ * @property {string} path the key of a folder or an object in the bucket
  * @property {Record<string, string>} query
  */
 

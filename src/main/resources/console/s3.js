@@ -1,6 +1,6 @@
 /**
- * S3 client for the endpoint under s3/. It uses XMLHttpRequest, which reports upload progress and parses XML
- * without DOMParser, which the page's Trusted Types policy forbids.
+ * S3 client for the endpoint under s3/. It uses XMLHttpRequest, because that API reports upload progress and parses XML.
+ * DOMParser cannot be used, because the page's Trusted Types policy forbids it.
  */
 import { noticeStatus, ownHeaders, ServerError, Unreachable } from './api.js';
 
@@ -23,7 +23,8 @@ import { noticeStatus, ownHeaders, ServerError, Unreachable } from './api.js';
  */
 
 /**
- * Returns an object's URL. Browsers resolve "." and ".." segments even when encoded, so such keys become one segment.
+ * Returns an object's URL. If the key has "." or ".." segments, its slashes are encoded, because browsers would otherwise
+ * resolve those segments and change the key.
  * @param {string} bucket
  * @param {string} [key]
  * @param {Record<string, string | number | undefined>} [query]
@@ -65,7 +66,7 @@ export function s3(method, bucket, key, { query, headers = {}, body = null, sign
         header: (/** @type {string} */ name) => request.getResponseHeader(name) ?? '',
         headers: () => allHeaders(request),
         text: request.responseText,
-        // For a body that is not XML, a browser returns an error document.
+        // Ignore responseXML if the body is not XML, because the browser may put a parse error document there.
         xml: request.responseText.startsWith('<') ? request.responseXML : null,
       };
       const error = toError(response, request);
@@ -149,7 +150,7 @@ export function escaped(value) {
 }
 
 /**
- * Awaits a bucket setting, and returns the fallback if it is not configured.
+ * Awaits a request for a bucket setting, and returns the fallback value if the setting is not configured.
  * @template T
  * @param {Promise<T>} request
  * @param {T} none

@@ -2,7 +2,7 @@
 import { send } from './api.js';
 
 /**
- * Returns one page of matches. The server scans a limited number of keys, so a page can be empty even if more follow.
+ * Returns one page of matches. The server scans a limited number of keys per request, so an empty page may not be the last.
  * @param {{ bucket: string, prefix: string, contains: string, after: string, signal: AbortSignal }} wanted
  * @returns {Promise<import('./objects.js').Page>}
  */

@@ -13,7 +13,7 @@ import { s3 } from './s3.js';
  * @property {string} bucket
  * @property {string} key
  * @property {"waiting" | "sending" | "done" | "exists" | "failed"} state "exists" means that a different object has this key
- * @property {number} sent bytes
+ * @property {number} sent the number of bytes sent so far
  * @property {string} problem
  * @property {boolean} replace true to overwrite an existing object
  * @property {AbortController} stop
@@ -26,7 +26,7 @@ const CHECK_FIRST_BYTES = 256 * 1024;
 const NOTIFY_MILLIS = 150;
 
 class Uploads extends EventTarget {
-  /** @type {Set<Upload>} in the order in which they were added */
+  /** @type {Set<Upload>} all uploads, in the order in which they were added */
   all = new Set();
   /** Uploads that have not started. @type {Upload[]} */
   #queue = [];
@@ -69,7 +69,7 @@ class Uploads extends EventTarget {
     this.all.delete(upload);
     this.#queue = this.#queue.filter((each) => each !== upload);
     if (upload.state !== 'done' && upload.file.size > PART_BYTES) {
-      void abandon(upload.bucket, upload.key).catch(() => {}); // otherwise the server aborts it after a few days
+      void abandon(upload.bucket, upload.key).catch(() => {}); // on failure, the server aborts the upload after a few days
       interrupted.forget(upload);
     }
     this.#notify();
@@ -177,7 +177,7 @@ class Uploads extends EventTarget {
     };
   }
 
-  /** Fires "change" at a limited rate, because rendering after each of thousands of files would slow the page. */
+  /** Fires a throttled "change" event. Rendering after every file would slow the page when thousands are uploaded. */
   #notify() {
     if (!this.#notifyPending) {
       this.#notifyPending = true;
@@ -190,7 +190,7 @@ class Uploads extends EventTarget {
 }
 
 /**
- * Returns true if the key already holds the same bytes. Throws a 412 error if it holds different bytes.
+ * Returns true if an identical object already exists under this key. Throws a 412 error if a different object exists.
  * @param {Upload} upload
  */
 async function isAlreadyStored({ file, bucket, key, stop: { signal } }) {

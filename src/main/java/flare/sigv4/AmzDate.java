@@ -21,7 +21,7 @@ final class AmzDate {
             DateTimeFormatter.ofPattern("uuuuMMdd'T'HHmmss'Z'", Locale.ROOT).withZone(ZoneOffset.UTC);
     private static final DateTimeFormatter DAY = DateTimeFormatter.ofPattern("uuuuMMdd", Locale.ROOT);
     private static final DateTimeFormatter HTTP = DateTimeFormatter.ofPattern("EEE, dd MMM uuuu HH:mm:ss", Locale.US);
-    /** The accepted names for UTC. HTTP uses GMT, but boto3 signs dates in email format (RFC 5322 section 3.3). */
+    /** The accepted spellings of the UTC zone. HTTP uses GMT, but boto3 uses the email date format (RFC 5322). */
     private static final Pattern ZONE = Pattern.compile(" (GMT|UTC|[+-]0000)$");
 
     private AmzDate() {}
@@ -67,7 +67,7 @@ final class AmzDate {
         }
     }
 
-    /** Parses IMF-fixdate only, because no client signs the two obsolete HTTP date formats. */
+    /** Parses a standard HTTP date (IMF-fixdate). The two obsolete formats are rejected, as no client signs them. */
     static Optional<Instant> parseHttp(String text) {
         try {
             Matcher zone = ZONE.matcher(text.strip());

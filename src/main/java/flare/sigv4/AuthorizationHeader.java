@@ -61,7 +61,7 @@ final class AuthorizationHeader {
             throw new SignatureRejectedException(SignatureFault.NOT_SIGNED, "The Authorization header is empty");
         }
         if (!value.startsWith("AWS")) {
-            // Echo only a known scheme name, because anything else may be a password or a token.
+            // Include the scheme in the error only if it is well known. An unknown word may be a password or a token.
             String first = value.split("\\s", 2)[0];
             String scheme = OTHER_SCHEMES.contains(first.toLowerCase(Locale.ROOT)) ? first : SecretFields.REDACTED;
             throw new SignatureRejectedException(

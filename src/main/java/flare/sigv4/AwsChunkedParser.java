@@ -245,7 +245,7 @@ public final class AwsChunkedParser {
                 && text.chars().allMatch(c -> (c >= 'a' && c <= 'z') || (c >= '0' && c <= '9') || c == '-');
     }
 
-    /** Accepts only printable ASCII, so that trimming the value can remove nothing but spaces. */
+    /** Returns true if a trailer value is printable ASCII, so that trimming it cannot hide control characters. */
     private static boolean isValue(String text) {
         return text.chars().allMatch(c -> c >= ' ' && c < 0x7F);
     }

@@ -65,7 +65,7 @@ final class CanonicalRequest {
         return out.append('\n').append(String.join(";", signedHeaders)).toString();
     }
 
-    /** Trims the value and collapses whitespace. Avoids a regex because it runs for every header of every request. */
+    /** Trims the value and collapses whitespace. No regex is used, because this method runs for every signed header. */
     private static String collapseWhitespace(String value) {
         StringBuilder out = new StringBuilder(value.length());
         boolean pending = false;

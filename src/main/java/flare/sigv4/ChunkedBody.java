@@ -42,7 +42,7 @@ public final class ChunkedBody {
     }
 
     /**
-     * Returns the object's bytes in this piece of the body, as views of the same buffer.
+     * Decodes the next piece of the body and returns the object data in it. The results are views of {@code piece}.
      *
      * @throws SignatureRejectedException if the body is malformed or a signature does not match
      */

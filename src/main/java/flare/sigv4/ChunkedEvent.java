@@ -14,7 +14,7 @@ public sealed interface ChunkedEvent {
 
     record ChunkEnds() implements ChunkedEvent {}
 
-    /** @param name in lower case */
+    /** @param name the trailer name in lower case */
     record Trailer(String name, String value) implements ChunkedEvent {}
 
     record TrailerSignature(Signature signature) implements ChunkedEvent {}

@@ -49,7 +49,7 @@ public final class FormClaim {
             return Optional.empty();
         }
         if (version4 && version2) {
-            throw malformed("The form has both a signature and an x-amz-signature field");
+            throw malformed("The form has both a 'signature' field and an 'x-amz-signature' field");
         }
         return Optional.of(version2 ? parseVersion2(fields) : parseVersion4(fields, service));
     }
@@ -88,7 +88,7 @@ public final class FormClaim {
         return credential.isEmpty() ? VERSION_2 : SigningKey.ALGORITHM;
     }
 
-    /** Returns empty for Signature Version 2. */
+    /** Returns the credential, or empty if the form uses Signature Version 2. */
     Optional<Credential> credential() {
         return credential;
     }

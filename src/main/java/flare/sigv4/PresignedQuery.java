@@ -70,8 +70,8 @@ final class PresignedQuery {
     }
 
     /**
-     * Returns the payload declaration from the query or the header, or UNSIGNED if there is none. The signature covers
-     * the value in either place.
+     * Returns the {@code x-amz-content-sha256} value from the header or the query, or UNSIGNED if neither has one. In
+     * both cases the value is covered by the signature.
      */
     private static Payload payload(WireRequest request, QueryText query) {
         List<String> header = request.values(AuthorizationHeader.PAYLOAD_HEADER);

@@ -59,7 +59,7 @@ final class QueryText {
                 .collect(Collectors.toCollection(LinkedHashSet::new));
     }
 
-    /** Returns the decoded value. Throws {@link SignatureRejectedException} with QUERY_MALFORMED if it is repeated. */
+    /** Returns a parameter's decoded value. Fails with QUERY_MALFORMED if the parameter appears more than once. */
     Optional<String> only(String name) {
         List<Parameter> found = parameters.stream()
                 .filter(parameter -> isNamed(parameter, name))
@@ -86,7 +86,7 @@ final class QueryText {
         return sorted(parameters);
     }
 
-    /** Returns the pairs in the encoding that the specification prescribes, sorted after encoding. */
+    /** Re-encodes the {@code name=value} pairs as the SigV4 specification requires, and then sorts them. */
     String sortedReencoded() {
         return sorted(parameters.stream()
                 .map(parameter -> parameter.map(PercentCode::canonicalizeQuery))

@@ -12,9 +12,9 @@ import java.util.stream.Collectors;
 /**
  * Removes secrets from a request before an error response echoes it.
  *
- * <p>A browser script can list any header as signed, and so have it echoed. This includes headers that the script
- * cannot read itself, such as cookies and tokens that a proxy adds. The names of such headers are not known in advance,
- * so all values are redacted except those of known harmless headers.
+ * <p>The error response includes every header that the request lists as signed. A browser script could use this to read
+ * headers that are hidden from it, such as cookies or tokens added by a proxy. The names of such headers are not known
+ * in advance, so all values are redacted except those of known harmless headers.
  */
 final class Redaction {
 

@@ -4,8 +4,8 @@ import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 
 /**
- * A received or computed signature. It is compared only in constant time, so it has no {@code equals} or
- * {@code toString}. It is compared as text, so that only the canonical hex or Base64 spelling is accepted.
+ * A received or computed signature. It has no {@code equals} or {@code toString}, to force constant-time comparison.
+ * Signatures are compared as text, so only the canonical hex or Base64 spelling is accepted.
  */
 public final class Signature {
 

@@ -4,7 +4,7 @@ package flare.sigv4;
 public enum SignatureFault {
     /** The Authorization header is empty. */
     NOT_SIGNED,
-    /** The scheme is not supported, such as Signature Version 2 in a header, or SigV4A. */
+    /** The signature scheme is not supported. Examples are SigV4A, and Signature Version 2 in a header. */
     UNSUPPORTED_SCHEME,
     /** The Authorization header uses a non-AWS scheme, such as Basic or Bearer. */
     NO_SIGNATURE,
@@ -16,7 +16,7 @@ public enum SignatureFault {
     /** Like {@link #HEADER_MALFORMED}, for a POST form. */
     FORM_MALFORMED,
     NO_DATE,
-    /** The signature does not cover the Host header or an {@code x-amz-*} header. */
+    /** The Host header or one of the {@code x-amz-*} headers is not signed. */
     HEADERS_NOT_SIGNED,
     NO_PAYLOAD_HASH,
     UNKNOWN_PAYLOAD_HASH,
@@ -30,7 +30,7 @@ public enum SignatureFault {
     NO_DECODED_LENGTH,
     BAD_DECODED_LENGTH,
     MALFORMED_CHUNK,
-    /** The body ended before its last chunk, or the body or a chunk does not have its declared length. */
+    /** The body ended before its last chunk, or a declared length does not match the actual length. */
     INCOMPLETE_CHUNKS,
     MALFORMED_TRAILER
 }

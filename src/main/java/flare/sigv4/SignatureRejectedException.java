@@ -35,7 +35,7 @@ public final class SignatureRejectedException extends RuntimeException {
         return fault;
     }
 
-    /** Returns the details by S3 element name, in document order. */
+    /** Returns the details for the S3 error document, as an ordered map from XML element name to value. */
     public Map<String, String> details() {
         return details.get();
     }

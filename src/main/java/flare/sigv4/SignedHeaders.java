@@ -60,8 +60,8 @@ final class SignedHeaders {
             if (!request.has(name)) {
                 throw new SignatureRejectedException(
                         SignatureFault.SIGNATURE_MISMATCH,
-                        "The signed header " + name + " is missing from the request of access key " + claim.accessKey()
-                                + ". A proxy may have removed it",
+                        "The signed header " + name + " is missing from the request (access key " + claim.accessKey()
+                                + "). A proxy may have removed it",
                         () -> MismatchDetails.of(claim));
             }
         }

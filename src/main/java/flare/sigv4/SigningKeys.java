@@ -4,8 +4,8 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * A cache of signing keys, because deriving a key costs four times as much as signing with it. An entry is used only
- * with the secret it was derived from, so a changed secret takes effect immediately.
+ * Caches signing keys, because deriving a key costs four times as much as signing with it. An entry is used only with
+ * the secret it was derived from, so a changed secret takes effect immediately.
  */
 public final class SigningKeys {
 
@@ -21,7 +21,7 @@ public final class SigningKeys {
             return found.key();
         }
         SigningKey key = new SigningKey(secret, credential.scope());
-        // Clear the whole cache instead of tracking recent use, because all entries become obsolete daily anyway.
+        // When the cache is full, clear it. LRU eviction is unnecessary, because signing keys change daily.
         if (cached.size() >= MAX_CACHED) {
             cached.clear();
         }

@@ -28,7 +28,7 @@ public final class VerifiedRequest {
         return claim.location();
     }
 
-    /** Returns the payload declaration, which the caller must still verify against the body. */
+    /** Returns the signed {@code x-amz-content-sha256} value. The caller must still verify the body against it. */
     public Payload payload() {
         return claim.payload();
     }

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Verifier {
 
-    /** A dummy secret for unknown access keys, so that rejecting them takes as long as rejecting a wrong signature. */
+    /** A dummy secret for unknown access keys. It makes an unknown key take as long to reject as a wrong signature. */
     private static final SecretKey DECOY = SecretKey.of("no key has this secret");
 
     private static final AccessKeyId DECOY_ACCESS_KEY = new AccessKeyId("nobody");

@@ -28,7 +28,7 @@ record Version2Url(WireRequest request, AccessKeyId accessKey, Signature signatu
     /** Headers that have their own line in the string to sign. botocore also repeats them in the query. */
     private static final List<String> STANDARD_HEADERS = List.of("content-md5", "content-type");
 
-    /** The signed subresources from the S3 specification that Flare supports. */
+    /** The query parameters that Signature Version 2 signs, limited to those that Flare supports. */
     private static final Set<String> SIGNED_PARAMETERS = Set.of(
             "acl",
             "cors",
@@ -106,7 +106,7 @@ record Version2Url(WireRequest request, AccessKeyId accessKey, Signature signatu
                 : List.of(text + path + parameters);
     }
 
-    /** Collects {@code x-amz-*} values from headers and the query. Headers take precedence, as in the S3 endpoint. */
+    /** Collects {@code x-amz-*} values from headers and the query. Headers take precedence, as they do for handlers. */
     private TreeMap<String, String> amzValues(QueryText query) {
         TreeMap<String, String> values = new TreeMap<>();
         for (String name : query.names()) {

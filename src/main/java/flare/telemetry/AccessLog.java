@@ -79,7 +79,7 @@ public final class AccessLog implements Consumer<FinishedRequest> {
         try {
             return JSON.writeValueAsString(fields);
         } catch (JsonProcessingException e) {
-            throw new IllegalStateException("Strings and numbers are always serializable as JSON", e);
+            throw new IllegalStateException("Failed to serialize an access log entry as JSON", e);
         }
     }
 
@@ -98,7 +98,7 @@ public final class AccessLog implements Consumer<FinishedRequest> {
         return query.toString();
     }
 
-    /** Decodes the name first, because signature verification also accepts needlessly percent-encoded names. */
+    /** Returns true for a secret parameter. The name is decoded first, because clients may percent-encode it. */
     private static boolean isSecret(String rawName) {
         try {
             return SECRETS.contains(

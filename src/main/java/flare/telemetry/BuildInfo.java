@@ -19,7 +19,7 @@ public final class BuildInfo {
     private static String read() {
         try (InputStream in = BuildInfo.class.getResourceAsStream("/flare/build.properties")) {
             if (in == null) {
-                // The classes are run from an IDE that does not filter resources.
+                // The file can be missing when Flare is run from an IDE that does not process Maven resources.
                 return "unknown";
             }
             Properties properties = new Properties();

@@ -5,8 +5,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Named points at which a test can halt the process abruptly. Select one with {@code -Dflare-test.crash-point=NAME}, or
- * with {@code NAME:n} to halt the n-th time it is reached. Without the property, a point costs only the read of a
- * constant.
+ * with {@code NAME:n} to halt the n-th time it is reached. If the property is not set, the overhead is negligible.
  */
 public enum CrashPoint {
     CHUNK_TEMPORARY_CREATED,
@@ -40,7 +39,7 @@ public enum CrashPoint {
         REMAINING = new AtomicInteger(armed.length > 1 ? Integer.parseInt(armed[1]) : 1);
     }
 
-    /** Halts the process here if this is the armed point. */
+    /** Halts the process if this crash point was selected and has now been reached the configured number of times. */
     public void reached() {
         if (ARMED == this && REMAINING.decrementAndGet() == 0) {
             Runtime.getRuntime().halt(EXIT_STATUS);

@@ -4,13 +4,13 @@ import java.time.Duration;
 import java.time.Instant;
 
 /**
- * A finished request, including one whose client disconnected, for the access log and the metrics.
+ * The data that the access log and the metrics record about a request that has completed or was aborted.
  *
  * @param id the request id sent in the response
  * @param time the time of arrival
  * @param remote the client's address
  * @param target the raw path and query; the access log redacts secrets
- * @param operation such as {@code PutObject}; from a small fixed set, because it is a metric label
+ * @param operation the operation name, such as {@code PutObject}. It is a metric label, so few values are possible.
  * @param error the S3 error code, such as {@code NoSuchKey}, or empty
  * @param duration the time until the last byte of the response was passed to the connection
  */

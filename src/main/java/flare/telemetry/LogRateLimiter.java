@@ -16,7 +16,7 @@ import org.slf4j.Marker;
  */
 final class LogRateLimiter extends Filter<ILoggingEvent> {
 
-    /** Messages are compared by a prefix of this length. */
+    /** Only this many leading characters of a message are compared to detect repeats. */
     private static final int KIND_LENGTH = 80;
 
     private static final int MAX_KINDS = 256;
@@ -47,7 +47,7 @@ final class LogRateLimiter extends Filter<ILoggingEvent> {
         Long last = lastMillis.get(kind);
         if (last != null) {
             long sinceMillis = event.getTimeStamp() - last;
-            // The difference is negative if the clock was set back. That must not suppress messages.
+            // The elapsed time is negative if the clock was set back. Do not suppress the message in that case.
             if (sinceMillis >= 0 && sinceMillis < periodMillis) {
                 return FilterReply.DENY;
             }

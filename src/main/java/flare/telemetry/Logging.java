@@ -35,7 +35,7 @@ public final class Logging {
         return logger.equals("flare") || logger.startsWith("flare.");
     }
 
-    /** Replaces the JVM's logging configuration if it uses Logback. */
+    /** Replaces the JVM's logging configuration. Does nothing if the logging backend is not Logback. */
     public static void configure(LogSettings settings) {
         if (LoggerFactory.getILoggerFactory() instanceof LoggerContext context) {
             configure(context, settings, "System.err");

@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Merges the metric histories of several processes, because a load balancer may send each console request to a
- * different one. Rates and counts are summed; latencies and CPU usage are averaged. The points of all processes are
- * aligned to the longest step.
+ * different process. Rates and counts are summed; latencies and CPU usage are averaged. If the histories use different
+ * intervals between points, the result uses the longest interval.
  */
 public final class MergedMetrics {
 
@@ -75,7 +75,7 @@ public final class MergedMetrics {
         return points;
     }
 
-    /** Returns one process's mean for each step, newest first, with NaN for steps without data. */
+    /** Resamples one history to the merged interval. Returns the means, newest first, with NaN for missing data. */
     private double[] steps(History history, List<@Nullable Float> points) {
         long late = Duration.between(end(history), end).toSeconds();
         long oldest = late + Math.max(0, points.size() - 1) * history.stepSeconds();

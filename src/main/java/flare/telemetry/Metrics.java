@@ -15,8 +15,8 @@ import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import java.util.function.Supplier;
 
 /**
- * The metrics of one process. Flare's own are named {@code flare.…} in code and {@code flare_…} when scraped. JVM and
- * process metrics keep their standard names.
+ * The metrics of one process. Flare's metrics have the prefix {@code flare.} in code and {@code flare_} in Prometheus
+ * output. JVM and process metrics keep their standard names.
  */
 public final class Metrics implements AutoCloseable {
 
@@ -37,7 +37,7 @@ public final class Metrics implements AutoCloseable {
         new UptimeMetrics().bindTo(registry);
         collections.bindTo(registry);
         Gauge.builder("flare.build.info", () -> 1)
-                .description("Always 1; the label contains the version")
+                .description("Always 1; the 'version' label contains the Flare version")
                 .tag("version", BuildInfo.version())
                 .register(registry);
     }
@@ -49,7 +49,7 @@ public final class Metrics implements AutoCloseable {
     /**
      * Registers a gauge that is evaluated at each scrape.
      *
-     * @param name with dots, such as {@code flare.repair.left}
+     * @param name the dot-separated metric name, such as {@code flare.repair.left}
      * @param tags alternating names and values
      */
     public void gauge(String name, String description, Supplier<Number> value, String... tags) {

@@ -20,15 +20,15 @@ import java.util.function.DoubleSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps a day of samples of selected metrics in memory, for operators without a monitoring system. It uses at most 1 MB
- * and is lost on restart.
+ * Keeps one day of samples of selected metrics in memory, for operators without a monitoring system. The history uses
+ * at most 1 MB and is lost on restart.
  */
 public final class MetricsHistory {
 
     public static final Duration SAMPLE_INTERVAL = Duration.ofSeconds(10);
     static final int MAX_SAMPLES = (int) (Duration.ofDays(1).toMillis() / SAMPLE_INTERVAL.toMillis());
 
-    /** The most points that a chart can show. If there are more samples, adjacent ones are averaged. */
+    /** The maximum number of points in a chart. If there are more samples, adjacent samples are averaged. */
     static final int MAX_POINTS = 720;
 
     private enum Kind {
@@ -36,14 +36,14 @@ public final class MetricsHistory {
         LEVEL,
         /** The increase per second. */
         RATE,
-        /** The increase of a total divided by the increase of a count. */
+        /** The mean value per event since the previous reading, such as the average request latency. */
         MEAN
     }
 
     /** @param count the divisor for {@link Kind#MEAN} */
     private record Series(String name, Kind kind, DoubleSupplier value, DoubleSupplier count) {}
 
-    /** The raw values at one time. A sample is computed from two consecutive readings. */
+    /** The raw metric values at one point in time. Each sample is computed from two consecutive readings. */
     private record Reading(Instant at, double[] values, double[] counts) {}
 
     private record Sample(Instant at, float[] values) {}
@@ -174,7 +174,7 @@ public final class MetricsHistory {
                 byName);
     }
 
-    /** Groups samples starting from the newest, so that the last point covers a full step. */
+    /** Averages every {@code step} samples into a point. Only the oldest point may cover fewer samples. */
     private static List<@Nullable Float> points(List<Sample> selected, int metric, int step) {
         List<@Nullable Float> points = new ArrayList<>();
         for (int end = selected.size(); end > 0; end -= step) {

@@ -26,7 +26,7 @@ public final class QuietLibraries extends ContextAwareBase implements Configurat
         this(new DefaultJoranConfigurator());
     }
 
-    /** @param files loads a configuration file if there is one, and then ends the chain of configurators */
+    /** @param files the configurator that loads a Logback configuration file, if one exists */
     QuietLibraries(Configurator files) {
         this.files = files;
     }

@@ -25,13 +25,13 @@ public final class RequestIds {
         counter = new AtomicLong(start);
     }
 
-    /** Returns an id of this process, which helps to find the right log in a cluster. */
+    /** Returns a random id for this process, which helps to find the right log in a cluster. */
     public String host() {
         return host;
     }
 
     public String next() {
-        // HexFormat, not String.format: this runs for every request.
+        // Use HexFormat because it is faster than String.format, and this code runs for every request.
         return HexFormat.of().withUpperCase().toHexDigits(scrambled(counter.getAndIncrement()));
     }
 

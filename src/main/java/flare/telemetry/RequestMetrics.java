@@ -13,7 +13,7 @@ import java.util.function.Consumer;
 /** Records requests, bytes and latencies by operation. Keys and buckets are not used as labels. */
 public final class RequestMetrics implements Consumer<FinishedRequest> {
 
-    /** The histogram buckets, from a small cached read to a slow upload. Each adds one time series per operation. */
+    /** The latency histogram buckets. There are few, because each bucket adds one time series per operation. */
     private static final Duration[] LATENCY_BUCKETS =
             List.of(1L, 3L, 10L, 30L, 100L, 300L, 1_000L, 3_000L, 10_000L, 60_000L).stream()
                     .map(Duration::ofMillis)

@@ -3,17 +3,15 @@ package flare.telemetry;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Suppresses log messages below WARN until it is closed. It applies to the thread that opened it and to all threads
- * that this thread starts. The warm-up uses it so that messages from the scratch store are not mistaken for the
- * server's.
+ * Suppresses log messages below WARN while an instance is open. This applies to the thread that opened the instance and
+ * to all threads that it starts. The warm-up uses this class so that messages from its temporary store are not mistaken
+ * for messages from the real server.
  */
 public final class Unlogged implements AutoCloseable {
 
     private static final InheritableThreadLocal<@Nullable Unlogged> CURRENT = new InheritableThreadLocal<>();
 
-    /**
-     * Ends the suppression for threads that inherited this instance and outlive it, such as those of JVM-wide pools.
-     */
+    /** Set to false on close. This ends the suppression in child threads that keep running, such as pool threads. */
     private volatile boolean open = true;
 
     private Unlogged() {}

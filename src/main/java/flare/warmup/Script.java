@@ -17,9 +17,9 @@ import java.util.Optional;
 import java.util.zip.CRC32;
 
 /**
- * The requests that one warm-up connection repeats. The JIT compiles only branches that have been taken, and recompiles
- * when a request takes another one. The script therefore uses object sizes on both sides of each threshold, and every
- * common way of sending a body.
+ * The requests that one warm-up connection repeats. The JIT compiles only the branches that have been taken, and must
+ * recompile when a request takes a new branch. To cover all branches, the script uses object sizes above and below each
+ * size threshold of the server, and every common way of sending a body.
  */
 final class Script {
 

@@ -12,10 +12,10 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
-/** Generates warm-up traffic against a scratch store, in bursts whose length the caller controls. */
+/** Sends warm-up requests to a temporary store. The caller decides how long each burst of requests lasts. */
 public final class Traffic {
 
-    /** Enough connections for requests to queue and share syncs, as on a loaded server. */
+    /** The number of connections. It is high enough that requests queue and share disk syncs, as under real load. */
     private static final int CONNECTIONS = 6;
 
     private final URI server;
@@ -58,7 +58,7 @@ public final class Traffic {
         return completed.get();
     }
 
-    /** Runs the script, continuing where the previous burst stopped. */
+    /** A client that runs the request script. Each burst continues where the previous burst stopped. */
     private final class Client {
 
         private final List<Request> requests;

@@ -9,7 +9,7 @@ import java.net.Socket;
 import java.net.URI;
 import java.util.List;
 
-/** A minimal HTTP client for one connection. A full client library would compete with the server's code for the JIT. */
+/** A minimal HTTP client for one connection. A full client library would use up JIT time meant for the server. */
 final class WarmUpClient implements Closeable {
 
     private static final int TIMEOUT_MILLIS = 30_000;

@@ -5,7 +5,7 @@ import java.time.Duration;
 /** Decides when the warm-up ends: when the JIT compiler is idle, or the time or request limit is reached. */
 public final class WarmUpProgress {
 
-    /** Limits disk usage, because each request writes about 5 KB. */
+    /** The maximum number of warm-up requests. It limits disk usage, because each request writes about 5 KB. */
     static final long MAX_REQUESTS = 150_000;
 
     /**

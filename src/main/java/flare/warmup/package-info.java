@@ -1,4 +1,4 @@
-/** Generates S3 requests that make the JVM of a new server compile the request path before real clients need it. */
+/** Sends S3 requests at server startup, so that the JIT compiles the request path before real clients arrive. */
 @NullMarked
 package flare.warmup;
 

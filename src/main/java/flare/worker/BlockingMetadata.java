@@ -49,7 +49,7 @@ public final class BlockingMetadata {
         return await(stage, timeout);
     }
 
-    /** Waits for the stage and rethrows its failure. Throws UNAVAILABLE on timeout, when the outcome is unknown. */
+    /** Waits for the stage and rethrows its failure. A timeout throws UNAVAILABLE and leaves the outcome unknown. */
     public <T> T await(CompletionStage<T> stage, Duration maxWait) {
         try {
             return stage.toCompletableFuture().get(maxWait.toMillis(), TimeUnit.MILLISECONDS);

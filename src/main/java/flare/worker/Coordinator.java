@@ -19,8 +19,8 @@ import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 
 /**
  * Starts and stops background workers. Most run only on the Raft leader and are recreated for each term; a few run in
- * every API process. Detecting a leader change late is harmless, because commands are fenced by the term and requests
- * to data nodes are only sent for work that is already committed.
+ * every API process. A worker may briefly keep running after its node loses leadership. This is harmless, because
+ * commands from an old term are rejected, and workers ask data nodes only to carry out work that is already committed.
  */
 public final class Coordinator extends AbstractBehavior<Coordinator.Command> {
 
@@ -30,10 +30,10 @@ public final class Coordinator extends AbstractBehavior<Coordinator.Command> {
         NOW
     }
 
-    /** Polls are frequent because they are cheap, and because the workers start only at the poll after an election. */
+    /** How often leadership is checked. The check is cheap, and a short interval starts a new leader's workers soon. */
     private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
 
-    /** Factories for the workers that always run, and for those that run during one term as leader. */
+    /** Factories for the workers that run in every API process, and for those that run only on the Raft leader. */
     public record Workers(Supplier<List<Worker>> always, LongFunction<List<Worker>> leading, WorkerActor.Pace pace) {}
 
     private final Supplier<RaftStatus> status;

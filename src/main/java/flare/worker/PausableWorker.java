@@ -9,7 +9,7 @@ public final class PausableWorker implements Worker {
     /** A pause flag, with the note and alarm to report while it is set. Several workers may share one flag. */
     public record Flag(String name, String note, Optional<String> alarm) {
 
-        /** Returns a flag that an operator clears with {@code flare COMMAND resume}. */
+        /** Returns a pause flag whose note tells the operator to run {@code flare <command> resume}. */
         public static Flag resumedBy(String name, String command) {
             return new Flag(name, "paused; run 'flare " + command + " resume' to continue", Optional.empty());
         }

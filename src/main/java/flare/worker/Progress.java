@@ -28,7 +28,7 @@ public record Progress(
         DONE,
         /** The last step failed and will be retried. */
         FAILING,
-        /** This process is not the Raft leader. */
+        /** The worker is not running, because this process is not the Raft leader. */
         STOPPED
     }
 

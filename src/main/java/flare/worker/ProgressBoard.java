@@ -20,7 +20,7 @@ public final class ProgressBoard {
         this.metrics = metrics;
     }
 
-    /** Returns the reports sorted by worker name. Leader-only workers are STOPPED on other processes. */
+    /** Returns the reports sorted by worker name. Leader-only workers are STOPPED unless this process is the leader. */
     public List<Progress> reports() {
         return reports.values().stream()
                 .sorted(Comparator.comparing(Progress::worker))
@@ -41,7 +41,7 @@ public final class ProgressBoard {
                     p -> p.estimatedEnd().map(end -> (double) end.toSeconds()).orElse(-1.0));
             gauge(
                     "flare.repair.alarm",
-                    "1 while the worker needs an operator's attention",
+                    "1 if the worker needs an operator's attention, otherwise 0",
                     worker,
                     p -> p.alarm().map(text -> 1.0).orElse(0.0));
         }

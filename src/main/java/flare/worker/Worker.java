@@ -20,7 +20,7 @@ public interface Worker {
     /** The result of a step, which determines when the next step runs. */
     sealed interface Step {
 
-        /** More work remains. The next step runs as soon as the rate limit allows for {@code bytesMoved}. */
+        /** More work remains. The next step is delayed just enough to keep {@code bytesMoved} within the rate limit. */
         record Busy(long bytesMoved) implements Step {}
 
         /** More work remains. The worker limits its own rate, and the next step runs after the pause. */

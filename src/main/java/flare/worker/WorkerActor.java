@@ -23,8 +23,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Runs one worker, one step at a time, on the blocking dispatcher, and publishes a report after each step. Steps that
- * move bytes are rate-limited. Stopping the actor does not interrupt a running step, which is safe because the step's
- * commands are fenced by its term.
+ * move bytes are rate-limited. Stopping the actor does not interrupt a running step. This is safe because commands from
+ * an old Raft term are rejected.
  */
 public final class WorkerActor extends AbstractBehavior<WorkerActor.Command> {
 
@@ -37,7 +37,7 @@ public final class WorkerActor extends AbstractBehavior<WorkerActor.Command> {
     private record StepFinished(
             @Nullable Step step, @Nullable Throwable failure, Stats stats) implements Command {}
 
-    /** The rate limit for the bytes that steps move, and the backoff after a failed step. */
+    /** The I/O rate limit of a worker, and the delay before a failed step is retried. */
     public record Pace(long bytesPerSecond, Duration retry) {
 
         /** Returns the delay needed to stay within the rate limit, less the time that the step itself took. */
@@ -51,7 +51,7 @@ public final class WorkerActor extends AbstractBehavior<WorkerActor.Command> {
     /** Weight of the latest sample in the exponential moving average of the rate. */
     private static final double SMOOTHING = 0.2;
 
-    /** Shorter metadata outages are not logged, because one occurs at every startup and election. */
+    /** Metadata outages shorter than this are not logged, because they are normal during startup and elections. */
     private static final Duration MIN_LOGGED_OUTAGE = Duration.ofSeconds(10);
 
     private final TimerScheduler<Command> timers;
@@ -64,7 +64,7 @@ public final class WorkerActor extends AbstractBehavior<WorkerActor.Command> {
     private long lastDone;
     private long lastNanos;
     private long startedNanos;
-    /** The time since which every step has failed, or empty if the last step succeeded. */
+    /** The start of the current series of failed steps, or empty if the last step succeeded. */
     private OptionalLong failingSinceNanos = OptionalLong.empty();
 
     private WorkerActor(
@@ -145,7 +145,7 @@ public final class WorkerActor extends AbstractBehavior<WorkerActor.Command> {
         return this;
     }
 
-    /** Logs a failed step. UNAVAILABLE is expected while there is no leader, so it gets no stack trace. */
+    /** Logs a failed step. UNAVAILABLE is logged without a stack trace, because it is expected during elections. */
     private void logFailure(@Nullable Throwable failure) {
         if (failure instanceof FlareException known && known.fault() == Fault.UNAVAILABLE) {
             if (nanoTime.getAsLong() - failingSinceNanos.orElseThrow() >= MIN_LOGGED_OUTAGE.toNanos()) {

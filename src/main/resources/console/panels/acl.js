@@ -5,7 +5,7 @@ import { children, s3, text } from '../s3.js';
 const EVERYBODY = 'http://acs.amazonaws.com/groups/global/AllUsers';
 const USERS = 'http://acs.amazonaws.com/groups/global/AuthenticatedUsers';
 
-/** Selects a canned ACL. Custom ACLs are only indicated; they can be set with an S3 client. @extends {Panel<string>} */
+/** Lets the user select a canned ACL. A custom ACL can only be viewed and edited with an S3 client. @extends {Panel<string>} */
 class Acl extends Panel {
   heading = 'Access control list';
   description = 'The legacy way to grant permissions. ACLs have no effect while object ownership is set to “Bucket owner enforced”.';

@@ -61,7 +61,7 @@ function ruleOf(rule) {
   };
 }
 
-/** Converts a rule to XML. Unknown fields are passed on, so that the server reports them. @param {Record<string, unknown>} rule */
+/** Converts a rule to XML. Unknown fields are kept, so that the server can reject them. @param {Record<string, unknown>} rule */
 function xmlOf(rule) {
   const fields = Object.entries(rule).map(([name, value]) => {
     const one = name in LISTS ? LISTS[/** @type {keyof typeof LISTS} */ (name)] : name;

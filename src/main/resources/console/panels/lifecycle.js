@@ -33,7 +33,7 @@ class Lifecycle extends Panel {
     return children(response?.xml?.documentElement, 'Rule').map(ruleOf);
   }
 
-  /** Asks about new and changed rules without a prefix. @param {Rule[]} value */
+  /** Asks for confirmation if a new or changed rule has no prefix and so affects the whole bucket. @param {Rule[]} value */
   async confirmSave(value) {
     const stored = new Set(this.stored?.map(xmlOf));
     const effects = value.filter((rule) => rule.prefix === '' && !stored.has(xmlOf(rule))).flatMap(effectsOf);

@@ -12,7 +12,7 @@ const UNITS = { MiB: 2 ** 20, GiB: 2 ** 30, TiB: 2 ** 40 };
  * @property {number} objects the maximum number of objects, or 0 for no limit
  */
 
-/** Returns a name that sorts just before this one, for use as the "after" parameter of a listing. @param {string} name */
+/** Returns a string that sorts just before the name, so that a listing can start at that name. @param {string} name */
 const before = (name) => `${name.slice(0, -1)}${String.fromCharCode(name.charCodeAt(name.length - 1) - 1)}~`;
 
 /** @param {number} bytes @returns {Pick<Quota, 'amount' | 'unit'>} */

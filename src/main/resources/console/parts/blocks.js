@@ -45,7 +45,7 @@ export const errorNote = (failure) =>
   failure ? html`<div class="note warn" role="status">${icon('alert')}<div>${sentence(failure)}</div></div>` : nothing;
 
 /**
- * Placeholder rows while a table loads, so that the page does not jump. There are none after a failure.
+ * Renders placeholder rows while a table loads, so that the layout does not shift. Renders nothing if loading has failed.
  * @param {number} columns
  * @param {unknown} failure
  * @param {number} [rows]

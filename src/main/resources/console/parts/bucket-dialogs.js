@@ -108,7 +108,7 @@ customElements.define('flare-not-empty', NotEmptyDialog);
 /** @param {string} bucket @returns {Promise<boolean>} true if the bucket was deleted */
 export async function deleteBucket(bucket) {
   const { versions } = await listVersions({ bucket }).catch((failure) => {
-    // The user may lack permission to list versions. The server still rejects deleting a bucket that is not empty.
+    // The user may lack permission to list versions. Skipping the check is safe, because the server deletes only empty buckets.
     if (failure instanceof ServerError) {
       return { versions: [] };
     }

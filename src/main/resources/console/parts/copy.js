@@ -3,7 +3,7 @@ import { html } from 'lit';
 import { icon } from './icon.js';
 import { toast } from './toast.js';
 
-/** @param {string} text @param {string} what such as "Secret key" */
+/** @param {string} text @param {string} what a label for the text, such as "Secret key" */
 export function copied(text, what) {
   /** @param {Event} event */
   const copy = async (event) => {

@@ -5,7 +5,7 @@ import { versioning } from '../objects.js';
 import { bar, note } from './blocks.js';
 import { Dialog } from './dialog.js';
 
-/** Counting stops at this number, which is enough to warn the user. */
+/** The dialog counts at most this many objects. An exact count is not needed to warn the user. */
 const MAX_COUNTED = 100_000;
 
 /**

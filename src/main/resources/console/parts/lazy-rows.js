@@ -19,7 +19,7 @@ export class LazyRows {
 
   #grow() {
     this.#shown += STEP;
-    // Observe the end marker again, because it may still be visible.
+    // Observe the end of the table again, because it may still be visible after rows are added.
     this.#end = null;
     this.host.requestUpdate();
   }

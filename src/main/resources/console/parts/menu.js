@@ -9,7 +9,7 @@ import { Part } from './part.js';
  * @property {import('./icon.js').IconName} icon
  * @property {() => void} [onAction]
  * @property {string} [href]
- * @property {string} [download] the file name for downloading href
+ * @property {string} [download] the file name to use if href is a download link
  * @property {boolean} [dangerous]
  */
 
@@ -81,7 +81,7 @@ class Menu extends Part {
 }
 customElements.define('flare-menu', Menu);
 
-/** True while a click on the button is closing its menu. That click must not reopen the menu. */
+/** True if the current click on a menu button closes the menu. The same click must not reopen it. */
 let closes = false;
 
 /**

@@ -28,7 +28,7 @@ const ACTIONS = /** @type {Record<State, { title: string, action: string, descri
   },
 });
 
-/** Changes a node's state. If the server rejects the change, shows the reason and offers to force it. @extends {Dialog<boolean>} */
+/** Changes a node's state. If the server rejects the change, the user sees why and can force it. @extends {Dialog<boolean>} */
 export class NodeStateDialog extends Dialog {
   /** @type {any} */
   node = undefined;

@@ -26,7 +26,7 @@ class ObjectLock extends Part {
   /** @type {unknown} */
   failure = undefined;
 
-  /** Names the version on the screen, so that a newer upload is never locked by mistake. @returns {Target} */
+  /** Returns the displayed version, so that a newer upload is never locked by mistake. @returns {Target} */
   get target() {
     return { bucket: this.bucket, key: this.key, version: this.facts?.version };
   }
@@ -42,7 +42,7 @@ class ObjectLock extends Part {
 
   async load() {
     const { facts } = this;
-    // An object without a version id is in a bucket without versioning, and so without object lock.
+    // If the object has no version id, the bucket is unversioned and therefore cannot use Object Lock.
     if (!facts?.version) {
       return;
     }
@@ -58,7 +58,7 @@ class ObjectLock extends Part {
   async edit() {
     if (this.lock) {
       await new LockDialog().ask({ target: this.target, stored: { ...this.lock }, ...this.lock });
-      // Also after Cancel: one of the two changes may have been saved before the other failed.
+      // Reload even after Cancel. The retention and the legal hold are saved separately, so one may already have changed.
       await this.load();
     }
   }
@@ -102,7 +102,7 @@ class LockDialog extends Dialog {
   retention = undefined;
   /** @type {boolean | undefined} */
   hold = undefined;
-  /** True once the user has confirmed the compliance retention as it is now entered. */
+  /** True if the user has confirmed the currently entered compliance-mode retention. */
   confirmed = false;
 
   get retentionChanged() {
@@ -165,7 +165,7 @@ class LockDialog extends Dialog {
   dateField(until) {
     const change = (/** @type {any} */ event) =>
       this.changeRetention({ until: event.target.value ? new Date(event.target.value).toISOString() : '' });
-    // The default value does not overwrite the field while a date is only partly typed.
+    // Bind defaultValue instead of value, so that rendering does not overwrite a partly typed date.
     return html`<label class="field"><span>Retain until</span>
       <input type="datetime-local" required max="9999-12-30T23:59" .defaultValue=${localTime(until)} @input=${change} />
       <small>In your time zone, ${Intl.DateTimeFormat().resolvedOptions().timeZone}</small>

@@ -11,7 +11,7 @@ const IMAGES = /^image\/(png|jpeg|gif|webp|avif)\b/;
 const TEXTS = /^text\/|^application\/(.*\+)?(json|xml|yaml|x-yaml|toml|javascript|sql|x-sh|x-ndjson)\b/;
 const TEXT_NAMES = /\.(txt|md|log|csv|tsv|json|xml|ya?ml|toml|ini|conf|sh|sql|js|ts|css|html?|java|py|go|rs|c|h)$/i;
 
-/** Previews images, audio and video by their stored content type. HTML and SVG are shown as text, so they never run. */
+/** Previews an object according to its content type. HTML and SVG are shown as text, so that their scripts never run. */
 class Preview extends Part {
   static properties = { bucket: {}, key: {}, version: {}, facts: { attribute: false }, text: { state: true }, failure: { state: true } };
 

@@ -89,10 +89,10 @@ export async function restored(bucket, item) {
   }
 }
 
-/** The server accepts request targets of up to 8 KiB. */
+/** The maximum length of a ZIP download URL. The server rejects URLs longer than 8 KiB. */
 const MAX_ADDRESS_LENGTH = 8000;
 
-/** @param {string} bucket @param {string} prefix @param {string[]} [keys] a selection below the prefix; none: the whole folder */
+/** @param {string} bucket @param {string} prefix @param {string[]} [keys] the keys to include, or empty for the whole folder */
 export function zipAddress(bucket, prefix, keys = []) {
   const names = keys.map((key) => ['name', key.slice(prefix.length)]);
   return `zip?${new URLSearchParams([['bucket', bucket], ['prefix', prefix], ...names])}`;

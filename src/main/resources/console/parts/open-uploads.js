@@ -9,7 +9,7 @@ import { Part, Poll } from './part.js';
 
 const SHOWN = 100;
 
-/** Lists incomplete multipart uploads, whose parts use space. */
+/** Lists incomplete multipart uploads, because their parts still use disk space. */
 class OpenUploads extends Part {
   uploads = new Poll(this, (signal) => admin(`uploads?limit=${SHOWN}`, { signal }), 10);
 

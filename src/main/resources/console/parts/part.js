@@ -14,7 +14,7 @@ export class Part extends LitElement {
   }
 }
 
-/** Moves class field values into Lit's reactive properties, which the fields would otherwise shadow. @param {any} part */
+/** Moves class field values into Lit's reactive properties. Otherwise the fields would shadow them. @param {any} part */
 function unhide(part) {
   for (const name of part.constructor.elementProperties.keys()) {
     if (Object.hasOwn(part, name)) {
@@ -37,7 +37,7 @@ export function whenLate(report) {
 }
 
 /**
- * Polls while its element is on a visible page. Failures are shown, and polling continues.
+ * Polls the server while the host element is attached and the page is visible. A failure is shown but does not stop the polling.
  * @template T
  */
 export class Poll {

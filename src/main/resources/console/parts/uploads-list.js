@@ -16,7 +16,7 @@ const ORDER = ['exists', 'failed', 'sending', 'waiting', 'done'];
 /** Maximum number of uploads shown. */
 const MAX_ROWS = 50;
 
-/** The list closes by itself this long after every upload has succeeded. */
+/** The delay before the list closes automatically, once all uploads have succeeded. */
 const CLOSE_AFTER_MILLIS = 10_000;
 
 /** Lists running, failed and interrupted uploads. It stays visible when the user navigates. */
@@ -158,7 +158,7 @@ class UploadsList extends Part {
 
   /** @param {import('../interrupted.js').Known} known */
   async discard(known) {
-    await abandon(known.bucket, known.key).catch(() => {}); // otherwise the server aborts it after a few days
+    await abandon(known.bucket, known.key).catch(() => {}); // on failure, the server aborts the upload after a few days
     interrupted.forget(known);
     this.lost = this.lost.filter((each) => each !== known);
   }

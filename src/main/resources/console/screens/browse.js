@@ -23,7 +23,7 @@ const AGAIN_MILLIS = 3000;
 /** Number of rows rendered first. The remaining rows follow in the next frame. */
 const FIRST_ROWS = 100;
 
-/** Shows a folder of a bucket. The URL holds the view state: find, within, page and deleted. */
+/** Shows a folder of a bucket. The view state is kept in the URL parameters "find", "within", "page" and "deleted". */
 class Browse extends Part {
   static properties = {
     route: { attribute: false },
@@ -62,7 +62,7 @@ class Browse extends Part {
     this.#request.abort();
   }
 
-  /** Reloads after uploads. It is debounced, because thousands of files may be uploading. */
+  /** Reloads the listing after an upload. The reload is debounced, because thousands of files may be uploading. */
   stored = () => {
     clearTimeout(this.#timer);
     this.#timer = setTimeout(() => this.load(), 500);

@@ -72,7 +72,7 @@ class Buckets extends Part {
       </section>`;
   }
 
-  /** A user can have access to a bucket that the list does not show, for example through a bucket policy. @param {boolean} denied */
+  /** Renders a form to open a bucket by name, because a policy can grant access to an unlisted bucket. @param {boolean} denied */
   openByName(denied) {
     const submit = (/** @type {SubmitEvent} */ event) => {
       event.preventDefault();

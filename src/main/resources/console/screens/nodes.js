@@ -73,7 +73,7 @@ class Nodes extends Part {
       </div>`;
   }
 
-  /** @param {any} node @param {string} shared names an earlier node on the same disk, or is empty */
+  /** @param {any} node @param {string} shared a label such as "Same disk as node 1", or empty */
   row(node, shared) {
     const share = this.shares.value?.nodes.find((/** @type {any} */ each) => each.id === node.id);
     const used = node.totalBytes - node.freeBytes;

@@ -112,7 +112,7 @@ class ObjectScreen extends Part {
     const { version } = query;
     /** @type {import('../parts/menu.js').Choice} */
     const edit = { label: version ? 'Tags' : 'Tags and metadata', icon: 'tag', onAction: () => void this.edit() };
-    /** These act on the newest version, so the page of an older one does not offer them. @type {import('../parts/menu.js').Choice[]} */
+    /** Actions that are offered only for the latest version. @type {import('../parts/menu.js').Choice[]} */
     const ofNewest = [
       { label: 'Rename or move', icon: 'edit', onAction: () => void this.copy(true) },
       { label: 'Copy', icon: 'copy', onAction: () => void this.copy(false) },
@@ -149,7 +149,7 @@ class MetadataDialog extends Dialog {
   wide = true;
   bucket = '';
   key = '';
-  /** Set for an older version, whose metadata cannot be changed. @type {string | undefined} */
+  /** The version id when editing an older version. Only its tags can be changed. @type {string | undefined} */
   version = undefined;
   /** @type {ObjectInfo} */
   facts = /** @type {any} */ (undefined);
@@ -174,7 +174,7 @@ class MetadataDialog extends Dialog {
   }
 
   async act() {
-    // Read first: the dialog renders again while it saves, which resets the fields.
+    // Read the entered tags before saving, because saving re-renders the dialog and resets its fields.
     const wanted = this.tags && this.entered('tag');
     const copied = !this.version && (await this.saveMetadata());
     if (wanted && (copied || JSON.stringify(wanted) !== JSON.stringify(this.tags))) {

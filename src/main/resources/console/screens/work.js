@@ -184,7 +184,7 @@ class Work extends Part {
 }
 customElements.define('flare-work', Work);
 
-/** @param {any} pass of a scrub */
+/** @param {any} pass the statistics of one scrub pass */
 function findings(pass) {
   const bad = pass.corrupt + pass.missing;
   if (pass.damaged > 0) {

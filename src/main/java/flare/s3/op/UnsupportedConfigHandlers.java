@@ -16,8 +16,8 @@ import java.util.concurrent.CompletionStage;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 
 /**
- * Handlers for bucket configurations that S3 has and Flare does not support. Many tools read, delete or clear these
- * configurations, so such requests get S3's response for an unconfigured bucket. Requests that would enable a feature
+ * Handlers for S3 bucket configurations that Flare does not support. Many tools read, delete or clear these
+ * configurations, so Flare responds as S3 does when the configuration is not set. Requests that would enable a feature
  * are rejected.
  */
 public final class UnsupportedConfigHandlers {
@@ -28,7 +28,7 @@ public final class UnsupportedConfigHandlers {
             BucketRoute.GET_REPLICATION, new Missing(Fault.NO_REPLICATION, "replication configuration"),
             BucketRoute.GET_WEBSITE, new Missing(Fault.NO_WEBSITE, "website configuration"));
 
-    /** The root element of each route's empty document. */
+    /** For each route, the name of the XML root element that represents an empty configuration. */
     private static final Map<BucketRoute, String> EMPTY = Map.of(
             BucketRoute.GET_LOGGING, "BucketLoggingStatus",
             BucketRoute.PUT_LOGGING, "BucketLoggingStatus",
@@ -36,7 +36,7 @@ public final class UnsupportedConfigHandlers {
             BucketRoute.PUT_NOTIFICATION, "NotificationConfiguration",
             BucketRoute.GET_ACCELERATE, "AccelerateConfiguration");
 
-    /** The root element of each list response, for configurations that can be listed or fetched by id. */
+    /** For each route that lists configurations, the name of the XML root element of its response. */
     private static final Map<BucketRoute, String> LISTS = Map.of(
             BucketRoute.GET_INVENTORY, "ListInventoryConfigurationsResult",
             BucketRoute.GET_ANALYTICS, "ListBucketAnalyticsConfigurationResult",

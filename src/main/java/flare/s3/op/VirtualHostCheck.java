@@ -45,11 +45,11 @@ public final class VirtualHostCheck {
     public static void requireKey(Operation operation, S3Request head) {
         Optional<String> named = head.target().parameter(OPERATION).filter(OBJECT_OPERATIONS::contains);
         if (named.isPresent() && !(operation instanceof Operation.OfObject)) {
-            throw error("The request is a " + named.get() + ", but its path has no object key", head);
+            throw error("The requested operation is " + named.get() + ", but its path has no object key", head);
         }
     }
 
-    /** Returns an existing bucket that the Host header appears to name, other than the bucket being created. */
+    /** Looks for an existing bucket that the Host header may refer to. The bucket being created is excluded. */
     CompletionStage<Optional<BucketName>> otherBucket(BucketName created, S3Request head) {
         List<BucketName> names = head.hostBucket().isPresent() ? List.of() : hosts.candidateBuckets(head.headers());
         CompletionStage<Optional<BucketName>> found = CompletableFuture.completedFuture(Optional.empty());

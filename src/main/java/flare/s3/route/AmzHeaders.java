@@ -19,10 +19,10 @@ public final class AmzHeaders {
 
     private static final String SECURITY_TOKEN = "x-amz-security-token";
     private static final String SESSION_TOKEN = "x-amz-s3session-token";
-    /** Asks MinIO to extract the uploaded tar file into objects. */
+    /** A MinIO extension header that asks the server to extract an uploaded tar file into separate objects. */
     private static final String AUTO_EXTRACT = HeaderList.META_PREFIX + "snowball-auto-extract";
 
-    /** Headers that are valid only for the operations whose rule lists them. */
+    /** Headers that are valid only for some operations. Each {@link S3Route.Rule} lists those that it accepts. */
     private static final Set<String> OPERATION_SPECIFIC = Stream.of(
                     ServiceRoute.values(), BucketRoute.values(), ObjectRoute.values())
             .flatMap(Stream::<S3Route>of)
@@ -43,7 +43,7 @@ public final class AmzHeaders {
         this.storageClasses = Set.copyOf(storageClasses);
     }
 
-    /** Returns the headers that are configured as ignored although this version supports them. */
+    /** Returns the headers in {@code flare.s3.ignored-headers} that this version accepts even without that setting. */
     public List<String> noLongerIgnored() {
         return ignored.stream()
                 .filter(name -> HeaderList.isAccepted(name, "") && !name.equals(AUTO_EXTRACT))

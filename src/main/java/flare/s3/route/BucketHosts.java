@@ -30,7 +30,7 @@ public final class BucketHosts {
                 .toList();
     }
 
-    /** Returns true if the Host is a subdomain of a configured domain. It need not contain a valid bucket name. */
+    /** Returns true if the host is a subdomain of a configured domain, even if its bucket name is invalid. */
     public boolean isBelowDomain(Headers headers) {
         return label(headers).isPresent();
     }

@@ -1,6 +1,6 @@
 package flare.s3.route;
 
-@SuppressWarnings("ImmutableEnumChecker") // Rule holds immutable copies of its sets
+@SuppressWarnings("ImmutableEnumChecker") // Rule is immutable because it copies its sets
 public enum BucketRoute implements S3Route {
     CREATE_BUCKET(
             "CreateBucket",

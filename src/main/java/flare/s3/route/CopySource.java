@@ -35,7 +35,7 @@ public record CopySource(BucketName bucket, ObjectKey key, Optional<VersionId> v
                         : Optional.of(VersionId.parse(header.substring(mark + "?versionId=".length()))));
     }
 
-    /** Reports a decoding error as an invalid header instead of an invalid URI. */
+    /** Decodes the source path. A decoding failure is reported as an invalid header, not as an invalid URI. */
     private static String decode(String path) {
         try {
             return PercentCode.decodeQuery(path);
@@ -44,12 +44,12 @@ public record CopySource(BucketName bucket, ObjectKey key, Optional<VersionId> v
         }
     }
 
-    /** Returns true if the copy takes its metadata from the request instead of the source. Throws INVALID_ARGUMENT. */
+    /** Returns true if the copied object takes its metadata from the request instead of the source object. */
     public static boolean replacesMetadata(Headers headers) {
         return isReplace(headers, "x-amz-metadata-directive");
     }
 
-    /** Returns true if the copy takes its tags from the request instead of the source. Throws INVALID_ARGUMENT. */
+    /** Returns true if the copied object takes its tags from the request instead of the source object. */
     public static boolean replacesTags(Headers headers) {
         return isReplace(headers, "x-amz-tagging-directive");
     }

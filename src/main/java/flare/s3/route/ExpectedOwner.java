@@ -18,9 +18,9 @@ public final class ExpectedOwner {
     private ExpectedOwner() {}
 
     /**
-     * Throws ACCESS_DENIED if the header names a different owner.
+     * Throws ACCESS_DENIED if the header is present and does not match the bucket's owner.
      *
-     * @param rootId the id of root, who owns the buckets that have no stored owner
+     * @param rootId the id of the root user, who owns every bucket that has no stored owner
      */
     public static void check(Headers headers, String header, BucketInfo bucket, String rootId) {
         Optional<String> expected = headers.first(header);

@@ -38,7 +38,7 @@ public final class HeaderList {
     public static final String COPY_RANGE = "x-amz-copy-source-range";
     /** The expected size of a completed multipart upload. */
     public static final String OBJECT_SIZE = "x-amz-mp-object-size";
-    /** The attributes that GetObjectAttributes returns. The next two headers select the page of parts. */
+    /** The header that lists the attributes that GetObjectAttributes should return. */
     public static final String ATTRIBUTES = "x-amz-object-attributes";
 
     public static final String MAX_PARTS = "x-amz-max-parts";
@@ -97,9 +97,9 @@ public final class HeaderList {
             List.of(META_PREFIX, CHECKSUM_PREFIX, "x-amz-grant-", CUSTOMER_KEY_PREFIX, SOURCE_KEY_PREFIX);
 
     /**
-     * Headers that have no effect, regardless of their value. Some concern features that Flare lacks (MFA, billing and
-     * optional object attributes), and others identify a client or proxy. The AWS SDK for Java sends {@code x-amz-te}
-     * to accept an MD5 after the body of a GET response, but the server may omit that MD5.
+     * Headers that are safe to ignore, regardless of their value. Some concern features that Flare lacks (MFA, billing
+     * and optional object attributes), and others identify a client or proxy. With {@code x-amz-te}, the AWS SDK for
+     * Java asks for an MD5 at the end of a GET response, but servers are free to ignore that request.
      */
     private static final Set<String> HARMLESS = Set.of(
             "x-amz-cf-id",
@@ -134,7 +134,7 @@ public final class HeaderList {
     private static final Map<String, Set<String>> DEFAULT_VALUES = Map.of(
             // The AWS SDK for C++ sends this header with every request. S3 has only one API version.
             "x-amz-api-version", Set.of("2006-03-01"),
-            // Flare has no object annotations. AWS CLI 2 sends the first header, and minio-go sends the second.
+            // Flare has no object annotations, but AWS CLI 2 and minio-go each send one of these two headers.
             "x-amz-object-annotation-directive", Set.of("copy", "exclude"),
             "x-amz-annotation-directive", Set.of("copy", "exclude"),
             "x-amz-bucket-namespace", Set.of("global"),
@@ -179,7 +179,7 @@ public final class HeaderList {
         return name.toLowerCase(Locale.ROOT).startsWith(PREFIX);
     }
 
-    /** Returns true for a precondition on the target object, as opposed to the source of a copy. */
+    /** Returns true for a conditional header such as If-Match. Conditions on a copy source are not included. */
     public static boolean isCondition(String name) {
         return CONDITIONS.contains(name.toLowerCase(Locale.ROOT));
     }
@@ -208,7 +208,7 @@ public final class HeaderList {
                 .orElse("Remove it");
     }
 
-    /** Removes the blank headers that are treated as absent. */
+    /** Removes the headers that have a blank value and are listed in {@link #IGNORED_IF_BLANK}. */
     public static Headers withoutBlank(Headers headers) {
         boolean all = true;
         for (String name : headers.names()) {

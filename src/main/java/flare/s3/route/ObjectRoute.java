@@ -1,6 +1,6 @@
 package flare.s3.route;
 
-@SuppressWarnings("ImmutableEnumChecker") // Rule holds immutable copies of its sets
+@SuppressWarnings("ImmutableEnumChecker") // Rule is immutable because it copies its sets
 public enum ObjectRoute implements S3Route {
     PUT_OBJECT("PutObject", Rule.plain("PUT", "s3:PutObject").conditional().encrypting()),
     COPY_OBJECT(

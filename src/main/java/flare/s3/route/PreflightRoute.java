@@ -10,7 +10,7 @@ public enum PreflightRoute implements S3Route {
 
     static final String METHOD = "OPTIONS";
 
-    /** The header that carries the method of the actual request. */
+    /** The header that names the HTTP method that the browser intends to use after the preflight request. */
     public static final String REQUEST_METHOD_HEADER = "access-control-request-method";
 
     private final String operation;

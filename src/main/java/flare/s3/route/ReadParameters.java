@@ -46,7 +46,7 @@ final class ReadParameters {
 
     private ReadParameters() {}
 
-    /** Returns true if the route ignores a parameter that is not listed in its rule. */
+    /** Returns true if an unknown query parameter can safely be ignored for this route. */
     static boolean isIgnored(S3Route route, String parameter) {
         return READS.contains(route)
                 && !SUBRESOURCES.contains(parameter)
@@ -56,8 +56,8 @@ final class ReadParameters {
     }
 
     /**
-     * Returns true if the other route uses the parameter. Such a parameter must be rejected. For example, a client that
-     * sends the marker of a different kind of listing would otherwise get the first page forever.
+     * Returns true if the parameter belongs to the route {@code other}, in which case it must not be ignored. For
+     * example, if ListObjectsV2 ignored the {@code marker} of ListObjects, the client would get the first page forever.
      */
     private static boolean belongsTo(String parameter, S3Route other, S3Route route) {
         boolean sameLevel = other.getClass() == route.getClass();

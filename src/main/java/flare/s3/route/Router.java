@@ -30,7 +30,7 @@ public final class Router {
 
     public static final String V2_ACCESS_KEY = "AWSAccessKeyId";
 
-    /** The parameters of a Signature Version 2 URL. The last two only repeat headers and are ignored. */
+    /** The query parameters of a Signature Version 2 URL. Some clients also copy two headers into the query. */
     private static final Set<String> V2_PARAMETERS =
             Set.of(V2_ACCESS_KEY, "Signature", "Expires", "content-type", "content-md5");
 

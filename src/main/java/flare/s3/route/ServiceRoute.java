@@ -1,7 +1,7 @@
 package flare.s3.route;
 
-/** The operations that address no bucket. */
-@SuppressWarnings("ImmutableEnumChecker") // Rule holds immutable copies of its sets
+/** The operations that do not target a bucket, such as ListBuckets. */
+@SuppressWarnings("ImmutableEnumChecker") // Rule is immutable because it copies its sets
 public enum ServiceRoute implements S3Route {
     LIST_BUCKETS(
             "ListBuckets",

@@ -36,7 +36,7 @@ public final class ChecksumHeaders {
 
     private ChecksumHeaders() {}
 
-    /** Returns the checks for a PutObject body. A declared checksum is verified and stored with the object. */
+    /** Returns the checksum checks for a PutObject body. The client's checksum is verified and then stored. */
     public static BodyChecks ofObject(Headers headers, RequestContent content) {
         Declaration declaration = Declaration.of(headers, content);
         Optional<ChecksumAlgorithm> named = algorithm(headers);
@@ -59,7 +59,7 @@ public final class ChecksumHeaders {
         return declaration.checks(declaration.algorithm().or(() -> algorithm(fields)), Map::of);
     }
 
-    /** Returns the checks for a part or a document. Throws INVALID_REQUEST, or BAD_DIGEST for a malformed checksum. */
+    /** Returns the checksum checks for the body of an UploadPart request or for a document such as a bucket policy. */
     public static BodyChecks of(Headers headers, RequestContent content, Optional<ChecksumAlgorithm> stored) {
         return Declaration.of(headers, content).checks(stored, content.trailers());
     }
@@ -124,7 +124,7 @@ public final class ChecksumHeaders {
                 : addTo(response, checksum, checksum.get().type());
     }
 
-    /** @param type the type of the object's checksum, which is also returned with the checksum of a part */
+    /** @param type the checksum type of the whole object, even if {@code checksum} covers only one part */
     public static HttpResponse addTo(HttpResponse response, Optional<Checksum> checksum, Checksum.Type type) {
         return checksum.isEmpty()
                 ? response
@@ -187,8 +187,8 @@ public final class ChecksumHeaders {
         }
 
         /**
-         * Checks that the request has a checksum with the algorithm in {@code x-amz-sdk-checksum-algorithm}. As in S3,
-         * a checksum with a different algorithm causes BadDigest.
+         * Checks that the request's checksum uses the algorithm named in {@code x-amz-sdk-checksum-algorithm}. As in
+         * S3, a mismatch is reported as BadDigest.
          */
         private void requireSdkAlgorithm(Headers headers) {
             Optional<ChecksumAlgorithm> named = ChecksumHeaders.parseAlgorithm(headers, SDK_ALGORITHM);
@@ -196,8 +196,8 @@ public final class ChecksumHeaders {
                 return;
             }
             if (isNone()) {
-                throw invalid(SDK_ALGORITHM + " is set, but " + header(named.get())
-                        + " is neither a header nor listed in " + TRAILER);
+                throw invalid(SDK_ALGORITHM + " is set, but the request has no " + header(named.get())
+                        + " header and does not list that checksum in " + TRAILER);
             }
             throw new FlareException(
                     Fault.BAD_DIGEST,

@@ -14,8 +14,7 @@ import org.apache.pekko.util.ByteString;
  * Decodes an aws-chunked body and verifies its signatures.
  *
  * <pre>
- *   body ──aws-chunked──► ChunkedBody ──object──► digests, chunker, …      trailers(), once it has ended
- *                          signatures
+ *   request body ──► ChunkedBody ──decoded bytes──► checksums, chunker, …
  * </pre>
  *
  * Bytes are emitted before their chunk's signature is verified, because a chunk may not fit in memory. This is safe:

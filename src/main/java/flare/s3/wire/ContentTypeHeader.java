@@ -3,7 +3,10 @@ package flare.s3.wire;
 import java.util.Optional;
 import org.apache.pekko.http.javadsl.model.headers.ModeledCustomHeader;
 
-/** Sends a stored Content-Type without the normalization that Pekko applies. Use with NO_CONTENT_TYPE entities. */
+/**
+ * A Content-Type header that is sent exactly as stored, bypassing Pekko's normalization. The response entity must use
+ * NO_CONTENT_TYPE.
+ */
 final class ContentTypeHeader extends ModeledCustomHeader {
 
     /** The content type that S3 returns for objects stored without one. */

@@ -24,7 +24,7 @@ import java.util.regex.Pattern;
  */
 final class EncodedWords {
 
-    /** An encoded word has at most 75 characters, including its charset and delimiters (RFC 2047 section 2). */
+    /** RFC 2047 section 2 limits an encoded word to 75 characters, of which the charset and delimiters take 12. */
     private static final int MAX_TEXT = 63;
 
     private static final Pattern WORD = Pattern.compile(
@@ -97,7 +97,7 @@ final class EncodedWords {
         return bytes.toByteArray();
     }
 
-    /** Encodes the text as one encoded word. If the word would be too long, halves the text recursively, as S3 does. */
+    /** Encodes the text. Like S3, it splits long text in half repeatedly until each piece fits in an encoded word. */
     private static String encodeWords(String text, boolean quoted) {
         byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
         String coded = quoted ? quoted(bytes) : Base64.getEncoder().encodeToString(bytes);

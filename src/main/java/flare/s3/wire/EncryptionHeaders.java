@@ -77,7 +77,7 @@ public final class EncryptionHeaders {
         }
     }
 
-    /** Returns the customer key of a read. Rejects the SSE-S3 and SSE-KMS headers, which apply only to writes. */
+    /** Returns the SSE-C key of a read request. Rejects the SSE-S3 and SSE-KMS headers, which apply only to writes. */
     public static Optional<CustomerKey> keyForRead(Headers headers, Origin origin) {
         if (headers.has(HeaderList.ENCRYPTION)) {
             throw FlareException.ofArgument(

@@ -21,8 +21,8 @@ import java.util.Optional;
  * some of them.
  *
  * <p>The details come from the exception ({@link FlareException#with}) and from the parts of the request that
- * {@link ErrorMapping} lists. The exception takes precedence. For example, only the exception says whether the source
- * or the target bucket of a copy is missing.
+ * {@link ErrorMapping} lists. The exception takes precedence because it is more specific. For example, if a copy fails
+ * with NoSuchBucket, only the exception identifies which of the two buckets is missing.
  */
 final class ErrorDetails {
 
@@ -37,7 +37,7 @@ final class ErrorDetails {
         this.details = new LinkedHashMap<>(given);
     }
 
-    /** @param object the object that a failed read addressed, if known */
+    /** @param object the object that the failed request tried to read, if known */
     static Map<String, String> of(FlareException error, RequestInfo requested, Optional<ObjectInfo> object) {
         ErrorMapping.S3Error mapped = ErrorMapping.of(error.fault());
         if (mapped.status() == 500) {
@@ -73,7 +73,7 @@ final class ErrorDetails {
         return request.operation().flatMap(Operation::inBucket).map(BucketName::value);
     }
 
-    /** Returns the key that was not found. For a copy this is the source, because the target need not exist. */
+    /** Returns the key that was not found. For a copy request, this is always the source key. */
     private Optional<String> key() {
         return source().map(source -> source.key().text())
                 .or(() -> request.operation()
@@ -106,7 +106,7 @@ final class ErrorDetails {
         add(Resource.TYPE, route.map(of -> (preflight ? Resource.BUCKET : Resource.of(of)).name()));
     }
 
-    /** Infers the failed precondition of a write from the request, because the state machine does not report it. */
+    /** Returns the name of the failed precondition. It is inferred from the request, because the error omits it. */
     private Optional<String> condition() {
         List<String> conditions = WRITE_CONDITIONS.stream()
                 .filter(name -> header(name.toLowerCase(Locale.ROOT)).isPresent())
@@ -133,7 +133,7 @@ final class ErrorDetails {
                         .findFirst());
     }
 
-    /** Returns the parsed request target. If the request was not routed, its target may be invalid, so "/" is used. */
+    /** Parses the request's path and query. Uses "/" if the request failed before routing, as they may be invalid. */
     private RawTarget query() {
         return RawTarget.parse(request.operation().isPresent() ? request.target() : "/");
     }

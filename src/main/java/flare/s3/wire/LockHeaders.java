@@ -44,7 +44,7 @@ public final class LockHeaders {
                 parseDate(until).orElseThrow(() -> S3Errors.invalid(HeaderList.LOCK_UNTIL, until, DATE_FORMAT)));
     }
 
-    /** Treats OFF like a missing header, because many clients send it with every write. */
+    /** Parses the legal hold header. OFF is treated as absent, because many clients send it with every write. */
     private static Optional<Boolean> parseLegalHold(String text) {
         return switch (text.strip().toUpperCase(Locale.ROOT)) {
             case "ON" -> Optional.of(true);

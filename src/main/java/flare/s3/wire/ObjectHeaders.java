@@ -85,7 +85,7 @@ public final class ObjectHeaders {
         return new ObjectAttributes(contentType, stored, metadata);
     }
 
-    /** Returns a function that derives a copy's attributes from the source's, for the metadata directive COPY. */
+    /** Returns a function that computes a copied object's attributes when x-amz-metadata-directive is COPY. */
     public static UnaryOperator<ObjectAttributes> copiedAttributes(Headers fields) {
         Map<String, String> requested = attributes(fields.only(NOT_COPIED::contains), Optional.empty(), new ByteSize(0))
                 .headers();
@@ -182,7 +182,9 @@ public final class ObjectHeaders {
         return new String(value.getBytes(StandardCharsets.UTF_8), StandardCharsets.ISO_8859_1);
     }
 
-    /** Removes aws-chunked, which describes the transfer and not the object. Returns null if nothing remains. */
+    /**
+     * Removes aws-chunked from Content-Encoding, as it only describes the transfer. Returns null if nothing is left.
+     */
     private static @Nullable String withoutFraming(String encodings) {
         String left = Stream.of(encodings.split(",", -1))
                 .map(String::strip)

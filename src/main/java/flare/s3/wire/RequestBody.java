@@ -55,7 +55,7 @@ public final class RequestBody {
                 .with("MaxSizeAllowed", maxBytes);
     }
 
-    /** Returns the Content-Length, or empty for chunked transfer. Throws ENTITY_TOO_LARGE if it exceeds the limit. */
+    /** Returns the Content-Length, if any. Throws ENTITY_TOO_LARGE if the length exceeds the size limit. */
     Optional<Long> length() {
         return declaredLength().map(this::requireWithinLimit);
     }
@@ -72,8 +72,8 @@ public final class RequestBody {
     }
 
     /**
-     * Returns the Content-Type as the client sent it. Pekko substitutes a default if the header is missing, which would
-     * break signature verification.
+     * Returns the Content-Type as the client sent it. Pekko's parsed value is not used, because Pekko substitutes a
+     * default for a missing header, and that would break signature verification.
      */
     public Optional<String> contentType() {
         return headers.first(GuardHeaders.CONTENT_TYPE).or(() -> headers.first("content-type"));
@@ -114,7 +114,7 @@ public final class RequestBody {
         if (whole.isPresent()) {
             return whole.get().isEmpty() ? Source.empty() : Source.single(whole.get());
         }
-        // A consumer can race with {@link #settle}, so only the first materialization gets the body.
+        // Only the first reader gets the body, because settle() may be discarding it concurrently.
         return Source.fromMaterializer((materializer, attributes) -> {
             if (!opened.compareAndSet(false, true)) {
                 return Source.<ByteString>failed(new FlareException(

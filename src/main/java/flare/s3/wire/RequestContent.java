@@ -44,7 +44,7 @@ public final class RequestContent {
         return new RequestContent(body, new Binding.None());
     }
 
-    /** Returns content that fails with PAYLOAD_HASH_MISMATCH unless it has this SHA-256. */
+    /** Returns content whose stream fails with PAYLOAD_HASH_MISMATCH if the body does not have the given SHA-256. */
     public static RequestContent hashed(RequestBody body, byte[] sha256) {
         if (sha256.length != SHA256_BYTES) {
             throw new IllegalArgumentException(
@@ -58,7 +58,7 @@ public final class RequestContent {
                 body, new Binding.Chunks(new ChunkedPayload(body.framed(decoder.decodedBytes()), decoder)));
     }
 
-    /** Returns the payload length, or empty if it is not known in advance. Throws ENTITY_TOO_LARGE. */
+    /** Returns the payload length, if known in advance. Throws ENTITY_TOO_LARGE if it exceeds the size limit. */
     public Optional<Long> length() {
         if (binding instanceof Binding.Chunks chunks) {
             return Optional.of(body.requireWithinLimit(chunks.payload().length()));

@@ -5,7 +5,7 @@ import flare.s3.route.Operation;
 import java.util.Optional;
 
 /**
- * The information about a request that its error document can include.
+ * Request details that may be included in an error response.
  *
  * @param id the request id
  * @param host the host id of this process

@@ -27,8 +27,8 @@ public final class Responses {
     public static final AttributeKey<ErrorCode> CODE = AttributeKey.create("error code", ErrorCode.class);
 
     /**
-     * Supplies the error code. It is called only after the response has ended, because a keep-alive response reports an
-     * error at the end of its body.
+     * Supplies the error code after the response has ended. The code is not known earlier, because a long operation
+     * sends status 200 first and reports any error at the end of the body.
      */
     @FunctionalInterface
     public interface ErrorCode {
@@ -85,7 +85,7 @@ public final class Responses {
     /**
      * Returns an error response. If a delete marker caused the error, the headers identify the marker.
      *
-     * @param object the object that a failed read addressed, if known
+     * @param object the object that the failed request tried to read, if known
      */
     public static HttpResponse error(FlareException error, RequestInfo requested, Optional<ObjectInfo> object) {
         ErrorMapping.S3Error mapped = ErrorMapping.of(error.fault());

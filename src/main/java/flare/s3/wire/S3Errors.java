@@ -46,8 +46,8 @@ public final class S3Errors {
     public static void log(String requestId, FlareException error) {
         switch (error.fault()) {
             case INTERNAL, DATA_DAMAGED, NO_SUCH_NODE -> LOG.error("Request {} failed", requestId, error);
-            // Log a warning, because the client may show only "403". The request id comes last, because repeated
-            // messages are detected by their prefix.
+            // Log a warning, because the client may show its user only "403". Put the request id last, because the log
+            // rate limiter compares messages by their prefix.
             case SIGNATURE_MISMATCH ->
                 LOG.warn(LogMarkers.REPEATING, "Wrong signature: {} (request {})", error.getMessage(), requestId);
             case UNAVAILABLE -> LOG.warn("Request {} failed: {}", requestId, withCause(error));

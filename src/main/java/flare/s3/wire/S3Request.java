@@ -46,11 +46,12 @@ public record S3Request(
     }
 
     /**
-     * Returns a copy in which the query parameters that stand for headers are added as headers. An existing header
-     * takes precedence, unless it is a precondition. Blank headers are removed as in {@link HeaderList#withoutBlank}.
+     * Returns a copy of this request in which query parameters such as {@code x-amz-acl} are added as headers. An
+     * existing header takes precedence, unless it is a precondition. Blank headers are removed as in
+     * {@link HeaderList#withoutBlank}.
      *
-     * <p>As in S3, a parameter with the checksum of an empty body is ignored, because aws-sdk-js adds one to every
-     * presigned PUT URL before the body is known.
+     * <p>As in S3, a checksum parameter is ignored if its value is the checksum of an empty body. aws-sdk-js adds such
+     * a parameter to every presigned PUT URL, because it does not know the body yet.
      */
     public S3Request withSignedParameters() {
         boolean bodyUnknown = target.query().stream().anyMatch(p -> ChecksumHeaders.isOfEmptyBody(p.name(), p.value()));
@@ -71,7 +72,7 @@ public record S3Request(
                 : new S3Request(info, origin, arrived, method, target, nonBlank, hostBucket, formSignature);
     }
 
-    /** Returns a copy with the headers and the signature algorithm that were taken from a form's fields. */
+    /** Returns a copy of this request that uses the headers and the signature algorithm from a POST form. */
     public S3Request ofForm(Headers formHeaders, Optional<String> signature) {
         return new S3Request(info, origin, arrived, method, target, formHeaders, hostBucket, signature);
     }

@@ -18,7 +18,7 @@ public final class TagSet {
 
     private TagSet() {}
 
-    /** Parses the URL-encoded {@code key=value} pairs of the header, if any. Throws INVALID_TAG or TOO_MANY_TAGS. */
+    /** Parses the URL-encoded {@code key=value} pairs of the {@code x-amz-tagging} header, if present. */
     public static Map<String, String> ofHeader(Headers headers) {
         Map<String, String> tags = new TreeMap<>();
         for (String pair : headers.first(HEADER).orElse("").split("&", -1)) {

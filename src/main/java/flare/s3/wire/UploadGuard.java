@@ -22,16 +22,16 @@ import org.apache.pekko.stream.stage.TimerGraphStageLogic;
 import org.apache.pekko.util.ByteString;
 
 /**
- * Enforces the size and rate limits of a request body, and shields the connection from a consumer that cancels.
+ * Enforces the maximum size and minimum rate of a request body, and keeps the connection open if the consumer cancels.
  *
  * <pre>
  *   connection ──bytes──► UploadGuard ──bytes──► digests, chunker, …
  *       ◄── never cancelled ──┘  ◄──── cancel ──────┘
  * </pre>
  *
- * This is a custom stage because no built-in operator keeps upstream open after downstream cancels, and Pekko closes
- * the connection without a response when a body is canceled. If the consumer cancels, a small remainder is drained so
- * that the connection can be reused. A large remainder stays unread, and Pekko closes the connection after the response.
+ * If the body stream is canceled, Pekko closes the connection without a response, so this stage never cancels upstream.
+ * No built-in operator offers this. If the consumer cancels and only a little data remains, it is drained so that the
+ * connection can be reused. Otherwise the data stays unread, and Pekko closes the connection after the response.
  * The rate is measured only while the consumer waits for data, so a slow disk is never mistaken for a slow client.
  */
 final class UploadGuard extends GraphStage<FlowShape<ByteString, ByteString>> {
@@ -150,8 +150,8 @@ final class UploadGuard extends GraphStage<FlowShape<ByteString, ByteString>> {
             if (rate < limits.minRate().bytes()) {
                 abort(new FlareException(
                         Fault.REQUEST_TIMEOUT,
-                        "The upload is too slow: " + Math.round(rate) + " bytes per second, but at least "
-                                + limits.minRate().bytes() + " are required"));
+                        "The upload is too slow: " + Math.round(rate) + " bytes per second, but the minimum is "
+                                + limits.minRate().bytes() + " bytes per second"));
             }
             waitedNanos = 0;
             windowBytes = 0;
@@ -229,7 +229,7 @@ final class UploadGuard extends GraphStage<FlowShape<ByteString, ByteString>> {
         }
     }
 
-    /** Pekko distinguishes a truncated body from a malformed one only in the exception's message. */
+    /** Converts a stream failure. Only Pekko's message text distinguishes a truncated body from a malformed one. */
     private static FlareException toFlareException(Throwable cause) {
         if (cause instanceof EntityStreamException malformed
                 && !malformed.info().summary().contains("truncation")) {

@@ -20,9 +20,9 @@ import org.jspecify.annotations.Nullable;
  * An element of an XML document from a client. As in S3, namespaces are ignored. DTDs and custom entities are rejected,
  * and the depth and element count are limited. The caller must limit the size in bytes.
  *
- * <p>An element holds either text or child elements. Asking for the children of an element with text, or the reverse,
- * throws MALFORMED_XML, because silently dropping content could widen a rule. For example,
- * {@code <Filter>logs/</Filter>} must not be read as a filter that matches all objects.
+ * <p>An element holds either text or child elements. An accessor throws MALFORMED_XML if the element holds the other
+ * kind of content, because silently dropping content could change the meaning. For example,
+ * {@code <Filter>logs/</Filter>} must not be read as an empty filter, which matches all objects.
  */
 public final class XmlElement {
 
@@ -73,7 +73,7 @@ public final class XmlElement {
         } catch (FlareException error) {
             throw error;
         } catch (RuntimeException e) {
-            // For some DTD errors the JDK parser lacks a message and throws MissingResourceException instead.
+            // For some DTD errors, the JDK parser throws MissingResourceException because it has no error text.
             throw malformed("The document is not well-formed XML", e);
         }
     }
@@ -128,7 +128,7 @@ public final class XmlElement {
         return children().stream().filter(child -> child.name.equals(childName)).toList();
     }
 
-    /** Returns this element. Throws MALFORMED_XML if it has a child with any other name. */
+    /** Throws MALFORMED_XML if this element has a child whose name is not in {@code names}. Returns this element. */
     public XmlElement allowOnly(String... names) {
         List<String> known = List.of(names);
         for (XmlElement child : children()) {

@@ -71,7 +71,7 @@ public final class XmlWriter {
     }
 
     private static IllegalStateException writeFailed(XMLStreamException e) {
-        return new IllegalStateException("Cannot write an XML document to memory", e);
+        return new IllegalStateException("Failed to write an XML document to an in-memory buffer", e);
     }
 
     public void open(String name) {
