@@ -426,6 +426,7 @@ public final class FileChunkStore implements ChunkStore {
         }
     }
 
+    /** Returns a name that is unique across restarts. */
     private String uniqueName() {
         return String.format("%x-%x", directory.identity().incarnation(), names.incrementAndGet());
     }

@@ -34,7 +34,7 @@ record NodeKeys(
     /** The key algorithms supported by Netty's OpenSSL provider, which Ratis uses for TLS. */
     private static final Set<String> ALGORITHMS = Set.of("RSA", "EC");
 
-    /** The {@code authType} value that the JDK passes to trust managers for TLS 1.3 connections. */
+    /** The {@code authType} value that the JDK uses to check a server's certificate in TLS 1.3. */
     private static final String TLS_13 = "UNKNOWN";
 
     /**

@@ -144,7 +144,7 @@ public final class RatisProperties {
         LeaderElection.setLeaderStepDownWaitTime(properties, duration(settings.electionTimeoutMax()));
         // Forbid adding a majority of new members in one change, because that can lose committed entries.
         LeaderElection.setMemberMajorityAdd(properties, false);
-        // A new listener does not respond while it installs a snapshot. By default, Ratis waits only 6 s.
+        // A new listener may be unresponsive while it installs a snapshot. By default, Ratis waits only 6 s.
         RaftServerConfigKeys.setStagingTimeout(properties, duration(settings.joinSilence()));
     }
 

@@ -35,7 +35,7 @@ final class BootstrapRule {
      * Decides the next step of the bootstrap.
      *
      * @param own this peer's stage; never {@link Stage#HAS}
-     * @param others the stage that each other initial peer has reported, or empty if it has not responded
+     * @param others the stage that each other initial peer has reported since this process started, or empty if it has not responded
      */
     static Step next(Stage own, Collection<Optional<Stage>> others) {
         boolean taken = others.contains(Optional.of(Stage.HAS));

@@ -351,7 +351,7 @@ public final class GroupAdmin implements RaftPeers, Closeable {
         }
     }
 
-    /** Waits for the new leader. The old leader responds to a transfer request before a new one is elected. */
+    /** Waits for the new leader. The old leader responds to a transfer request as soon as it has stepped down. */
     private void awaitLeader() throws IOException {
         long deadline = System.nanoTime() + TRANSFER_TIMEOUT.toNanos();
         while (fetchView().leader().isEmpty()) {

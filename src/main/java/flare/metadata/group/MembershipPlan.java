@@ -20,7 +20,7 @@ import java.util.stream.Collectors;
  */
 record MembershipPlan(List<List<String>> steps, List<String> listeners) {
 
-    /** The maximum number of entries by which a voter may lag. A slower voter could delay commits. */
+    /** A membership change does not rely on a peer that lags by more entries than this, because it could delay commits. */
     static final long MAX_LAG = 10_000;
 
     MembershipPlan {

@@ -89,7 +89,7 @@ final class LogClock {
     }
 
     /**
-     * Returns the median of the members' clocks.
+     * Returns the median of the members' clocks. Unless a majority of them are known, the log time does not advance.
      *
      * @param members the members whose clocks are used; may or may not include this process
      * @param logMillis the current log time, or 0 for a new group, which starts from its first leader's clock

@@ -145,7 +145,7 @@ final class ReadIndex {
         if (bytes.size() < Long.BYTES
                 || !bytes.substring(Long.BYTES).toStringUtf8().equals(peerId.toString())) {
             throw Unavailable.because("Peer " + peerId
-                    + " sent no valid response to a read index request. It may have lost leadership, may run "
+                    + " sent no valid response to a read index request. It may be unable to confirm the leader, may run "
                     + "an older version, or may have been replaced.");
         }
         return bytes.asReadOnlyByteBuffer().getLong();

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SpaceTally {
 
-    /** The order in which families are scanned. Blobs follow the rows that refer to them and determine their usage. */
+    /** The scan order. Rows that refer to blobs come first, because a blob's unused bytes depend on them. */
     public static final List<Family> SCAN_ORDER =
             List.of(Family.EXTENTS, Family.PART, Family.BLOB, Family.OBJECT, Family.VERSION);
 

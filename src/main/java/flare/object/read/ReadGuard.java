@@ -20,7 +20,7 @@ import org.apache.pekko.util.ByteString;
 
 /**
  * Ties a download's stream to its {@link ReadLease}, and closes the lease when the stream ends. It also aborts a
- * download that takes too long or is too slow, because no space can be reclaimed while a download pins its data.
+ * download that takes too long or is too slow, because its pin delays the reclaim of all data deleted after it began.
  *
  * <p>This is a custom stage because it must see every kind of termination, including an abrupt one.
  */

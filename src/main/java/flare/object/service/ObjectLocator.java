@@ -55,7 +55,7 @@ public final class ObjectLocator {
 
     /** Number of chunks whose copies are verified concurrently. Each check reads a whole copy from disk. */
     private static final int VERIFY_BATCH_CHUNKS = 8;
-    /** Timeout for verifying one copy. Verification pins the object, and no space is reclaimed while it is pinned. */
+    /** Timeout for verifying one copy. Verification holds a pin, which delays the reclaim of newly deleted data. */
     static final Duration CHECK_TIMEOUT = Duration.ofMinutes(1);
 
     private final Metadata metadata;
