@@ -28,7 +28,7 @@ record Condition(
     private static final int MIN_IPV4_BITS = 8;
 
     private static final int MIN_IPV6_BITS = 32;
-    /** The only condition key whose IP address can be trusted. A client can forge the value of the other keys. */
+    /** The only condition key whose IP address can be trusted. A client can put any address into other keys. */
     private static final String SOURCE_IP = "aws:sourceip";
 
     private static final String PRINCIPAL_ARN = "aws:principalarn";

@@ -93,7 +93,7 @@ public final class Policy {
     }
 
     /**
-     * Returns true if the policy grants access to everyone, not only to specific users or addresses.
+     * Returns true if the policy grants access that is not limited to specific users or narrow address ranges.
      *
      * @see <a
      *     href="https://docs.aws.amazon.com/AmazonS3/latest/userguide/access-control-block-public-access.html#access-control-block-public-access-policy-status">The

@@ -27,7 +27,7 @@ record Principals(boolean wildcard, Set<Named> named, boolean negated) {
         return wildcard || isNamed(caller);
     }
 
-    /** Returns true if the element explicitly lists the caller. Returns false for a wildcard or a NotPrincipal. */
+    /** Returns true if the element explicitly lists the caller. Wildcards and NotPrincipal do not count. */
     boolean namesExplicitly(Caller caller) {
         return !negated && isNamed(caller);
     }

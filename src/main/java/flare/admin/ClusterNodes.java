@@ -122,7 +122,7 @@ public final class ClusterNodes {
         }
     }
 
-    /** Rejects a removal that would leave more than a third of the nodes in the lost state, which stops repair. */
+    /** Rejects a removal if more than a third of the remaining nodes are lost and have copies. That stops repair. */
     private static void rejectIfRepairWouldStop(List<Query.NodeUsage> nodes, NodeInfo leaving) {
         long lost = nodes.stream()
                 .filter(usage -> usage.node().state() == NodeState.LOST && usage.copies() > 0)

@@ -80,7 +80,7 @@ public record ObjectSettings(
         return uploadMemory.bytes() > 0 ? uploadMemory : new ByteSize(Math.max(MIN_UPLOAD_MEMORY.bytes(), quarter));
     }
 
-    /** Returns the total memory budget for connections, uploads and downloads. */
+    /** Returns the total memory budget for connections, uploads and downloads. It exceeds the download budget. */
     public ByteSize clientBudget() {
         return new ByteSize(Math.max(heapForClients(), downloadBudget().bytes() + MIN_UPLOAD_MEMORY.bytes()));
     }

@@ -54,7 +54,7 @@ public final class Logins {
         return AccessKeyId.isValid(text);
     }
 
-    /** Returns empty if the credentials are wrong. Fails with UNKNOWN_ACCESS_KEY if the key is disabled. */
+    /** Returns empty for wrong credentials. Fails with UNKNOWN_ACCESS_KEY if they are correct but disabled. */
     public CompletionStage<Optional<Login>> logIn(String accessKey, String secretKey) {
         AccessKeyId id;
         SecretKey provided;

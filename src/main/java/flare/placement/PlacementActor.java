@@ -81,7 +81,7 @@ public final class PlacementActor extends AbstractBehavior<PlacementActor.Comman
         return this;
     }
 
-    /** Returns true if round-robin would be even. Skipping a slow node would double the next node's load. */
+    /** Returns true if round-robin would be even. With a slow node, the next node would get its copies. */
     private boolean isRotationFair() {
         return map.isRotationFair()
                 && map.usable().stream().map(Candidate::node).noneMatch(slowNodes::lags);

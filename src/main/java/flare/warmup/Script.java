@@ -18,8 +18,8 @@ import java.util.zip.CRC32;
 
 /**
  * The requests that one warm-up connection repeats. The JIT compiles only the branches that have been taken, and must
- * recompile when a request takes a new branch. To cover all branches, the script uses object sizes above and below each
- * size threshold of the server, and every common way of sending a body.
+ * recompile when a request takes a new branch. The script therefore uses object sizes above and below each size
+ * threshold of the server, and every common way of sending a body.
  */
 final class Script {
 

@@ -28,7 +28,7 @@ const ACTIONS = /** @type {Record<State, { title: string, action: string, descri
   },
 });
 
-/** Changes a node's state. If the server rejects the change, the user sees why and can force it. @extends {Dialog<boolean>} */
+/** Changes a node's state. The user can force a rejected change, unless it is a removal. @extends {Dialog<boolean>} */
 export class NodeStateDialog extends Dialog {
   /** @type {any} */
   node = undefined;

@@ -13,7 +13,7 @@ import { toast } from './toast.js';
 
 const MAX_SHOWN = 1000;
 
-/** Lists the versions of an object, if it has more than one. Fires "changed" after a version is restored or deleted. */
+/** Lists the versions of an object, if it has several or a delete marker. Fires "changed" after a restore or a deletion. */
 class Versions extends Part {
   static properties = { bucket: {}, key: {}, facts: { attribute: false }, versions: { state: true } };
 

@@ -36,6 +36,7 @@ public final class DiskCheck implements Check {
     private final Executor executor;
     private final AtomicBoolean measuring = new AtomicBoolean();
 
+    /** @param executor an executor whose threads may block */
     public DiskCheck(List<CheckedDirectory> directories, Executor executor) {
         this.directories = List.copyOf(directories);
         this.executor = executor;

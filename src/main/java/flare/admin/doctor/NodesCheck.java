@@ -111,8 +111,8 @@ public final class NodesCheck implements Check {
     }
 
     /**
-     * Returns true if placement may put several copies of a chunk on one machine. This is possible if the nodes that
-     * have no zone run on several machines, and one of those machines runs more than one node.
+     * Returns true if the nodes that have no zone run on several machines, and one of those machines runs more than one
+     * node. Placement may then put several copies of a chunk on that machine.
      */
     private static boolean machinesMayHoldSeveralCopies(List<DataNodeReport.Node> usable) {
         List<Machine> machines = usable.stream()

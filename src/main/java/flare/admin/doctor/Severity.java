@@ -5,6 +5,6 @@ public enum Severity {
     OK,
     /** The checked component works, but is at risk. */
     WARN,
-    /** The checked component does not work, or has lost the fault tolerance that it should have. */
+    /** The checked component does not work, or would lose data in a failure that it is supposed to tolerate. */
     FAIL
 }

@@ -214,7 +214,7 @@ final class Evacuation {
         return new Moved(bytes, changed, more);
     }
 
-    /** Returns a LOST node that has a copy of the chunk, or else a DRAINING node. Each scan moves only one copy. */
+    /** Returns a LOST node with a copy of the chunk, or else a DRAINING node. A scan moves one copy per chunk. */
     private static Optional<NodeId> leavingNode(ChunkRecord chunk, Map<NodeId, NodeInfo> nodes) {
         return Stream.of(NodeState.LOST, NodeState.DRAINING)
                 .flatMap(state -> on(state, chunk, nodes).stream())
