@@ -81,7 +81,10 @@ public final class PlacementActor extends AbstractBehavior<PlacementActor.Comman
         return this;
     }
 
-    /** Returns true if round-robin would be even. With a slow node, the next node would get its copies. */
+    /**
+     * Returns true if round-robin would distribute copies evenly. It would not if any node is slow, because the next
+     * node in the rotation would receive the slow node's share as well as its own.
+     */
     private boolean isRotationFair() {
         return map.isRotationFair()
                 && map.usable().stream().map(Candidate::node).noneMatch(slowNodes::lags);

@@ -78,10 +78,10 @@ public final class RebalancePlan {
     }
 
     /**
-     * Returns a message that names an unusable node, if there is one. The rebalance is then not finished, because
-     * copies may have to move to that node once it recovers.
+     * Returns a message that names an unusable node, or empty if there is none. An unusable node prevents the rebalance
+     * from finishing, because copies may have to move to that node once it recovers.
      *
-     * @param awaited selects unusable nodes to ignore. Their recovery triggers another pass anyway.
+     * @param awaited selects unusable nodes that can be ignored because their recovery will trigger another pass
      */
     public Optional<String> blockedReason(Predicate<NodeId> awaited) {
         return targets.usable().stream()

@@ -17,7 +17,7 @@ import java.util.concurrent.CompletionStage;
 /** Reports on repair, and pauses or resumes it. The pause is stored in the metadata, so it survives leader changes. */
 public final class RepairControl {
 
-    /** Pauses healing. Also pauses rebalancing, which must not move copies while missing copies are not replaced. */
+    /** Pauses healing. Also pauses rebalancing, because missing copies must be replaced before any are moved. */
     static final Flag REPAIR_PAUSE = Flag.resumedBy(HealWorker.NAME, "repair");
 
     /** Pauses all workers that delete data. A metadata restore sets this flag. */

@@ -27,7 +27,7 @@ final class RequestFraming {
 
     private static final Pattern FULL_RANGE = Pattern.compile("bytes 0-(\\d{1,18})/(\\d{1,18})");
 
-    /** Throws {@link FlareException} with INVALID_REQUEST, NOT_IMPLEMENTED or SLOW_DOWN. */
+    /** Rejects the request if {@link RequestGuard} has flagged it as invalid, unsupported or causing overload. */
     static void check(Headers headers) {
         Optional<String> violation = headers.first(GuardHeaders.VIOLATION);
         if (violation.isPresent()) {

@@ -87,7 +87,7 @@ public final class WritePath {
 
     /**
      * Resolves the bucket and stores the object in it. An upload stays bound to the bucket id that it started with,
-     * because a bucket that is deleted and recreated in the meantime is a different bucket (I5). A buffered body may
+     * because a bucket that is deleted and recreated in the meantime is a different bucket (invariant I5). A buffered body may
      * use a cached bucket id, because the upload can be retried if the id is stale. A streamed body cannot be retried,
      * so it bypasses the cache.
      */
@@ -180,7 +180,10 @@ public final class WritePath {
         });
     }
 
-    /** Runs the upload if the limits allow it. Always frees the reserved memory and discards an unread body. */
+    /**
+     * Validates the upload, reserves memory for it and runs it. Rejects the upload if too many uploads are running or
+     * there is not enough memory. Afterwards, releases the memory and discards the body if it was not read.
+     */
     private <T> CompletionStage<T> withAdmission(UploadSpec spec, Body body, Supplier<CompletionStage<T>> upload) {
         Reservation memory;
         try {

@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Finds orphans, which are copies that nothing refers to or can ever refer to again, and marks them FREED so that
- * reclaim deletes them (I14). Each page of a node's inventory is read first and then classified by a linearizable
+ * reclaim deletes them (invariant I14). Each page of a node's inventory is read first and then classified by a linearizable
  * query. Unrecorded copies of live chunks are passed to {@link UnlocatedCopies}.
  *
  * <p>A pass first counts the orphans on all nodes, and then scans the affected nodes again to free them. It can
@@ -58,7 +58,7 @@ public final class OrphanSweep implements Worker {
     private static final class Visit {
         final Query.NodeUsage usage;
         Optional<ChunkId> after = Optional.empty();
-        /** Remaining number of expected orphans. Copies that were dropped while the node was LOST are orphans. */
+        /** How many more orphans are expected on this node because copies were freed while it was LOST. */
         long expected;
         /** Number of consecutive timeouts. */
         int unanswered;
@@ -96,7 +96,7 @@ public final class OrphanSweep implements Worker {
     private Optional<Findings> lastPass = Optional.empty();
     private long nextPassNanos;
     private Optional<String> alarm = Optional.empty();
-    /** The latest start command at the time of the alarm. Only a newer start command clears the alarm. */
+    /** The id of the latest start request when the sweep stopped. Only a newer request restarts the sweep. */
     private OptionalLong startBeforeAlarm = OptionalLong.empty();
 
     private long freed;

@@ -32,9 +32,9 @@ import java.util.function.LongSupplier;
 
 /**
  * Reclaims the space of unreferenced data. It first marks the copies of dead blobs as FREED. It deletes a FREED copy
- * once every live session's read mark has passed the log index at which the copy was freed (I13). The FREED row is
- * cleared only when the node confirms the deletion (I12), so the rows of a node that is down or has a failed disk are
- * kept.
+ * once no reader can be using it, that is, once every live session's read mark has passed the log index at which the
+ * copy was freed (invariant I13). The FREED row is cleared only when the node confirms the deletion (invariant I12), so
+ * the rows of a node that is down or has a failed disk are kept.
  */
 public class ReclaimWorker implements Worker {
 
@@ -95,7 +95,8 @@ public class ReclaimWorker implements Worker {
     public Step step() {
         progress |= freeDeadBlobs();
         boolean more = false;
-        // Read the sessions before the FREED rows. A session opened later cannot be using those copies (I13).
+        // Read the sessions before the FREED rows. A session that is opened after this read cannot be using any copy
+        // that is already freed (invariant I13).
         long below = freeableBelow(metadata.read(new Query.ListSessions()));
         List<Deletion> deletions = new ArrayList<>();
         for (Query.NodeUsage usage : metadata.read(new Query.ListNodes())) {
@@ -209,7 +210,7 @@ public class ReclaimWorker implements Worker {
             // finds the leftover copies.
             deletion.deleted.addAll(due);
         } else if (isHung(node.id())) {
-            deletion.errors.add("node " + node.id() + " did not respond recently");
+            deletion.errors.add("node " + node.id() + " is skipped because a recent request failed or timed out");
             consecutiveFailures.putIfAbsent(node.id(), 0);
         } else if (dataNodes.find(node.id()).isPresent()) {
             deletion.due = due;

@@ -23,9 +23,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Checks after each restart of a data node that the node still has its recorded copies. This detects a disk that was
- * restored from a recent image. If the image was taken after the node's previous start, the incarnation number looks
- * correct, but all later writes are missing. Without this check, the loss would go unnoticed until a read or a scrub.
- * Copies of uploads that are in flight during the check are verified only by the scrub.
+ * restored from a recent image. The node's incarnation number, which counts its starts, cannot reveal an image that was
+ * taken after the most recent start. Without this check, the loss of all writes since the image would go unnoticed
+ * until a read or a scrub. Copies of uploads that are in flight during the check are verified only by the scrub.
  */
 public final class RestartCheck implements Worker {
 

@@ -45,7 +45,7 @@ public final class CopyRemoval {
         this.metadata = metadata;
     }
 
-    /** Removes the copies in one log entry, unless the Raft term has changed. Returns the removed copies. */
+    /** Removes the copies using a single Raft log entry, unless the term has changed. Returns the removed copies. */
     public List<RedundantCopy> drop(List<RedundantCopy> copies, long term) {
         Map<RedundantCopy, CompletionStage<Command.Done>> started = new LinkedHashMap<>();
         for (RedundantCopy copy : copies) {
@@ -58,7 +58,7 @@ public final class CopyRemoval {
     }
 
     /**
-     * Removes a missing or corrupt copy and returns true on success. A chunk's last copy is never removed (I12).
+     * Removes a missing or corrupt copy, unless it is the chunk's last copy (invariant I12). Returns true on success.
      *
      * @param checkedAt {@link BlockingMetadata#appliedIndex} before the copy was verified
      */
@@ -69,9 +69,9 @@ public final class CopyRemoval {
     /**
      * Clears a FREED row that prevents the node from receiving a new copy of the chunk. Returns true if it was cleared.
      *
-     * <p>The row is cleared only if the old copy cannot be deleted yet, because reclaim is paused or reads are in
-     * flight. That state can last for hours. In all other cases, the old copy may be in the middle of being deleted,
-     * and that deletion could remove the new copy.
+     * <p>Clearing the row is unsafe while reclaim may be deleting the old copy, because that deletion could remove the
+     * new copy. The row is therefore cleared only while deletion is blocked, either because reclaim is paused or
+     * because reads are in flight. Deletion can stay blocked for hours.
      */
     public boolean clearBlockedDeletion(ChunkId chunk, NodeId node) {
         Optional<Command.FreedCopy> row =

@@ -40,10 +40,10 @@ import org.slf4j.LoggerFactory;
 /**
  * Creates one additional copy for each chunk in a batch.
  *
- * <p>Each copy is first planned by committing a PENDING row. The target node then pulls the chunk, trying one source
- * after another until the data matches the chunk's record. On success the new location is committed, and otherwise the
- * PENDING row becomes FREED (I12, I15). If a source's copy turns out to be missing or corrupt, that copy is removed
- * from the record, but only after another source has supplied good data.
+ * <p>Each copy is first planned by committing a PENDING row. The target node then fetches the chunk, trying one source
+ * node after another until the data matches the chunk's record. On success, the new copy is added to the record.
+ * Otherwise the PENDING row becomes FREED (invariants I12 and I15). If a source's copy turns out to be missing or
+ * corrupt, that copy is removed from the record, but only after another source has supplied good data.
  */
 public final class Copier {
 
@@ -140,9 +140,9 @@ public final class Copier {
     }
 
     /**
-     * Plans, pulls and commits the copies. The PENDING rows are written in one log entry and the new locations in
-     * another, so the Raft latency is paid per batch instead of per chunk. If writing a PENDING row fails with an
-     * unknown outcome, this method finishes the pulls that have started and then throws that error.
+     * Plans, transfers and commits the copies. One Raft log entry writes all PENDING rows and another records all new
+     * copies, so the Raft latency is paid per batch instead of per chunk. If writing a PENDING row fails with an
+     * unknown outcome, this method finishes the transfers that have started and then throws that error.
      */
     private List<Result> copyAll(
             List<Planned> planned, Function<Planned, Optional<PlannedPull>> elsewhere, Map<NodeId, NodeInfo> nodes) {
@@ -307,8 +307,8 @@ public final class Copier {
 
     /**
      * Resolves a PENDING row whose copy was not committed. Checks the target node first, because abandoning the row
-     * would delete any copy there, which might be the chunk's last good copy. The target can have a good copy if a pull
-     * finished late, or if the copy is left over from before a node loss or a metadata restore.
+     * would delete any copy there, which might be the chunk's last good copy. The target can have a good copy if a
+     * transfer finished late, or if the copy is left over from before a node loss or a metadata restore.
      */
     Settled settle(ChunkRecord chunk, NodeId target, long generation) {
         Verdict found = pullTargets.isHung(target) ? Verdict.NO_RESPONSE : verifyCopy(chunk, target);

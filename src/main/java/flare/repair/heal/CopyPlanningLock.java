@@ -6,7 +6,7 @@ import java.util.Optional;
 
 /**
  * Prevents healing and rebalancing from creating copies at the same time. Healing has priority. Every step waits for
- * its own pulls to finish, so healing can assume that a leftover PENDING row has no running pull.
+ * its own chunk transfers to finish, so healing can assume that no transfer is running for a leftover PENDING row.
  */
 public final class CopyPlanningLock {
 

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * has copies. An urgent scan first handles the chunks that have only one copy outside LOST nodes, and a full scan
  * follows. The scan restarts when another node becomes LOST.
  *
- * <p>The old copy is dropped only after the new one is verified and committed (I15). If no node can accept a
+ * <p>The old copy is dropped only after the new one is verified and committed (invariant I15). If no node can accept a
  * replacement, the old copy stays recorded, even on a LOST node. That node may come back with the chunk's last good
  * copy, and a dropped copy would then be deleted.
  */

@@ -31,9 +31,9 @@ final class HealQueue {
     private static final int MAX_ROWS = 10_000;
 
     /**
-     * Limits the time wasted on chunks that cannot be healed. A pass returns to the head of the queue only after its
-     * useful time exceeds its wasted time by this factor. The time spent scanning without finding work is also
-     * multiplied by this factor to give the backoff after the pass.
+     * Limits the time wasted on chunks that cannot be healed. A pass returns to the head of the queue only after it has
+     * spent this many times as long on successful repairs as on failed repairs and on scans that found no work. The
+     * time spent on such scans is also multiplied by this factor to give the backoff after the pass.
      */
     private static final int WASTED_TIME_FACTOR = 4;
 

@@ -29,8 +29,8 @@ import org.jspecify.annotations.Nullable;
  * off LOST and DRAINING nodes ({@link Evacuation}).
  *
  * <p>Each step first resolves leftover PENDING rows, which result from a coordinator crash, a late commit or an
- * unreachable target. These rows cannot belong to a running pull, because no other worker creates copies at the same
- * time and each step waits for its own pulls.
+ * unreachable target. No chunk transfer can still be running for these rows, because no other worker creates copies at
+ * the same time and each step waits for its own transfers.
  */
 public final class HealWorker implements Worker {
 

@@ -20,7 +20,7 @@ import java.util.Optional;
  */
 public final class PolicyWorker implements Worker {
 
-    /** Cursor keys. They store the start command number of the running scan and of the last completed scan. */
+    /** Cursor keys that record which start request triggered the running scan and the last completed scan. */
     private static final String WALKING = "walking";
 
     private static final String WALKED = "walked";

@@ -14,14 +14,14 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps hung target nodes from blocking all healing. A pull fails as soon as its target becomes unhealthy. If a pull
- * times out although its target looks healthy, that target gets no pulls for a while.
+ * Keeps hung nodes from blocking all healing. In a pull, a target node fetches a chunk from another node. The pull
+ * fails as soon as the target becomes unhealthy. A target that looks healthy but times out is avoided for a while.
  */
 final class PullTargets {
 
     private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
 
-    /** Backoff for a hung node, in pull timeouts. It limits the wasted time to a fifth of the healing time. */
+    /** Backoff for a hung node, as a multiple of the timeout. At most a fifth of the time is then lost to timeouts. */
     private static final int BACKOFF_TIMEOUTS = 4;
 
     private final Predicate<NodeId> healthy;

@@ -28,7 +28,7 @@ public final class Rebalance {
 
     static final String BALANCED = "balanced";
 
-    /** Cursor key that stores the {@link ReturnWatch} count from the start of the last completed scan. */
+    /** Cursor key for the number of node recoveries ({@link ReturnWatch}) when the last completed scan began. */
     static final String RETURNS = "returns";
 
     private final Metadata metadata;
@@ -71,7 +71,11 @@ public final class Rebalance {
         return stored.started() + 1;
     }
 
-    /** Returns true if the last completed scan is up to date. {@code returns} is the {@link ReturnWatch} count. */
+    /**
+     * Returns true if no rebalance was requested and no node has recovered since the last completed scan began.
+     *
+     * @param returns the current number of node recoveries, as counted by {@link ReturnWatch}
+     */
     public static boolean isBalanced(Query.WorkerState stored, long returns) {
         return stored.cursor().number(BALANCED) == latestRequest(stored)
                 && stored.cursor().number(RETURNS) == returns;

@@ -30,7 +30,7 @@ final class DefaultZone {
         }
         List<NodeInfo> others =
                 nodes.stream().filter(node -> node.state() != NodeState.REMOVED).toList();
-        // Use the most common zone on this machine. Its nodes can differ if one was moved here from another machine.
+        // Use the most common zone on this machine. Zones can differ if a node was moved here from another machine.
         Map<String, Long> neighbors = others.stream()
                 .filter(node -> Machine.of(node.url()).equals(machine))
                 .collect(Collectors.groupingBy(NodeInfo::zone, Collectors.counting()));

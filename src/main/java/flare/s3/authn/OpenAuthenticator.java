@@ -17,8 +17,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Accepts every request. Used on a server without credentials, which listens only on loopback. Such a server cannot
- * verify signatures, but the body must still match its declared hash and framing.
+ * Accepts every request. Used when no credentials are configured, in which case the server listens only on loopback.
+ * Signatures cannot be verified, but the body's hash and chunked encoding are still checked.
  */
 public final class OpenAuthenticator implements Authenticator {
 

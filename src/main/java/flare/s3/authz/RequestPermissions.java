@@ -15,7 +15,7 @@ import java.util.stream.Stream;
 
 /**
  * The result of authorizing a request. Only an {@link Authorizer} creates it. Handlers must get buckets from
- * {@link #bucket(BucketName)}, so that they act on exactly the buckets that were authorized (I5).
+ * {@link #bucket(BucketName)}, so that they act on exactly the buckets that were authorized (invariant I5).
  *
  * @param bucket the authorized bucket, or empty if authorization did not read it, as is usual for root
  * @param source the source bucket of a copy

@@ -43,7 +43,7 @@ import org.apache.pekko.http.javadsl.model.headers.RawHeader;
 
 /**
  * Handles <a href="https://docs.aws.amazon.com/AmazonS3/latest/API/API_CopyObject.html">CopyObject</a>. The copy shares
- * the source's data (I2), unless the data must be encrypted with a new key.
+ * the source's data (invariant I2), unless the data must be encrypted with a new key.
  */
 public final class CopyHandler {
 
@@ -84,7 +84,8 @@ public final class CopyHandler {
         Consumer<ObjectInfo> checkSource = sourceCheck(request);
         Optional<CustomerKey> sourceKey =
                 EncryptionHeaders.sourceKey(headers, request.head().origin());
-        // As in S3, specifying a storage class or encryption counts as a change, even if the value stays the same.
+        // Copying an object onto itself must change something. As in S3, specifying a storage class or encryption
+        // counts as a change, even if the value stays the same.
         boolean changes = replaces || headers.has(HeaderList.STORAGE_CLASS) || sourceKey.isPresent();
         BiFunction<BucketInfo, BucketInfo, CompletionStage<Copied>> copying =
                 (from, to) -> objects.copy(new ObjectService.CopyRequest(

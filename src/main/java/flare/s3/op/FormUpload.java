@@ -42,7 +42,7 @@ record FormUpload(
     private static final String FILE = "file";
     private static final String KEY = "key";
     private static final int MAX_FIELDS = 100;
-    /** <a href="https://docs.aws.amazon.com/AmazonS3/latest/API/RESTObjectPOST.html">POST Object</a> allows 20 KB. */
+    /** The maximum total size of the form's fields. S3 has the same limit for POST Object. */
     private static final int MAX_FIELD_BYTES = 20 * 1024;
 
     /**

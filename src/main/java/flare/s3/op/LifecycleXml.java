@@ -41,7 +41,7 @@ final class LifecycleXml {
 
     private LifecycleXml() {}
 
-    /** Throws MALFORMED_XML, INVALID_ARGUMENT or INVALID_REQUEST, and NOT_IMPLEMENTED for transitions. */
+    /** Parses the rules. Throws {@link FlareException} if they are invalid or use transitions (not implemented). */
     static LifecycleRules parse(byte[] document, String minimumSize) {
         XmlElement root = XmlElement.parse(document, ROOT, MAX_ELEMENTS).allowOnly("Rule");
         List<XmlElement> listed = root.all("Rule");

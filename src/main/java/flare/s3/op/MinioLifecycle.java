@@ -19,7 +19,7 @@ final class MinioLifecycle {
             "AllVersionsExpiration",
             "Replace it with Expiration and NoncurrentVersionExpiration." + NONCURRENT_WARNING,
             "DelMarkerExpiration",
-            "Replace it with NoncurrentVersionExpiration, and ExpiredObjectDeleteMarker in Expiration."
+            "Replace it with NoncurrentVersionExpiration, and set ExpiredObjectDeleteMarker in the Expiration element."
                     + NONCURRENT_WARNING,
             "MaxNoncurrentVersions",
             "Rename it to NewerNoncurrentVersions");

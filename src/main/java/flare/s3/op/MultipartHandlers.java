@@ -273,7 +273,7 @@ public final class MultipartHandlers {
                 bucket, found -> CompletableFuture.completedFuture(new UploadRef(found.id(), key, id)));
     }
 
-    /** Like {@link #uploadRef}, but also checks that the request's SSE-S3 header, if any, matches the upload. */
+    /** Returns a reference to the upload. If the request has an SSE-S3 header, checks that it matches the upload. */
     private CompletionStage<UploadRef> matchingUpload(BucketRef bucket, ObjectKey key, AuthorizedRequest request) {
         Headers headers = request.head().headers();
         CompletionStage<UploadRef> ref = uploadRef(bucket, key, request);
