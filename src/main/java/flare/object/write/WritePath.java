@@ -87,9 +87,9 @@ public final class WritePath {
 
     /**
      * Resolves the bucket and stores the object in it. An upload stays bound to the bucket id that it started with,
-     * because a bucket that is deleted and recreated in the meantime is a different bucket (invariant I5). A buffered body may
-     * use a cached bucket id, because the upload can be retried if the id is stale. A streamed body cannot be retried,
-     * so it bypasses the cache.
+     * because a bucket that is deleted and recreated in the meantime is a different bucket (invariant I5). A buffered
+     * body may use a cached bucket id, because the upload can be retried if the id is stale. A streamed body cannot be
+     * retried, so it bypasses the cache.
      */
     private CompletionStage<ObjectInfo> put(PutRequest request, Body body) {
         UploadSpec spec = new UploadSpec(request.length(), request.contentMd5(), request.checks());

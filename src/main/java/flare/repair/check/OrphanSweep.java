@@ -29,8 +29,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Finds orphans, which are copies that nothing refers to or can ever refer to again, and marks them FREED so that
- * reclaim deletes them (invariant I14). Each page of a node's inventory is read first and then classified by a linearizable
- * query. Unrecorded copies of live chunks are passed to {@link UnlocatedCopies}.
+ * reclaim deletes them (invariant I14). Each page of a node's inventory is read first and then classified by a
+ * linearizable query. Unrecorded copies of live chunks are passed to {@link UnlocatedCopies}.
  *
  * <p>A pass first counts the orphans on all nodes, and then scans the affected nodes again to free them. It can
  * therefore detect an excessive number of orphans before it frees any, without keeping their ids in memory. The delay

@@ -19,8 +19,8 @@ import org.slf4j.LoggerFactory;
  * when a LOST node returns, or when a slow copy completes after its upload was committed without it.
  *
  * <p>Such a copy may be the last good one. It therefore counts as redundant only if the wanted number of other copies
- * have just been fully verified (see invariant I15). Otherwise it is verified and adopted, that is, added to the record. A copy
- * that is bad or unreadable is left alone.
+ * have just been fully verified (see invariant I15). Otherwise it is verified and adopted, that is, added to the
+ * record. A copy that is bad or unreadable is left alone.
  */
 public final class UnlocatedCopies {
 

@@ -18,9 +18,9 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
- * Removes excess copies, but only right after verifying that the wanted number of other copies are good (invariant I15). Excess
- * copies appear when a coordinator dies between creating a copy and dropping the old one, or when a LOST node returns
- * after its copy was replaced.
+ * Removes excess copies, but only right after verifying that the wanted number of other copies are good (invariant
+ * I15). Excess copies appear when a coordinator dies between creating a copy and dropping the old one, or when a LOST
+ * node returns after its copy was replaced.
  */
 final class ExcessCopies {
 

@@ -29,8 +29,8 @@ import java.util.stream.Collectors;
 
 /**
  * Moves copies after the node map changes. Scans all chunks until a scan finds no misplaced copy, and then records that
- * the cluster is balanced. The old copy is dropped after the new one is verified and committed (invariant I15). The scan position
- * is not saved, so an interrupted scan starts over and skips the copies that were already moved.
+ * the cluster is balanced. The old copy is dropped after the new one is verified and committed (invariant I15). The
+ * scan position is not saved, so an interrupted scan starts over and skips the copies that were already moved.
  */
 public final class RebalanceWorker implements Worker {
 
