@@ -25,7 +25,7 @@ public final class PercentCode {
         return utf8(decode(validate(raw), false));
     }
 
-    /** Decodes a query parameter's name or value. Throws like {@link #decodePath}. */
+    /** Decodes a query parameter's name or value. Throws the same errors as {@link #decodePath}. */
     public static String decodeQuery(String raw) {
         return utf8(decode(validate(raw), true));
     }

@@ -80,7 +80,7 @@ public final class Await {
             CompletableFuture.runAsync(action, running -> new Thread(running, "flare-close").start())
                     .join();
         } catch (OutOfMemoryError e) {
-            // The JVM cannot create a thread, which may be the very reason for the shutdown.
+            // No new thread can be created, which may be the reason for the shutdown. Use the calling thread.
             action.run();
         }
     }

@@ -39,7 +39,7 @@ final class DataDirectory {
             throw new StartFailedException(
                     "Cannot write to flare.data-dir = " + directory + ": permission denied. As root, run 'chown -R "
                             + user() + " " + directory
-                            + "'. For a container, run it on the host directory that is mounted there.",
+                            + "'. If Flare runs in a container, run chown on the mounted host directory.",
                     e);
         } catch (IOException e) {
             throw new StartFailedException("Cannot write to flare.data-dir = " + directory + ": " + IoReason.of(e), e);

@@ -36,7 +36,7 @@ enum ListenPort {
         }
     }
 
-    /** Checks the port in advance, because Ratis exits the JVM if it cannot bind. Throws like {@link #awaitBound}. */
+    /** Throws {@link StartFailedException} if the port is unavailable. Ratis would exit the JVM in that case. */
     void requireFree(String host, int port) {
         try (ServerSocket socket = new ServerSocket()) {
             // Bind as a server would, so that connections in TIME_WAIT do not count.

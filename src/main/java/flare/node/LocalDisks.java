@@ -31,7 +31,7 @@ final class LocalDisks {
 
     /**
      * Returns a reason for each disk that cannot serve requests. A full disk is not listed, because it still serves
-     * reads and deletes. The result never fails.
+     * reads and deletes. The returned stage never completes exceptionally.
      */
     CompletionStage<List<String>> notReadyReasons() {
         CompletionStage<List<String>> all = CompletableFuture.completedStage(packsNotReady());

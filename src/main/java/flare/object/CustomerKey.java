@@ -71,7 +71,7 @@ public final class CustomerKey {
         }
     }
 
-    /** Unwraps a data key with the supplied key. Throws like {@link #require}. */
+    /** Unwraps a data key. Throws INVALID_REQUEST if no SSE-C key is supplied, and ACCESS_DENIED if it is wrong. */
     public static SecretKey256 unwrap(WrappedKey key, Optional<CustomerKey> supplied) {
         return supplied.orElseThrow(() -> new FlareException(
                         Fault.INVALID_REQUEST,

@@ -69,14 +69,14 @@ public interface ObjectService {
      */
     CompletionStage<ObjectRead> getPart(VersionRef object, int part, Consumer<ObjectInfo> check);
 
-    /** Returns an object's metadata. Fails like {@link #get}. */
+    /** Returns an object's metadata. Fails with the same errors as {@link #get}. */
     CompletionStage<ObjectInfo> head(VersionRef object);
 
     default CompletionStage<ObjectInfo> head(BucketName bucket, ObjectKey key) {
         return head(new VersionRef(BucketRef.named(bucket), key, Optional.empty()));
     }
 
-    /** Lists an object's parts after the given part number, in order. Fails like {@link #get}. */
+    /** Lists an object's parts after the given part number, in order. Fails with the same errors as {@link #get}. */
     CompletionStage<PartsPage> parts(VersionRef object, int after, int limit);
 
     /**
@@ -102,21 +102,24 @@ public interface ObjectService {
      */
     CompletionStage<Copied> copy(CopyRequest request);
 
-    /** Replaces all tags of a version. An empty map removes them. Fails like {@link #get}. */
+    /** Replaces all tags of a version. An empty map removes them. Fails with the same errors as {@link #get}. */
     CompletionStage<ObjectInfo> setTags(VersionRef object, Map<String, String> tags);
 
-    /** Sets the canned ACL of a version. Fails like {@link #get}. */
+    /** Sets the canned ACL of a version. Fails with the same errors as {@link #get}. */
     CompletionStage<ObjectInfo> setAcl(VersionRef object, String acl);
 
     /**
-     * Sets or removes a version's retention. Fails like {@link #get}, with INVALID_REQUEST if the bucket has no object
-     * lock, and with ACCESS_DENIED if the change would weaken an active retention.
+     * Sets or removes a version's retention. Fails with INVALID_REQUEST if the bucket has no object lock, and with
+     * ACCESS_DENIED if the change would weaken an active retention. The errors of {@link #get} also apply.
      *
      * @param bypass true if the caller requests, and is permitted, to bypass governance retention
      */
     CompletionStage<ObjectInfo> setRetention(VersionRef object, Optional<Retention> retention, boolean bypass);
 
-    /** Sets or removes a legal hold. Fails like {@link #get}, or with INVALID_REQUEST if object lock is disabled. */
+    /**
+     * Sets or removes a legal hold. Fails with INVALID_REQUEST if the bucket has no object lock. The errors of
+     * {@link #get} also apply.
+     */
     CompletionStage<ObjectInfo> setLegalHold(VersionRef object, boolean on);
 
     CompletionStage<VersionListing> listVersions(VersionsRequest request);

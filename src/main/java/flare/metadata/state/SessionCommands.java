@@ -99,9 +99,9 @@ public final class SessionCommands {
     }
 
     /**
-     * Frees the reported copies, unless they are PENDING or listed in their chunk's record. An uncommitted blob is also
-     * recorded as abandoned, so that a late commit is rejected. That record is needed only until the session's write
-     * mark passes the blob.
+     * Frees the copies that a session has reported as unused, except those that are PENDING or listed in their chunk's
+     * record. If the blob is not committed, also marks it as abandoned, so that a late commit is rejected. Once the
+     * session's write mark has passed the blob, the write mark alone rejects such a commit.
      */
     private void abandon(Command.NewContent.Blob blob, long writeMark) {
         boolean committed = batch.get(Family.BLOB, Keys.blob(blob.id())) != null;
@@ -146,7 +146,7 @@ public final class SessionCommands {
         return new FlareException(Fault.UNAVAILABLE, "Session " + id + " is not live");
     }
 
-    /** Rejects a new blob unless its session is live and still has the blob in flight (I7). */
+    /** Rejects a new blob unless its session is live and still has the blob in flight (invariant I7). */
     void checkNewBlob(BlobId blob) {
         SessionRow.Builder session = live(blob.session());
         if (session == null) {

@@ -138,7 +138,7 @@ final class VersionListing {
         Optional<VersionId> version = list.after().version();
         long number = version.map(id -> versions.number(bucket, ObjectKey.of(marker), id))
                 .orElse(0L);
-        // Version numbers start at 1, so number 0 sorts after all versions of the marker's key.
+        // Versions sort newest first and are numbered from 1, so the default of 0 skips all versions of the key.
         return later(prefix, Keys.after(Keys.version(bucket, marker, number)));
     }
 

@@ -50,7 +50,7 @@ public final class WorkerCommands {
         put(WorkerCursor.POLICY, row(WorkerCursor.POLICY).setStarted(entry.version()));
     }
 
-    /** Returns true if the {@code copies} setting was ever changed. Only then can a process have a stale value. */
+    /** Returns true if the {@code copies} setting was ever changed. If so, a process may still use the old value. */
     boolean haveCopiesChanged() {
         return batch.get(Family.META, Keys.worker(WorkerCursor.POLICY)) != null;
     }

@@ -73,7 +73,7 @@ public final class KeyRing implements EncryptionKeys {
         WrappedKey wrap(SecretKey256 key);
     }
 
-    /** Unwraps data keys. Throws like {@link CustomerKey#unwrap}. */
+    /** Unwraps data keys. For SSE-C, it throws the same errors as {@link CustomerKey#unwrap}. */
     @FunctionalInterface
     public interface Unwrapper {
         SecretKey256 unwrap(WrappedKey key);
@@ -99,7 +99,9 @@ public final class KeyRing implements EncryptionKeys {
         });
     }
 
-    /** Returns a wrapper for the requested encryption. Fails like {@link #newKey}. */
+    /**
+     * Returns a function that wraps data keys for an encryption mode. Fails with the same errors as {@link #newKey}.
+     */
     public CompletionStage<Wrapper> wrapper(Encryption encryption) {
         if (encryption.key().isPresent()) {
             SecretKey256 own = encryption.key().get().secret();

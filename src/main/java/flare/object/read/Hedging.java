@@ -16,9 +16,9 @@ import org.apache.pekko.actor.Cancellable;
 
 /**
  * The policy for hedged reads (Dean and Barroso, "The Tail at Scale", 2013) and for the order of copies. If the first
- * node is slow to respond, a hedged request is sent to a second node. The delay is the second node's 95th percentile
- * latency, because a node that is always slow would otherwise raise its own threshold. A token bucket limits the share
- * of hedged reads. Thread-safe.
+ * node is slow to respond, a hedged request is sent to a second node. The delay before that request is the second
+ * node's 95th percentile latency. The first node's latency is not used, because a node that is always slow would then
+ * rarely trigger a hedged request. A token bucket limits the share of hedged reads. Thread-safe.
  */
 final class Hedging {
 

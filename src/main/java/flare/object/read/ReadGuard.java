@@ -19,8 +19,8 @@ import org.apache.pekko.stream.stage.TimerGraphStageLogic;
 import org.apache.pekko.util.ByteString;
 
 /**
- * Ties a download's stream to its {@link ReadLease}, and closes the lease when the stream ends. It also aborts a
- * download that takes too long or is too slow, because its pin delays the reclaim of all data deleted after it began.
+ * Closes a download's {@link ReadLease} when the download's stream ends. Also aborts a download that takes too long or
+ * is too slow, because data that is deleted during a download cannot be reclaimed until the download ends.
  *
  * <p>This is a custom stage because it must see every kind of termination, including an abrupt one.
  */

@@ -128,7 +128,10 @@ public final class ObjectLocator {
         UNKNOWN
     }
 
-    /** Returns one page. Fails like {@link Query.OpenObject}, or with INVALID_ARGUMENT for an offset past the end. */
+    /**
+     * Returns one page. Fails with INVALID_ARGUMENT if the offset is past the end of the object, and with the errors of
+     * {@link Query.OpenObject} if the object cannot be opened.
+     */
     public CompletionStage<Page> page(Request pageRequest) {
         return CompletableFuture.completedFuture(pageRequest)
                 .thenCompose(request -> {

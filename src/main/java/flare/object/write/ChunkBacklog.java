@@ -6,7 +6,7 @@ import java.util.ArrayDeque;
 import java.util.Optional;
 import org.apache.pekko.util.ByteString;
 
-/** Holds a chunk's buffers until all copies have consumed them, and the checksum of the bytes received so far. */
+/** Retains a chunk's buffers until all copies have consumed them. Also computes the chunk's running checksum. */
 final class ChunkBacklog {
 
     private final ArrayDeque<ByteString> pieces = new ArrayDeque<>();

@@ -202,8 +202,8 @@ final class ChunkFanOut
             copies.forEach(Copy::offer);
             dropConsumed();
             updateReservation();
-            // Ignore memory pressure if nothing is buffered, so that the upload always makes progress. If there is no
-            // memory now, the timer calls this method again.
+            // If nothing is buffered, ignore the memory limits so that the upload always makes progress. Otherwise,
+            // request no input while a limit is reached. The timer calls this method again later.
             boolean hasMemory = unconsumedBytes == 0
                     || (unconsumedBytes < queueLimitBytes
                             && outstanding.bytes() < queueLimitBytes
