@@ -11,9 +11,9 @@ public enum SignatureFault {
     MULTIPLE_SIGNATURES,
     /** The Authorization header cannot be parsed, or is for another region or service. */
     HEADER_MALFORMED,
-    /** Like {@link #HEADER_MALFORMED}, for a presigned URL. */
+    /** The query of a presigned URL is invalid, or its credential is for another region or service. */
     QUERY_MALFORMED,
-    /** Like {@link #HEADER_MALFORMED}, for a POST form. */
+    /** The signature fields of a POST form are invalid, or its credential is for another region or service. */
     FORM_MALFORMED,
     NO_DATE,
     /** The Host header or one of the {@code x-amz-*} headers is not signed. */

@@ -106,7 +106,10 @@ record Version2Url(WireRequest request, AccessKeyId accessKey, Signature signatu
                 : List.of(text + path + parameters);
     }
 
-    /** Collects {@code x-amz-*} values from headers and the query. Headers take precedence, as they do for handlers. */
+    /**
+     * Collects the {@code x-amz-*} headers and query parameters. A header overrides a parameter with the same name, so
+     * the signature covers the value that the request handler will use.
+     */
     private TreeMap<String, String> amzValues(QueryText query) {
         TreeMap<String, String> values = new TreeMap<>();
         for (String name : query.names()) {

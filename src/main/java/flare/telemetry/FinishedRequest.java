@@ -10,7 +10,8 @@ import java.time.Instant;
  * @param time the time of arrival
  * @param remote the client's address
  * @param target the raw path and query; the access log redacts secrets
- * @param operation the operation name, such as {@code PutObject}. It is a metric label, so few values are possible.
+ * @param operation the operation name, such as {@code PutObject}. It is a metric label, so it must come from a
+ *     small set of values.
  * @param error the S3 error code, such as {@code NoSuchKey}, or empty
  * @param duration the time until the last byte of the response was passed to the connection
  */

@@ -25,7 +25,7 @@ public final class RequestIds {
         counter = new AtomicLong(start);
     }
 
-    /** Returns a random id for this process, which helps to find the right log in a cluster. */
+    /** Returns this process's random host id. In a cluster, the id identifies the process that served a request. */
     public String host() {
         return host;
     }

@@ -23,7 +23,6 @@ public final class Traffic {
     private final AtomicLong completed = new AtomicLong();
     private final AtomicReference<@Nullable Exception> failure = new AtomicReference<>();
 
-    /** Creates the bucket and the clients. */
     public Traffic(URI server, Optional<Signer> signer) throws IOException {
         this.server = server;
         Script script = new Script(server.getRawAuthority(), signer, Instant.now());

@@ -67,7 +67,7 @@ final class WarmUpClient implements Closeable {
         StringBuilder line = new StringBuilder();
         for (int next = in.read(); next != '\n'; next = in.read()) {
             if (next < 0) {
-                throw new EOFException("The connection was closed");
+                throw new EOFException("The server closed the connection before it had sent the response headers");
             }
             if (next != '\r') {
                 line.append((char) next);

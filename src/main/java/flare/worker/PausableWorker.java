@@ -6,10 +6,15 @@ import java.util.Optional;
 /** Wraps a worker so that it idles while a pause flag in the metadata is set. The flag survives leader changes. */
 public final class PausableWorker implements Worker {
 
-    /** A pause flag, with the note and alarm to report while it is set. Several workers may share one flag. */
+    /**
+     * A pause flag. Several workers may share one flag.
+     *
+     * @param note the status text that a paused worker reports
+     * @param alarm a problem to report to the operator while the worker is paused
+     */
     public record Flag(String name, String note, Optional<String> alarm) {
 
-        /** Returns a pause flag whose note tells the operator to run {@code flare <command> resume}. */
+        /** Returns a pause flag whose status text tells the operator to run {@code flare <command> resume}. */
         public static Flag resumedBy(String name, String command) {
             return new Flag(name, "paused; run 'flare " + command + " resume' to continue", Optional.empty());
         }

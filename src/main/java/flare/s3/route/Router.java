@@ -30,7 +30,10 @@ public final class Router {
 
     public static final String V2_ACCESS_KEY = "AWSAccessKeyId";
 
-    /** The query parameters of a Signature Version 2 URL. Some clients also copy two headers into the query. */
+    /**
+     * The query parameters of a Signature Version 2 URL. Content-Type and Content-MD5 are included because some clients
+     * copy these headers into the query.
+     */
     private static final Set<String> V2_PARAMETERS =
             Set.of(V2_ACCESS_KEY, "Signature", "Expires", "content-type", "content-md5");
 
@@ -61,7 +64,10 @@ public final class Router {
         return target.query().stream().anyMatch(parameter -> parameter.name().equalsIgnoreCase(header));
     }
 
-    /** Selects the route. A route whose selector parameter is present takes precedence over one without a selector. */
+    /**
+     * Selects the route. A route that is identified by a query parameter, such as {@code ?acl}, takes precedence over
+     * the default route of the HTTP method.
+     */
     private static <R extends S3Route> R select(R[] routes, String method, RawTarget target, boolean copies) {
         @Nullable R plain = null;
         for (R route : routes) {

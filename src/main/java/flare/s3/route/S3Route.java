@@ -33,8 +33,9 @@ public sealed interface S3Route permits ServiceRoute, BucketRoute, ObjectRoute, 
             String action) {
 
         /**
-         * The conditional headers that apply to writes. These headers never cause a GET or HEAD request to be rejected
-         * as unsupported. If-Modified-Since is not listed because it applies only to reads (RFC 9110 section 13.1.3).
+         * The conditional headers that a write operation may support. A GET or HEAD request may always have these
+         * headers, even if its rule does not list them. If-Modified-Since is omitted because it applies only to reads
+         * (RFC 9110 section 13.1.3).
          */
         static final Set<String> CONDITIONS = Set.of("if-match", "if-none-match", "if-unmodified-since");
 

@@ -36,7 +36,7 @@ public final class ChecksumHeaders {
 
     private ChecksumHeaders() {}
 
-    /** Returns the checksum checks for a PutObject body. The client's checksum is verified and then stored. */
+    /** Returns the integrity checks for a PutObject body. The client's checksum is verified and then stored. */
     public static BodyChecks ofObject(Headers headers, RequestContent content) {
         Declaration declaration = Declaration.of(headers, content);
         Optional<ChecksumAlgorithm> named = algorithm(headers);
@@ -59,7 +59,11 @@ public final class ChecksumHeaders {
         return declaration.checks(declaration.algorithm().or(() -> algorithm(fields)), Map::of);
     }
 
-    /** Returns the checksum checks for the body of an UploadPart request or for a document such as a bucket policy. */
+    /**
+     * Returns the integrity checks for an UploadPart body or for a document such as a bucket policy.
+     *
+     * @param stored the algorithm of the checksum to compute and store, if any
+     */
     public static BodyChecks of(Headers headers, RequestContent content, Optional<ChecksumAlgorithm> stored) {
         return Declaration.of(headers, content).checks(stored, content.trailers());
     }

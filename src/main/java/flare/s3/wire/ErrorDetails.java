@@ -133,7 +133,10 @@ final class ErrorDetails {
                         .findFirst());
     }
 
-    /** Parses the request's path and query. Uses "/" if the request failed before routing, as they may be invalid. */
+    /**
+     * Parses the request's path and query. If the request failed before routing, the path and query may be invalid, so
+     * "/" is parsed instead.
+     */
     private RawTarget query() {
         return RawTarget.parse(request.operation().isPresent() ? request.target() : "/");
     }

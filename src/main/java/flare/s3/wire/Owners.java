@@ -25,7 +25,6 @@ public final class Owners {
     /** @param displayName empty if the user has been deleted */
     public record Owner(String id, Optional<String> displayName) {}
 
-    /** Resolves an owner id as it is stored on a bucket or object. */
     @FunctionalInterface
     public interface Resolver {
         Owner of(Optional<String> storedId);

@@ -55,7 +55,7 @@ public final class Responses {
 
     /**
      * Returns a response with an object or a range of it. The response always has a Content-Length. If the stream fails
-     * midway, the connection is closed, and the client can tell that the body is incomplete (I10).
+     * midway, the connection is closed, so the client can tell that the body is incomplete (invariant I10).
      */
     public static HttpResponse object(ObjectInfo info, Optional<ByteRange> range, Source<ByteString, ?> bytes) {
         long length = range.map(ByteRange::length).orElse(info.size());

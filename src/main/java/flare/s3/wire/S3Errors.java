@@ -8,7 +8,7 @@ import flare.telemetry.LogMarkers;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Converts failures to S3 errors, chooses the message that the client sees, and logs them. */
+/** Converts failures to S3 errors, logs the errors, and chooses the message that the client sees. */
 public final class S3Errors {
 
     private static final Logger LOG = LoggerFactory.getLogger(S3Errors.class);

@@ -11,7 +11,6 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Parses tags from a header or an XML document. */
 public final class TagSet {
 
     public static final String HEADER = "x-amz-tagging";

@@ -55,7 +55,8 @@ final class UploadGuard extends GraphStage<FlowShape<ByteString, ByteString>> {
     record Body(long length, boolean waitsForContinue, long maxBytes) {}
 
     /**
-     * @param underPressure returns true if memory is scarce, in which case the stall timeout is reduced to a quarter
+     * @param underPressure returns true if memory is scarce. A client that sends no data then times out after a quarter
+     *     of the usual time.
      * @param settled completed when nothing more will be read, so that the response may be sent
      */
     UploadGuard(

@@ -115,7 +115,6 @@ public final class XmlElement {
         return child(childName).orElseThrow(() -> malformed(name + " is missing the required element " + childName));
     }
 
-    /** Returns the text of the required child with this name, without surrounding white space. */
     public String value(String childName) {
         return only(childName).text().strip();
     }
