@@ -1,7 +1,9 @@
 package flare.access;
 
+import java.util.Arrays;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.stream.Collectors;
 
 /** Predefined policies that can be assigned to a user by name. */
 public enum BuiltinPolicy {
@@ -54,5 +56,10 @@ public enum BuiltinPolicy {
             }
         }
         return Optional.empty();
+    }
+
+    /** Lists the names of all built-in policies, for use in messages. */
+    public static String labels() {
+        return Arrays.stream(values()).map(BuiltinPolicy::label).collect(Collectors.joining(", "));
     }
 }

@@ -6,9 +6,7 @@ import flare.model.Fault;
 import flare.model.FlareException;
 import flare.model.user.PolicyName;
 import java.nio.charset.StandardCharsets;
-import java.util.Arrays;
 import java.util.List;
-import java.util.stream.Collectors;
 
 /** Validates user policies and resolves the built-in ones. */
 final class UserPolicies {
@@ -37,9 +35,7 @@ final class UserPolicies {
                 .orElseThrow(() -> new FlareException(
                         Fault.INVALID_ARGUMENT,
                         "Unknown built-in policy '" + name + "'. Provide the policy's JSON, or use one of "
-                                + Arrays.stream(BuiltinPolicy.values())
-                                        .map(BuiltinPolicy::label)
-                                        .collect(Collectors.joining(", "))))
+                                + BuiltinPolicy.labels()))
                 .json()
                 .strip();
     }

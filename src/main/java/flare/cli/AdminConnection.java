@@ -345,7 +345,10 @@ final class AdminConnection {
 
     private String errorMessage(int status, byte[] body) {
         try {
-            return AdminJson.read(body, ErrorBody.class).error();
+            String error = AdminJson.read(body, ErrorBody.class).error();
+            return status == 401
+                    ? "Missing or invalid admin token. Set FLARE_ADMIN_TOKEN to the server's flare.admin.token."
+                    : error;
         } catch (IOException e) {
             return admin + " is not a Flare admin API (HTTP status " + status + ").";
         }

@@ -44,6 +44,10 @@ final class BackupFile implements Closeable {
         if (file.getParent() == null || file.getFileName() == null) {
             throw new CommandFailedException(ExitCode.USAGE, path + " is not a valid file name.");
         }
+        if (!Files.isDirectory(file.getParent())) {
+            throw new CommandFailedException(
+                    ExitCode.FAILURE, "The directory " + file.getParent() + " does not exist.");
+        }
         // The temporary name is unique, in case two commands write the same file. Temporary files are owner-only.
         return new BackupFile(file, Files.createTempFile(file.getParent(), file.getFileName() + ".", PARTIAL_SUFFIX));
     }

@@ -110,7 +110,8 @@ final class BucketCommand extends CommandGroup {
                         + (quota.maxBytes() == null ? "no size limit" : Text.bytes(quota.maxBytes()))
                         + (quota.maxObjects() == null
                                 ? ""
-                                : ", at most " + quota.maxObjects() + " objects including noncurrent versions")));
+                                : ", at most " + Text.count(quota.maxObjects(), "object")
+                                        + " including noncurrent versions")));
     }
 
     private long bytes(String text) {
@@ -131,6 +132,7 @@ final class BucketCommand extends CommandGroup {
         }
         throw new ParameterException(
                 spec.commandLine(),
-                "Invalid --max-bytes " + text + ": expected a size such as 500MB, 50GiB or a number of bytes");
+                "Invalid --max-bytes " + text
+                        + ": expected a whole number with an optional unit, such as 1500MB or 50GiB");
     }
 }

@@ -286,8 +286,8 @@ final class ClusterCommand extends CommandGroup {
             if (common.json) {
                 Text.json(out, ("{\"stopped\":" + stopped + "}").getBytes(java.nio.charset.StandardCharsets.UTF_8));
             } else {
-                out.println("Stopped " + stopped + " nodes. To resume the cluster, run 'flare cluster up --dir "
-                        + common.directory + "'.");
+                out.println("Stopped " + Text.count(stopped, "node")
+                        + ". To resume the cluster, run 'flare cluster up --dir " + common.directory + "'.");
             }
             out.flush();
             return 0;

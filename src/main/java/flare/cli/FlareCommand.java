@@ -38,7 +38,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
             "  flare doctor                         Diagnose problems",
             "  flare fsck                           Check the metadata for consistency",
             "  flare metadata export FILE           Back up the metadata while online",
-            "  flare object locate a/key --verify   Find and verify an object's copies",
+            "  flare object locate KEY --verify     Find and verify an object's copies",
             "  flare user add anna                  Create a user with credentials",
             "  flare client-config aws              Print a configuration for the AWS CLI",
             "",

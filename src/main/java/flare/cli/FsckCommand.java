@@ -104,7 +104,8 @@ final class FsckCommand implements Callable<Integer> {
                     server.show(json, DiskComparison.class, FsckCommand::printFound);
                     throw new CommandFailedException(
                             ExitCode.FAILURE,
-                            "The comparison failed after " + soFar.chunks() + " chunks: " + soFar.error());
+                            "The comparison failed after " + Text.count(soFar.chunks(), "chunk") + ": "
+                                    + soFar.error());
                 }
                 if (soFar.finished()) {
                     return json;
@@ -112,8 +113,8 @@ final class FsckCommand implements Callable<Integer> {
                 progress.show(
                         soFar.chunks(),
                         soFar.ofChunks(),
-                        () -> soFar.chunks() + " of " + soFar.ofChunks() + " chunks, " + soFar.missing()
-                                + " copies missing");
+                        () -> soFar.chunks() + " of " + Text.count(soFar.ofChunks(), "chunk") + ", "
+                                + Text.count(soFar.missing(), "copy") + " missing");
             }
         }
         throw new CommandFailedException(
@@ -137,14 +138,16 @@ final class FsckCommand implements Callable<Integer> {
 
     private void print(DiskComparison result, PrintWriter out) {
         printFound(result, out);
-        out.println("Compared " + result.chunks() + " chunks with " + result.copies() + " recorded copies against "
-                + result.onDisks() + " copies on disk");
+        out.println("Compared " + Text.count(result.chunks(), "chunk") + " with " + result.copies()
+                + " recorded copies against " + Text.count(result.onDisks(), "copy") + " on disk");
         out.println("Missing copies: " + result.missing() + ", lost chunks: " + result.lost()
                 + (result.doubtful() > 0 ? ", possibly lost: " + result.doubtful() : ""));
-        out.println("On disk but not recorded: " + result.orphans() + " orphans, " + result.unlocated()
-                + " copies of live chunks, " + result.foreign() + " foreign, " + result.inFlight() + " being written");
+        out.println(
+                "On disk but not recorded: " + result.orphans() + " orphans, " + Text.count(result.unlocated(), "copy")
+                        + " of live chunks, " + result.foreign() + " foreign, " + result.inFlight() + " being written");
         if (result.repaired() > 0) {
-            out.println("Queued for healing: " + result.repaired() + " copies. See 'flare repair status'.");
+            out.println(
+                    "Queued for healing: " + Text.count(result.repaired(), "copy") + ". See 'flare repair status'.");
         }
         if (repair && result.missing() > result.repaired()) {
             out.println("Not repaired because no other copy is known to be good: "

@@ -55,9 +55,9 @@ final class LifecycleCommand extends CommandGroup {
                 + (status.waiting().isEmpty() ? "" : "; pending: " + String.join(", ", status.waiting())));
         LifecycleStatus.Pass last = status.last();
         if (last != null) {
-            out.println("last run  ended " + last.ended() + ", expired " + last.objects() + " objects, "
+            out.println("last run  ended " + last.ended() + ", expired " + Text.count(last.objects(), "object") + ", "
                     + last.noncurrent() + " noncurrent versions, " + last.deleteMarkers() + " delete markers, "
-                    + last.uploads() + " uploads");
+                    + Text.count(last.uploads(), "upload"));
         }
     }
 }

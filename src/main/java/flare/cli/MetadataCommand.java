@@ -215,8 +215,8 @@ final class MetadataCommand extends CommandGroup {
             out.println(
                     "Restored the backup taken at " + imported.backup().header().taken() + " to " + directory
                             + " as peer " + imported.peer() + ", epoch " + imported.epoch());
-            out.println("log       Continues after entry " + imported.index() + "; " + imported.sessions()
-                    + " sessions were closed");
+            out.println("log       Continues after entry " + imported.index() + "; closed "
+                    + Text.count(imported.sessions(), "session"));
             MetadataImport.Repaired repaired = imported.repaired();
             if (repaired != null) {
                 repaired.first().forEach(problem -> out.println("unfixed   " + problem));

@@ -173,7 +173,7 @@ final class NodeCommand extends CommandGroup {
 
     private void setState(AdminConnection server, int id, NodeState state, boolean force) {
         server.post(path(id, state, force), NodeStatus.class, (node, out) -> {
-            out.println("Node " + node.id() + " is " + node.state() + " and holds " + node.copies() + " copies"
+            out.println("Node " + node.id() + " is " + node.state() + " and holds " + Text.count(node.copies(), "copy")
                     + nextStep(node));
             if (node.stuck() != null) {
                 out.println("WARNING   " + node.stuck());

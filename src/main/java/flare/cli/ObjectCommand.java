@@ -19,7 +19,7 @@ import picocli.CommandLine.Parameters;
         description = "Show where an object's data is stored.",
         footerHeading = "%nExamples:%n",
         footer = {
-            "  flare object locate a/key",
+            "  flare object locate my-object",
             "  flare object locate cat.jpg --bucket photos --verify",
             "  flare object locate cat.jpg --version-id 00000000000a1b2c --json",
         })

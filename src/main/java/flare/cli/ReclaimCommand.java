@@ -29,8 +29,8 @@ final class ReclaimCommand implements Callable<Integer> {
     }
 
     private static void print(ReclaimResult result, PrintWriter out) {
-        out.println("Deleted " + result.copiesDeleted() + " copies of deleted objects and " + result.orphansDeleted()
-                + " orphans");
+        out.println("Deleted " + Text.count(result.copiesDeleted(), "copy") + " of deleted objects and "
+                + result.orphansDeleted() + " orphans");
         result.left().forEach(reason -> out.println("Not reclaimed: " + reason));
     }
 }

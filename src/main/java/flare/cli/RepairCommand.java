@@ -53,8 +53,8 @@ final class RepairCommand extends CommandGroup {
     private static void print(RepairStatus status, PrintWriter out) {
         out.println("repair    "
                 + (status.state().equals("paused") ? "PAUSED until 'flare repair resume'" : status.state()));
-        out.println("queue     " + status.lacking() + " awaiting repair, " + status.pulling() + " copies in flight, "
-                + status.freed() + " awaiting deletion");
+        out.println("queue     " + status.lacking() + " awaiting repair, " + Text.count(status.pulling(), "copy")
+                + " in flight, " + status.freed() + " awaiting deletion");
         if (!status.workers().isEmpty()) {
             out.println();
             StatusCommand.workers(out, status.workers());

@@ -55,7 +55,7 @@ final class ScrubCommand extends CommandGroup {
                         ScrubCommand::left,
                         now -> now.pass() == null
                                 ? now.state()
-                                : now.pass().copies() + " of " + now.heldCopies() + " copies checked");
+                                : now.pass().copies() + " of " + Text.count(now.heldCopies(), "copy") + " checked");
         ScrubStatus ended = server.get(PATH, ScrubStatus.class, ScrubCommand::print);
         ScrubStatus.Pass last = ended.last();
         boolean isWhole = last != null && last.unanswered() == 0 && last.kept() == 0;
@@ -95,8 +95,8 @@ final class ScrubCommand extends CommandGroup {
 
     private static void print(ScrubStatus status, PrintWriter out) {
         out.println("state     " + status.state() + (status.byHand() ? ", started manually" : ""));
-        out.println("data      " + status.heldCopies() + " copies, " + Text.bytes(status.heldBytes()) + "; scrub rate "
-                + Text.bytes(status.bytesPerSecond()) + "/s");
+        out.println("data      " + Text.count(status.heldCopies(), "copy") + ", " + Text.bytes(status.heldBytes())
+                + "; scrub rate " + Text.bytes(status.bytesPerSecond()) + "/s");
         if (status.pass() != null) {
             out.println("pass      since " + status.pass().started() + ": " + checked(status.pass()));
         }
@@ -110,7 +110,8 @@ final class ScrubCommand extends CommandGroup {
     }
 
     private static String checked(ScrubStatus.Pass pass) {
-        return pass.copies() + " copies, " + Text.bytes(pass.bytes()) + "; " + pass.corrupt() + " corrupt, "
+        return Text.count(pass.copies(), "copy") + ", " + Text.bytes(pass.bytes()) + "; " + pass.corrupt()
+                + " corrupt, "
                 + pass.missing() + " missing"
                 + (pass.kept() == 0 ? "" : ", " + pass.kept() + " kept for lack of a good copy")
                 + (pass.unanswered() == 0 ? "" : ", " + pass.unanswered() + " unreachable")

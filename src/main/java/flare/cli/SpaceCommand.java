@@ -113,10 +113,11 @@ final class SpaceCommand implements Runnable {
             out.println("stored    still being counted after an upgrade");
         }
         out.println("on nodes  " + Text.bytes(raw.copyBytes()) + " in copies, " + Text.bytes(raw.freedBytes()) + " in "
-                + raw.freedCopies() + " copies to be deleted, " + Text.bytes(raw.trashBytes()) + " in the trash");
+                + Text.count(raw.freedCopies(), "copy") + " to be deleted, " + Text.bytes(raw.trashBytes())
+                + " in the trash");
         out.println("raw       " + Text.bytes(raw.freeBytes()) + " free of " + Text.bytes(raw.totalBytes())
                 + ", including " + Text.bytes(raw.reserveBytes()) + " reserved"
-                + (raw.unheardNodes() == 0 ? "" : "; " + raw.unheardNodes() + " nodes have not reported yet"));
+                + (raw.unheardNodes() == 0 ? "" : "; no report yet from " + Text.count(raw.unheardNodes(), "node")));
         out.println("usable    " + Text.bytes(totals.room().freeBytes()) + " available of "
                 + Text.bytes(totals.room().totalBytes()) + ", with copies="
                 + totals.room().copies());

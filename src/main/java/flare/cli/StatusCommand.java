@@ -97,8 +97,9 @@ final class StatusCommand implements Callable<Integer> {
         }
         if (status.counts() != null) {
             Status.Counts counts = status.counts();
-            out.println("data      " + counts.objects() + " objects, " + counts.chunks() + " chunks; "
-                    + counts.repairs() + " awaiting repair, " + counts.freed() + " copies awaiting deletion");
+            out.println("data      " + Text.count(counts.objects(), "object") + ", "
+                    + Text.count(counts.chunks(), "chunk") + "; " + counts.repairs() + " awaiting repair, "
+                    + Text.count(counts.freed(), "copy") + " awaiting deletion");
         }
         if (status.space() != null) {
             out.println("space     " + SpaceCommand.line(status.space()));

@@ -18,6 +18,11 @@ final class Text {
 
     private Text() {}
 
+    /** Formats a count with its noun, such as "1 copy" or "2 copies". */
+    static String count(long count, String noun) {
+        return count + " " + (count == 1 ? noun : noun.replaceFirst("y$", "ie") + "s");
+    }
+
     static void json(PrintWriter out, byte[] json) {
         try {
             out.println(AdminJson.indented(json));

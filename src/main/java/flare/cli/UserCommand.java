@@ -1,5 +1,6 @@
 package flare.cli;
 
+import flare.access.BuiltinPolicy;
 import flare.admin.json.IssuedKey;
 import flare.admin.json.NewUser;
 import flare.admin.json.UserList;
@@ -74,9 +75,17 @@ final class UserCommand extends CommandGroup {
                             description = "Attach a built-in policy, such as readwrite or readonly. May be repeated.")
                     @Nullable
                     List<String> policies) {
+        List<String> attached = policies == null ? List.of() : policies;
+        for (String policy : attached) {
+            if (BuiltinPolicy.of(policy).isEmpty()) {
+                throw new CommandFailedException(
+                        ExitCode.USAGE,
+                        "Unknown built-in policy '" + policy + "'. Use one of " + BuiltinPolicy.labels() + ".");
+            }
+        }
         NewUser user = new NewUser(id, displayName, email, credentials.accessKey(), credentials.secretKey());
         server.request("PUT", path(name), Body.json(user), IssuedKey.class, UserCommand::print);
-        for (String policy : policies == null ? List.<String>of() : policies) {
+        for (String policy : attached) {
             server.sendQuietly("PUT", path(name) + "/policies/" + segment(policy));
         }
     }

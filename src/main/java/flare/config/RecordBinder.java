@@ -82,6 +82,9 @@ final class RecordBinder {
 
     private static InvalidSettingException invalidValue(
             Config block, String path, String key, @Nullable RecordComponent component, String allowed) {
+        if (!block.hasPath(key)) {
+            return new InvalidSettingException(path + "." + key + " is not set: expected " + allowed);
+        }
         boolean secret = component != null && component.isAnnotationPresent(Secret.class);
         return notAllowed(
                 path + "." + key, secret ? "(not shown)" : render(block.root().get(key)), allowed);

@@ -98,6 +98,6 @@ public final class SessionExpiry implements Worker {
 
     @Override
     public Stats stats() {
-        return new Stats(expired, 0, live + " live sessions", Optional.empty());
+        return new Stats(expired, 0, "live sessions: " + live, Optional.empty());
     }
 }

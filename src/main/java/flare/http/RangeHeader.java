@@ -63,7 +63,7 @@ public record RangeHeader(long first, long last) {
     }
 
     private FlareException unsatisfiable(long size) {
-        String range = first == SUFFIX ? "-" + last : first + "-" + last;
+        String range = first == SUFFIX ? "-" + last : first + "-" + (last == Long.MAX_VALUE ? "" : last);
         return new FlareException(
                 Fault.RANGE_NOT_SATISFIABLE,
                 "The requested range " + range + " is not satisfiable for an object of " + size + " bytes");

@@ -1,20 +1,38 @@
 package flare.io;
 
+import java.io.EOFException;
 import java.io.IOException;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.DirectoryNotEmptyException;
+import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.FileSystemException;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.NotDirectoryException;
+import java.util.Map;
 
 /** Describes I/O errors for users. */
 public final class IoReason {
 
+    private static final Map<Class<?>, String> REASONS = Map.of(
+            NoSuchFileException.class, "No such file or directory",
+            AccessDeniedException.class, "Permission denied",
+            FileAlreadyExistsException.class, "File exists",
+            NotDirectoryException.class, "Not a directory",
+            DirectoryNotEmptyException.class, "Directory not empty",
+            EOFException.class, "Unexpected end of input");
+
     private IoReason() {}
 
-    /** Returns the error message. Adds the class name to file system errors, whose message is often just a path. */
+    /** Returns the error message. Adds the reason if the message is only a path. */
     public static String of(IOException failure) {
         String message = failure.getMessage();
-        String name = failure.getClass().getSimpleName();
         if (message == null) {
-            return name;
+            return reason(failure);
         }
-        return failure instanceof FileSystemException ? name + ": " + message : message;
+        return failure instanceof FileSystemException e && e.getReason() == null ? message + ": " + reason(e) : message;
+    }
+
+    private static String reason(IOException failure) {
+        return REASONS.getOrDefault(failure.getClass(), failure.getClass().getSimpleName());
     }
 }

@@ -186,9 +186,8 @@ public record ClusterPlan(
 
     private static void checkKey(String key) {
         if (!key.matches(KEY)) {
-            throw new LocalClusterException(
-                    "--set " + key + " is not allowed: expected a setting such as flare.chunk-size (see "
-                            + "src/main/resources/reference.conf)");
+            throw new LocalClusterException("--set " + key
+                    + " is not allowed: expected a setting such as flare.chunk-size (see docs/settings.md)");
         }
         if (PLANNED.contains(key.replaceAll("\\.[0-9]+$", ""))) {
             throw new LocalClusterException(

@@ -29,7 +29,7 @@ import picocli.CommandLine.Spec;
             "  flare server -Dflare.copies=2 -Dflare.etag=fast",
             "  flare server -Dconfig.file=/etc/flare.conf",
             "",
-            "Every setting is described in src/main/resources/reference.conf."
+            "Every setting is described in docs/settings.md."
         })
 public final class ServerCommand implements Callable<Integer> {
 

@@ -25,7 +25,7 @@ class BucketCommandTest extends FlareCommandFixture {
                 .isEqualTo(2);
         assertThat(run("bucket", "quota", "photos", "--max-bytes", "much")).isEqualTo(2);
         assertThat(run("bucket", "quota", "photos", "--max-bytes", "999999PiB")).isEqualTo(2);
-        assertThat(err.toString()).contains("500MB, 50GiB or a number of bytes", "is too large");
+        assertThat(err.toString()).contains("a whole number with an optional unit", "is too large");
         assertThat(requests).isEmpty();
     }
 

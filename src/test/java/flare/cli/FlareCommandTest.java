@@ -91,7 +91,7 @@ class FlareCommandTest extends FlareCommandFixture {
     void reportsWhyBackupCannotBeRead() {
         assertThat(runWithoutAdmin("metadata", "import", "/nonesuch", "--dir", "/nonesuch-either"))
                 .isEqualTo(1);
-        assertThat(err.toString()).contains("Nothing was imported: NoSuchFileException: /nonesuch");
+        assertThat(err.toString()).contains("Nothing was imported: /nonesuch");
     }
 
     @ParameterizedTest

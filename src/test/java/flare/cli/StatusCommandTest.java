@@ -156,7 +156,7 @@ class StatusCommandTest extends FlareCommandFixture {
                         "stored    2.0 KiB in objects, 1.0 KiB in noncurrent versions, 5 bytes in incomplete uploads\n")
                 .contains("940 bytes of unused ranges in partly referenced blobs; 7 bytes unreferenced\n")
                 .contains("8.0 KiB in copies, 1000 bytes in 2 copies to be deleted, 24 bytes in the trash\n")
-                .contains("5.0 MiB free of 10.0 MiB, including 1.0 KiB reserved; 1 nodes have not reported yet\n")
+                .contains("5.0 MiB free of 10.0 MiB, including 1.0 KiB reserved; no report yet from 1 node\n")
                 .contains("usable    2.0 MiB available of 3.0 MiB, with copies=2\n")
                 .containsPattern("\n1 +8.0 KiB +1000 bytes +24 bytes +\\? +\\?\n")
                 .containsPattern("\nphotos +7 +2.0 KiB +2 +1.0 KiB +1 +5 bytes\n")

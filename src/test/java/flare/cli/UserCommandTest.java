@@ -75,6 +75,13 @@ class UserCommandTest {
     }
 
     @Test
+    void createsNoUserIfAPolicyNameIsMisspelled() {
+        assertThat(run("user", "add", "carl", "--policy", "readwirte")).isEqualTo(2);
+        assertThat(err.toString()).contains("Unknown built-in policy 'readwirte'", "readwrite");
+        assertThat(requests).isEmpty();
+    }
+
+    @Test
     void addsAUserAndPrintsBothKeys() {
         response = ISSUED;
         assertThat(run("user", "add", "anna", "--display-name", "Anna", "--policy", "readwrite"))
@@ -106,7 +113,7 @@ class UserCommandTest {
         assertThat(err.toString()).contains("requires --access-key").doesNotContain("the-secret");
         assertThat(run("user", "add", "a", "--access-key", "AK", "--secret-key-file", "/nonesuch"))
                 .isEqualTo(2);
-        assertThat(err.toString()).contains("Cannot read --secret-key-file /nonesuch: NoSuchFileException");
+        assertThat(err.toString()).contains("Cannot read --secret-key-file /nonesuch", "No such file or directory");
         assertThat(requests).isEmpty();
     }
 

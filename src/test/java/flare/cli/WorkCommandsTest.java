@@ -52,7 +52,7 @@ class WorkCommandsTest extends FlareCommandFixture {
         assertThat(run("repair", "status")).isZero();
         assertThat(out.toString())
                 .contains("PAUSED until 'flare repair resume'")
-                .contains("7 awaiting repair, 1 copies in flight, 3 awaiting deletion")
+                .contains("7 awaiting repair, 1 copy in flight, 3 awaiting deletion")
                 .contains("ALARM: too many");
         assertThat(run("repair", "pause", "--json")).isZero();
         assertThat(run("repair", "resume")).isZero();
@@ -201,7 +201,7 @@ class WorkCommandsTest extends FlareCommandFixture {
         response = begun + line.formatted("true", "null", 1, "").replace("\"lost\"", "\"repaired\":1,\"lost\"");
         assertThat(run("fsck", "--disks", "--repair")).isZero();
         assertThat(requests).last().asString().startsWith("POST /admin/fsck/disks/repair ");
-        assertThat(out.toString()).endsWith("Queued for healing: 1 copies. See 'flare repair status'.\n");
+        assertThat(out.toString()).endsWith("Queued for healing: 1 copy. See 'flare repair status'.\n");
         assertThat(run("fsck", "--repair")).isEqualTo(2);
         assertThat(err.toString()).contains("flare metadata import --repair");
 

@@ -58,6 +58,8 @@ class LostKeyFileTest {
             // A supervisor must have no reason to restart the process.
             assertThat(server.admin("/health/ready").statusCode()).isEqualTo(200);
             assertThat(server.json("/admin/encryption").path("missing")).hasSize(1);
+            assertThat(server.admin("/admin/encryption/file-key?fingerprint=ab").statusCode())
+                    .isEqualTo(404);
             assertThat(server.command("encryption", "status").status()).isEqualTo(1);
             assertThat(server.command("status").output()).contains("Do not restart", "flare encryption restore-key");
             assertThat(server.command("doctor").output()).containsPattern("FAIL +encryption key, .*only in memory");

@@ -54,6 +54,11 @@ class RangeHeaderTest {
         assertThat(within("bytes=-1", 0)).isEmpty();
     }
 
+    @Test
+    void quotesAnOpenEndedRangeAsItWasSent() {
+        assertThatThrownBy(() -> within("bytes=20-", 10)).hasMessageContaining("range 20- is");
+    }
+
     /** The reference implementation tests each byte for membership in the range. */
     @Test
     void matchesTheReferenceImplementation() {

@@ -10,9 +10,11 @@ import org.junit.jupiter.api.Test;
 class IoReasonTest {
 
     @Test
-    void includesExceptionTypeForFileErrors() {
-        assertThat(IoReason.of(new AccessDeniedException("/srv/flare"))).isEqualTo("AccessDeniedException: /srv/flare");
-        assertThat(IoReason.of(new EOFException())).isEqualTo("EOFException");
+    void describesFileErrorsWithoutJavaClassNames() {
+        assertThat(IoReason.of(new AccessDeniedException("/srv/flare"))).isEqualTo("/srv/flare: Permission denied");
+        assertThat(IoReason.of(new AccessDeniedException("/srv", null, "Read-only")))
+                .isEqualTo("/srv: Read-only");
+        assertThat(IoReason.of(new EOFException())).isEqualTo("Unexpected end of input");
         assertThat(IoReason.of(new IOException("the log ends early"))).isEqualTo("the log ends early");
     }
 }

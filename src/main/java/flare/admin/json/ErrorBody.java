@@ -8,6 +8,7 @@ public record ErrorBody(String error) {
     public static int statusOf(Fault fault) {
         return switch (fault) {
             case NO_SUCH_NODE,
+                    NO_SUCH_CONFIGURATION,
                     NO_SUCH_BUCKET,
                     NO_SUCH_KEY,
                     NO_SUCH_VERSION,

@@ -128,7 +128,7 @@ class NodeCertificateTest {
     void rejectsIncompleteSettings(String given, String missing) {
         assertThatThrownBy(() -> Settings.load("flare.nodes-tls." + given + " = a.pem"))
                 .isInstanceOf(InvalidSettingException.class)
-                .hasMessageStartingWith("flare.nodes-tls." + missing + " = null is not allowed: expected ")
+                .hasMessageStartingWith("flare.nodes-tls." + missing + " is not set: expected ")
                 .hasMessageEndingWith("ca, certificate and key must be set together");
     }
 
