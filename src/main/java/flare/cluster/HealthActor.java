@@ -168,8 +168,8 @@ final class HealthActor extends AbstractBehavior<HealthActor.Command> {
             markUnhealthy(
                     probe,
                     true,
-                    "restored disk: incarnation " + probe.incarnation() + " is lower than the recorded value "
-                            + node.incarnation());
+                    "the disk was restored from an older copy: its start count (incarnation) is " + probe.incarnation()
+                            + ", but " + node.incarnation() + " was already recorded");
         } else if (probe.disk() == Probe.Disk.FAILED) {
             markUnhealthy(probe, true, "disk failed");
         } else {

@@ -40,7 +40,7 @@ public final class NodeMapActor extends AbstractBehavior<NodeMapActor.Command> {
         }
     }
 
-    /** Excludes a node from new copies, regardless of probe results, until {@link Trust} is received. */
+    /** Stops placing new copies on a node, regardless of probe results, until {@link Trust} is received. */
     public record Distrust(NodeId node, String reason) implements Command {}
 
     /** Reverts {@link Distrust}. */
@@ -138,7 +138,7 @@ public final class NodeMapActor extends AbstractBehavior<NodeMapActor.Command> {
     }
 
     private Behavior<Command> probeEnded(ProbeEnded ended) {
-        // Only a bug stops a health actor, because failures restart it. The next NodesListed starts a new actor.
+        // A failed health actor is restarted, so it stops only if there is a bug. The next NodesListed replaces it.
         if (probes.remove(ended.node(), ended.probe())) {
             findings.remove(ended.node());
             publish();

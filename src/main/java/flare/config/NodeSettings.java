@@ -57,7 +57,7 @@ public record NodeSettings(
         }
     }
 
-    /** Returns the shutdown limit of a process that is started with the given settings. */
+    /** Returns how long a process with the given settings waits for transfers in flight when it shuts down. */
     public static Duration shutdownLimit(Map<String, String> settings) {
         String key = "flare.shutdown-limit";
         Config given = ConfigFactory.parseMap(settings.containsKey(key) ? Map.of(key, settings.get(key)) : Map.of());

@@ -49,7 +49,10 @@ public record ObjectSettings(
         }
         Allowed.atLeast("copies", copies, 1);
         if (writeQuorum < 0 || writeQuorum > copies) {
-            throw new NotAllowedException("write-quorum", writeQuorum, "0 (a majority) up to copies = " + copies);
+            throw new NotAllowedException(
+                    "write-quorum",
+                    writeQuorum,
+                    "0 (a majority) or a number from 1 to the value of copies (" + copies + ")");
         }
         Allowed.atMost("inline-limit", inlineLimit, MAX_INLINE, "64KiB");
         Allowed.positive("min-part-size", minPartSize);

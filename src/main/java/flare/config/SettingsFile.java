@@ -141,7 +141,7 @@ public final class SettingsFile {
                 .or(() -> inBlocks.size() == 1 ? Optional.of(inBlocks.get(0)) : Optional.empty());
     }
 
-    /** Unlike {@link Config#entrySet}, includes null values and accepts unresolved substitutions. */
+    /** Returns all values by path. Unlike {@link Config#entrySet}, includes nulls and unresolved substitutions. */
     private static Map<String, ConfigValue> leaves(ConfigObject block) {
         Map<String, ConfigValue> leaves = new TreeMap<>();
         block.forEach((key, value) -> {

@@ -35,7 +35,10 @@ final class Transfers {
         return request.get().thenApply(this::trackBody).whenComplete((response, failure) -> end());
     }
 
-    /** Counts the body as in flight only once it streams, because it never streams if the client has disconnected. */
+    /**
+     * Tracks the response body while it is being sent. Tracking begins only when the stream starts, because the stream
+     * never starts if the client has disconnected.
+     */
     private HttpResponse trackBody(HttpResponse response) {
         Flow<ByteString, ByteString, NotUsed> watch = Flow.of(ByteString.class).watchTermination((used, sent) -> {
             inFlight.incrementAndGet();

@@ -126,6 +126,7 @@ final class ZipRoute {
     private static Source<Piece, NotUsed> limitReached(Item first) {
         return Source.single(new Piece.Missing(
                 first.key(),
-                "omitted with all later objects, because an archive is limited to " + MAX_OBJECTS + " objects"));
+                "this object and all later objects were omitted, because an archive is limited to " + MAX_OBJECTS
+                        + " objects"));
     }
 }

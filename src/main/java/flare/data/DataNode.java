@@ -137,7 +137,7 @@ public interface DataNode {
         OK,
         /** Only reserved space is left. The node rejects new copies but serves all other requests. */
         FULL,
-        /** The disk had a write error or too many read errors. It is read-only until an operator intervenes (I8). */
+        /** A write or too many reads failed. The disk is read-only until an operator intervenes (invariant I8). */
         FAILED
     }
 }

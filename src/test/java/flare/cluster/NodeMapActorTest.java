@@ -171,7 +171,8 @@ class NodeMapActorTest {
         answers.put(ONE.id(), () -> CompletableFuture.completedStage(new Probe(ONE.uuid(), 4, ROOM, Probe.Disk.OK)));
         tick();
         assertThat(candidates()).containsExactly(candidate(ONE, false));
-        assertThat(map.find(ONE.id()).orElseThrow().reason()).contains("restored disk: incarnation 4");
+        assertThat(map.find(ONE.id()).orElseThrow().reason())
+                .contains("restored from an older copy: its start count (incarnation) is 4");
     }
 
     @Test

@@ -84,7 +84,7 @@ class SettingsTest {
                         + " | flare.max-object-size = -1 is not allowed: expected a size such as 64KiB, 8MiB or 5GiB",
                 "flare.inline-limit = 65537 | flare.inline-limit = 65537 is not allowed: expected at most 64KiB",
                 "flare.write-quorum = 2"
-                        + " | flare.write-quorum = 2 is not allowed: expected 0 (a majority) up to copies = 1",
+                        + " | flare.write-quorum = 2 is not allowed: expected 0 (a majority) or a number from 1 to the value of copies (1)",
                 "flare.commit-timeout = 5s | flare.commit-timeout = 5000ms is not allowed: expected at least 6s",
                 "flare.etag = sha1 | flare.etag = \"sha1\" is not allowed: expected one of md5, fast",
                 "flare.roles = [] | flare.roles = [] is not allowed: expected [api], [data] or [api, data]",

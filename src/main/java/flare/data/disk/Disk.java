@@ -10,7 +10,7 @@ import java.util.function.Consumer;
  * The file operations of the chunk store. No operation is retried, and no change is durable until it is synced.
  *
  * <p>Tests substitute a fake disk that loses unsynced data and directory entries in a simulated crash, which reveals
- * any missing fsync (I8).
+ * any missing fsync (invariant I8).
  */
 public interface Disk {
 

@@ -17,8 +17,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A disk that becomes read-only after the first failed modification (I8). Nothing is retried, because after a failed
- * fsync the kernel may drop the data and report success the next time. Reads remain allowed, because they verify
+ * A disk that becomes read-only after the first failed modification (invariant I8). Nothing is retried, because after a
+ * failed fsync the kernel may drop the data and report success the next time. Reads remain allowed, because they verify
  * checksums. A single read error affects only one copy, but too many mark the disk as failed (see {@link ReadFaults}).
  *
  * <p>A failed modification throws {@link DataNodeException}. Its kind is FULL if the disk is out of space, which does

@@ -114,7 +114,7 @@ final class PackCompaction {
 
         boolean shouldStop();
 
-        /** Returns true if free space is so low that compaction should also rewrite packs with more live data. */
+        /** Returns true if free space is low, in which case compaction is more aggressive. */
         boolean isShortOfSpace();
 
         /** Returns true if moving this many bytes leaves enough free space for other writers. */
@@ -287,7 +287,8 @@ final class PackCompaction {
                 store.quarantine(chunk).toCompletableFuture().join();
             }
         }
-        // Also search the index for the pack's chunks, because the counter is too high if the index has lost rows.
+        // The live copy counter is too high if the index has lost rows. So if it is not zero, check whether the index
+        // still lists any chunk in this pack.
         return liveCopies(number) == 0 || packs.index.chunksIn(number).isEmpty();
     }
 

@@ -26,8 +26,8 @@ import org.jspecify.annotations.Nullable;
  *   records ─► queue ─► group ─► write ─► sync ─► index ─► acknowledge
  * </pre>
  *
- * <p>The store depends on this order (I8): a record is indexed only after it is durable, and acknowledged only after
- * it is indexed.
+ * <p>The store depends on this order (invariant I8). A record is indexed only after it is durable, and acknowledged
+ * only after it is indexed.
  */
 final class PackWriter {
 

@@ -101,7 +101,7 @@ public final class Packs implements AutoCloseable {
         /** Throws if the data directory has disappeared, for example because the disk was unmounted. */
         void checkDirectoryExists();
 
-        /** Returns true if free space is so low that compaction should also rewrite packs with more live data. */
+        /** Returns true if free space is low, in which case compaction is more aggressive. */
         boolean isLowOnSpace();
 
         /** Returns true if the store rejects writes because it is full. Compaction is then not throttled. */
@@ -329,7 +329,7 @@ public final class Packs implements AutoCloseable {
                         disk, folder, reserve, index, limits, new PackWriter.Threads(threads, threads), indexFailed));
     }
 
-    /** One run of compaction. It holds the {@code unthrottled} flag, so that the flag does not affect later runs. */
+    /** The state of one compaction run. Turning off throttling affects only this run. */
     private static final class Run {
         final CompletableFuture<Void> done = new CompletableFuture<>();
         volatile boolean unthrottled;

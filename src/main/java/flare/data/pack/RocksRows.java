@@ -45,7 +45,7 @@ public final class RocksRows implements IndexRows {
     private static final double MEMORY_FILTER_SHARE = 0.02;
 
     private static final long CACHE_BYTES = 32L * 1024 * 1024;
-    /** RocksDB compacts a file if this many consecutive keys include many deletes. This keeps scans fast. */
+    /** To keep scans fast, RocksDB compacts a file if a window of this many keys has DELETES_TRIGGER deletes. */
     private static final long DELETES_WINDOW = 16_384;
 
     private static final long DELETES_TRIGGER = 8_192;

@@ -83,7 +83,7 @@ public interface ChunkStore extends AutoCloseable {
      *
      * @param length the length in bytes, or -1 if it is unknown
      * @param crc32c the checksum of the data, if it is known in advance
-     * @param generation 0 for an uploaded copy, or the log index of the PENDING row for a pulled copy
+     * @param generation 0 for an upload; for a copy fetched from another node, the log index of its PENDING row
      */
     record WriteSpec(long length, OptionalInt crc32c, long generation) {
 

@@ -75,7 +75,7 @@ public final class FileChunkStore implements ChunkStore {
     private final DataSettings settings;
     private final AtomicLong names = new AtomicLong();
     private final AtomicBoolean measuring = new AtomicBoolean();
-    /** True while the packs are being opened. After a failure, it stays true until the next housekeeping run. */
+    /** Set when opening the packs begins. Housekeeping clears it, so a failed open is not retried before then. */
     private final AtomicBoolean opening = new AtomicBoolean();
 
     private volatile boolean closed;

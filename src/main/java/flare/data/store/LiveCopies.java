@@ -177,7 +177,7 @@ final class LiveCopies implements Packs.Store {
         return null;
     }
 
-    /** Like {@link ChunkFiles#keepExisting}, but for an existing copy in a pack. */
+    /** Returns true if the existing packed copy is kept, or false if the incoming copy should replace it. */
     private boolean keepExisting(Packs all, LiveRecord existing, IncomingCopy incoming) {
         try {
             PackedCopy copy = all.read(existing);

@@ -27,7 +27,7 @@ public final class LocalDataNode implements DataNode, AutoCloseable {
     private final Function<PullRequest, DataNode> sources;
     private final Materializer materializer;
 
-    /** @param sources returns a client for the source node of a pull */
+    /** @param sources returns a client for the node from which {@link #pull} fetches a copy */
     public LocalDataNode(ChunkStore store, Function<PullRequest, DataNode> sources, Materializer materializer) {
         this.store = store;
         this.sources = sources;
@@ -83,8 +83,8 @@ public final class LocalDataNode implements DataNode, AutoCloseable {
     }
 
     /**
-     * Removes the cause from the exception, as a call over HTTP would. Otherwise the caller would mistake a timeout of
-     * the pull's source node for a timeout of this node.
+     * Removes the cause from the exception, as a call over HTTP would. Otherwise, if fetching a copy from another node
+     * timed out, the caller would conclude that this node had timed out.
      */
     private static Throwable withoutCause(Throwable failure) {
         Throwable bare = FlareException.unwrap(failure);
@@ -93,7 +93,7 @@ public final class LocalDataNode implements DataNode, AutoCloseable {
                 : bare;
     }
 
-    /** Stores a pulled copy. The store verifies its length and checksum before installing it. */
+    /** Stores a copy fetched from another node. The store verifies its length and checksum before installing it. */
     private CompletionStage<CopyReceipt> storePulled(ChunkId chunk, PullRequest request, CopyContent content) {
         Optional<String> difference = difference(request, content);
         if (difference.isPresent()) {

@@ -18,7 +18,7 @@ import java.util.concurrent.atomic.AtomicLong;
 final class SpaceGauge {
 
     private static final long MAX_AGE_NANOS = TimeUnit.SECONDS.toNanos(1);
-    /** If less than this fraction of the disk is free, compaction also rewrites packs with more live data. */
+    /** If less than this fraction of the disk is free, compaction becomes more aggressive. */
     private static final double LOW_SPACE_FRACTION = 0.2;
 
     private final Disk disk;
@@ -74,7 +74,7 @@ final class SpaceGauge {
         return (long) Math.ceil(space().total() * reserve);
     }
 
-    /** Reserves space for a write until {@link #ended} is called. Throws FULL if the write would use the reserve. */
+    /** Reserves space for a write until {@link #ended} is called. Fails with FULL if too little space is free. */
     void begin(long bytes) {
         inFlightBytes.addAndGet(bytes);
         if (isShortOf(0)) {

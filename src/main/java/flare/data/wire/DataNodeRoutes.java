@@ -95,7 +95,7 @@ final class DataNodeRoutes extends AllDirectives {
         Route health = serve((request, target) -> node.health().thenApply(this::health));
         Route emptyTrash = serve((request, target) -> node.emptyTrash().thenApply(done -> HttpResponse.create()));
         Route syncs = serve((request, target) -> node.measureSyncs().thenApply(times -> json(NodeWire.syncs(times))));
-        // If a pull has both a wrong method and an invalid chunk id, report the wrong method.
+        // If a request to /pull has both a wrong method and an invalid chunk id, report the wrong method.
         Route invalidChunkId = concat(
                 pathSuffix(segment("pull").slash(), () -> post(this::reject)),
                 reject(Rejections.validationRejection(NodeTarget.INVALID_CHUNK_ID)));
