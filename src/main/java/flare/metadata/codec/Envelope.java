@@ -7,7 +7,7 @@ import flare.model.NodeId;
 
 /**
  * A command with its operation id (session and sequence number). If the same operation is applied again, its saved
- * outcome is returned (I4).
+ * outcome is returned (invariant I4).
  *
  * @param session the session id, or 0 for commands with the trait {@link CommandSpec.Trait#WITHOUT_SESSION}
  * @param lowestUnanswered the lowest sequence number for which the session still awaits an outcome. The saved outcomes

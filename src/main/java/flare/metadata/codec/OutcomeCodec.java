@@ -148,7 +148,8 @@ public final class OutcomeCodec {
                 new Outcome.Accepted(outcome.getFreed().getCopiesList().stream()
                         .map(ValueCodec::decode)
                         .toList());
-            default -> throw new MalformedEntryException("Field outcome is missing or unknown to this version", null);
+            default ->
+                throw new MalformedEntryException("The outcome field is missing or unknown to this version", null);
         };
     }
 }

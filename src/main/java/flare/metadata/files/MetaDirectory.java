@@ -27,8 +27,8 @@ public final class MetaDirectory implements AutoCloseable {
     public record Identity(String peer, UUID group) {}
 
     /**
-     * Message text that lists the settings for joining a group. It asks for a new name because an initial peer's name
-     * cannot be reused, and for running peers because the initial peers may all be gone.
+     * The part of an error message that lists the settings for joining a group. A new peer name is needed because an
+     * initial peer's name cannot be reused. Running peers must be listed because the initial peers may all be gone.
      */
     public static final String JOIN_SETTINGS =
             "with flare.raft.join = true, a new flare.raft.peer, and running peers in flare.raft.peers";
@@ -146,7 +146,7 @@ public final class MetaDirectory implements AutoCloseable {
         Optional<Identity> found = readIdentity();
         if (found.isPresent()) {
             check(found.get(), name);
-            // Remove the bootstrap marker. Otherwise, it could let this peer vote again after losing all other files.
+            // Remove the bootstrap marker. If it remained and all other files were lost, this peer could vote again.
             unmarkFounding();
         }
         return found;

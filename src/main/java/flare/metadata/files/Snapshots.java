@@ -68,7 +68,7 @@ public final class Snapshots implements StateMachineStorage {
     private volatile boolean restoring;
     private volatile @Nullable Snapshot latest;
     private volatile @Nullable SnapshotInfo latestInfo;
-    /** The directories of incoming snapshots that existed at the last installation. The next one deletes them. */
+    /** The transfer directories that existed at the last snapshot installation. The next installation deletes them. */
     private List<Path> staleTransfers = List.of();
 
     private String rereadUpTo = "";

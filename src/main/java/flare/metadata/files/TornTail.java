@@ -132,7 +132,7 @@ final class TornTail {
         return bytes.getInt(checksumAt) ^ (int) crc.getValue();
     }
 
-    /** Returns the offset of the next valid entry with at least this index, or the limit if there is none. */
+    /** Returns the offset of the next valid entry with at least this index, or {@link #limit} if there is none. */
     private int nextValidEntry(int from, long index) {
         for (int at = from; at < limit; at++) {
             long ahead = index(at) - index;

@@ -166,7 +166,7 @@ final class FsckCopies {
                 && EntryBatch.parse(Family.CHUNK, row, ChunkRow.parser())
                         .getNodesList()
                         .contains(copies.node.value())) {
-            findings.problem(copies + " is also recorded as a location");
+            findings.problem(copies + " is also listed as a live copy in the chunk's row");
         }
     }
 

@@ -23,8 +23,8 @@ import java.util.Objects;
 import java.util.function.Consumer;
 
 /**
- * Checks each blob's reference count (I2) and size against the versions and parts that refer to it. Blobs are split
- * into passes by a hash of their id, which bounds the memory per pass.
+ * Checks each blob's reference count (invariant I2) and size against the versions and parts that refer to it. Blobs are
+ * split into passes by a hash of their id, which bounds the memory per pass.
  */
 final class FsckReferences {
 

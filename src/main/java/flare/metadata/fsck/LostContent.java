@@ -53,8 +53,8 @@ final class LostContent {
     }
 
     /**
-     * Returns placeholder rows for missing chunks, so that surviving copies are not deleted as orphans. The rows have
-     * no locations, because the checksums are lost and the copies cannot be verified.
+     * Returns placeholder rows for missing chunks, so that surviving copies are not deleted as orphans. The rows list
+     * no nodes, because the checksums are lost and the copies cannot be verified.
      *
      * @param fullLength the length of every chunk except the last, or 0 if unknown
      */

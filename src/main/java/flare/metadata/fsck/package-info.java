@@ -1,4 +1,4 @@
-/** Full scans of the state: consistency checks and repairs, finding the users of chunks, backup and restore. */
+/** Full scans of the state: consistency checks, repairs, finding the objects that use a chunk, backup and restore. */
 @NullMarked
 package flare.metadata.fsck;
 

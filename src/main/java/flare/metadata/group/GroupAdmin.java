@@ -43,7 +43,7 @@ public final class GroupAdmin implements RaftPeers, Closeable {
     private static final Logger LOG = LoggerFactory.getLogger(GroupAdmin.class);
     private static final Duration QUERY_TIMEOUT = Duration.ofSeconds(2);
     private static final Duration TRANSFER_TIMEOUT = Duration.ofSeconds(10);
-    /** Timeout for a membership change request. If it expires, a slow listener still continues to catch up. */
+    /** Timeout for a membership change request. A peer that is being added keeps catching up after the timeout. */
     private static final Duration CHANGE_TIMEOUT = Duration.ofSeconds(20);
 
     /** How long to wait for a leader election or another membership change to finish. */
@@ -167,7 +167,7 @@ public final class GroupAdmin implements RaftPeers, Closeable {
         return false;
     }
 
-    /** Throws {@link IOException} if the membership has changed since the view was taken. */
+    /** Removes this listener from the group. Throws if the membership has changed since {@code view} was fetched. */
     void leaveAsListener(GroupView view, RaftPeer own) throws IOException {
         setMembers(
                 view,

@@ -20,7 +20,7 @@ import java.util.stream.Collectors;
  */
 record MembershipPlan(List<List<String>> steps, List<String> listeners) {
 
-    /** A membership change does not rely on a peer that lags by more entries than this, because it could delay commits. */
+    /** A peer may lag by this many log entries and still count as up to date. A longer lag could delay commits. */
     static final long MAX_LAG = 10_000;
 
     MembershipPlan {
@@ -159,9 +159,9 @@ record MembershipPlan(List<List<String>> steps, List<String> listeners) {
         int available = voters.size() - unfit.size();
         if (available < needed) {
             throw conflict("The change would block all writes: " + voters.size() + " voters need a majority of "
-                    + needed + " that respond and are at most "
+                    + needed + ". A voter counts only if it responds and is at most "
                     + MAX_LAG
-                    + " entries behind, but there are only " + available + ". "
+                    + " entries behind, and the number of such voters would be " + available + ". "
                     + unfit.stream()
                             .map(peer -> peer.id() + " at " + peer.address()
                                     + (peer.isReachable()

@@ -130,7 +130,7 @@ public final class MembershipWatch implements Closeable {
         });
     }
 
-    /** Asks the leader whether this peer was removed. A removed voter may stop before it receives that log entry. */
+    /** Asks the leader whether this peer was removed, because a voter may stop before it learns of its own removal. */
     private boolean wasRemoved() throws IOException {
         long deadline = System.nanoTime() + REMOVAL_CHECK_TIMEOUT.toNanos();
         while (true) {

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * This process's session, as used by uploads and reads. {@link SessionKeeper} opens, renews and closes it.
  *
  * <p>Allocating a blob id, pinning a read and computing the write mark and read mark all happen under one lock. The
- * marks therefore never advance past an upload or a read that is still in flight (I7, I13).
+ * marks therefore never advance past an upload or a read that is still in flight (invariants I7 and I13).
  */
 final class LiveSession implements Session {
 

@@ -34,7 +34,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Commits metadata commands to the Raft log. This is the last step of a PUT: once the chunks are durable on the data
  * nodes, the write path submits the command that records the object and the locations of its chunks. The object becomes
- * visible when that command is applied, and only then does the client get its 200 response (I6).
+ * visible when that command is applied, and only then does the client get its 200 response (invariant I6).
  *
  * <p>The actor packs concurrent commands into one log entry ({@link CommandQueue}), so that they share one replication
  * round and one fsync. It retries a failed batch with the same operation ids, so that each command takes effect at most
@@ -235,9 +235,7 @@ final class MetadataActor extends AbstractBehavior<MetadataActor.Message> {
         getContext().getExecutionContext().execute(() -> result.completeExceptionally(error));
     }
 
-    /**
-     * Converts a rejection to an exception. Clients see SLOW_DOWN messages, which name the exceeded limit.
-     */
+    /** Converts a rejection to an exception. A SLOW_DOWN message is shown to clients, to say which limit was hit. */
     private static FlareException rejection(Outcome.Rejected rejected) {
         FlareException rejection = new FlareException(rejected.fault(), rejected.message());
         return rejected.fault() == Fault.SLOW_DOWN ? rejection.shownToClients() : rejection;

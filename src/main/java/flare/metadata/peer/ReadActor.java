@@ -19,7 +19,7 @@ import org.apache.pekko.actor.typed.javadsl.Receive;
 
 /**
  * Confirms linearizable reads in batches. One confirmation covers all reads that were waiting when it was requested.
- * Later reads wait for the next confirmation. A read that is not confirmed within the timeout fails (I11).
+ * Later reads wait for the next confirmation. A read that is not confirmed within the timeout fails (invariant I11).
  */
 final class ReadActor extends AbstractBehavior<ReadActor.Message> {
 

@@ -44,7 +44,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The local Raft peer. Proposes entries in process if it is the leader, and otherwise forwards them to the leader.
- * Every attempt is a new Ratis call; the state machine ensures that a command takes effect only once (I4).
+ * Every attempt is a new Ratis call. The state machine ensures that a command takes effect only once (invariant I4).
  */
 public final class RatisNode implements CommandLog, AutoCloseable {
 
@@ -345,7 +345,7 @@ public final class RatisNode implements CommandLog, AutoCloseable {
 
         @Override
         public boolean allowsSnapshot() throws IOException {
-            // Treat it as a shutdown if Ratis stops by itself, as it does when it cannot rename a deleted segment.
+            // Ratis can stop by itself, for example if it cannot rename a deleted segment. That counts as a shutdown.
             return directoryWatch.isEmpty()
                     || directoryWatch
                             .get()

@@ -7,8 +7,8 @@ import java.util.List;
 
 /**
  * The ids of all ended sessions. They are kept forever, because they distinguish an orphan from a copy of unknown
- * origin (I14). They are stored apart from the live sessions, so that listing the live sessions stays fast. Each row
- * holds a sorted range of ids, and its key is the highest id in that range.
+ * origin (invariant I14). They are stored apart from the live sessions, so that listing the live sessions stays fast.
+ * Each row holds a sorted range of ids, and its key is the highest id in that range.
  */
 public final class EndedSessions {
 

@@ -141,7 +141,10 @@ public final class Keys {
         return ageRow(bucket, AGE, millis, 0, FIRST);
     }
 
-    /** Returns the key of a row that schedules a lifecycle recheck. These rows sort before the bucket's age rows. */
+    /**
+     * Returns the key of a row that schedules another evaluation of the lifecycle rules for a version. Such rows sort
+     * before the bucket's age rows.
+     */
     public static byte[] recheck(BucketId bucket, long millis, long version, byte[] key) {
         return ageRow(bucket, RECHECK, millis, version, key);
     }

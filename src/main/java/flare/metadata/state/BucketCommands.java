@@ -108,7 +108,8 @@ final class BucketCommands {
     }
 
     /**
-     * Returns the bucket's row. Fails with NO_SUCH_BUCKET if no bucket has this id, even if its name was reused (I5).
+     * Returns the bucket's row. Fails with NO_SUCH_BUCKET if no bucket has this id, even if a new bucket has the same
+     * name (invariant I5).
      */
     BucketRow.Builder get(BucketId id) {
         BucketRow.Builder bucket = batch.bucket(id);

@@ -283,7 +283,8 @@ final class ClusterCommands {
                 3 * lost <= members,
                 Fault.CONFLICT,
                 () -> "Cannot mark node " + next + " LOST: " + allLost + " of " + all
-                        + " nodes would be LOST, and repair stops at more than a third. Check for a network failure.");
+                        + " nodes would be LOST, and repair stops if more than a third of the nodes are LOST."
+                        + " Check for a network failure.");
     }
 
     Command.Done returnNode(Command.ReturnNode command) {
@@ -332,7 +333,7 @@ final class ClusterCommands {
                 && one.getWeight() == other.getWeight();
     }
 
-    /** Returns the node's row. Fails with NO_SUCH_NODE. */
+    /** Returns the node's row. Fails with NO_SUCH_NODE if the node does not exist. */
     NodeRow node(NodeId id) {
         NodeRow node = find(id);
         ApplyContext.require(node != null, Fault.NO_SUCH_NODE, () -> "Node " + id + " does not exist");

@@ -24,7 +24,7 @@ import java.util.List;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
-/** Applies commands that add and remove the copies of chunks (I12), and maintains the repair queue. */
+/** Applies commands that add and remove the copies of chunks (invariant I12), and maintains the repair queue. */
 final class CopyCommands {
 
     static final HandlerTable<CopyCommands> HANDLERS = new HandlerTable<CopyCommands>()
@@ -183,8 +183,9 @@ final class CopyCommands {
     }
 
     /**
-     * Decrements the blob's count of located, PENDING and FREED copies. If the count reaches 0 and the blob has no
-     * references, deletes its rows (I13). One command created all these rows, so one command can also delete them.
+     * Decrements the blob's count of LOCATED, PENDING and FREED copies. If the count reaches 0 and the blob has no
+     * references, deletes the rows of the blob and its chunks (invariant I13). These rows are few enough to delete in
+     * one command, because one command created them.
      */
     private void removeTrace(BlobId id) {
         BlobRow blob = blob(id);
@@ -315,7 +316,7 @@ final class CopyCommands {
         return changed;
     }
 
-    /** Updates all chunks of the blob at once, so that the repair queue always matches the blob's wanted copies. */
+    /** Sets the blob's wanted number of copies, and updates the repair queue for all of its chunks to match. */
     private void align(BlobId id, BlobRow blob, int wanted) {
         for (int ordinal = 0; ordinal < blob.getChunks(); ordinal++) {
             ChunkId chunk = new ChunkId(id, ordinal);

@@ -14,7 +14,7 @@ import flare.model.ChunkId;
 import flare.model.NodeId;
 import org.jspecify.annotations.Nullable;
 
-/** Determines the {@link CopyStatus} of a copy on a node from the stored rows (I12, I14). */
+/** Determines the {@link CopyStatus} of a copy on a node from the stored rows (invariants I12 and I14). */
 final class CopyRecords {
 
     private CopyRecords() {}

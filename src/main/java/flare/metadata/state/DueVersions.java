@@ -152,7 +152,10 @@ final class DueVersions {
         }
     }
 
-    /** Evaluates all noncurrent versions of the key, because a new version can push one out of the set that is kept. */
+    /**
+     * Evaluates all noncurrent versions of the key. A rule may keep only the newest N noncurrent versions, so writing a
+     * new version can make an older version due.
+     */
     private void evaluateAllNoncurrent(ObjectKey key, ObjectRow newest, LifecycleRules rules) {
         ObjectRow successor = newest;
         int newer = 0;

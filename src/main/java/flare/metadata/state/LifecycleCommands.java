@@ -82,8 +82,8 @@ final class LifecycleCommands {
 
     /**
      * Restarts lifecycle processing for every bucket after the log time was set back. While the log time was ahead,
-     * future days were marked as processed, and the recheck rows of locks that are still active were removed.
-     * Rebuilding the age index restores these rows.
+     * future days were marked as processed. Object locks also appeared to have ended, so the rows that schedule another
+     * check of the locked versions were removed. The restart rebuilds the age index, which restores those rows.
      */
     void restartAll() {
         Map<BucketId, Long> ruled = new LinkedHashMap<>();

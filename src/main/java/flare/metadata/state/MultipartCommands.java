@@ -244,8 +244,8 @@ final class MultipartCommands {
     }
 
     /**
-     * Transfers a part's blob references to the object. The byte totals must be adjusted only while they are still
-     * being computed, if they include the part but not the object, or vice versa.
+     * Transfers a part's blob references to the object. While the byte totals are still being computed, they may
+     * include only the part or only the object. In that case, this method adjusts the totals.
      */
     private void moveToObject(UploadRef upload, PartRow part) {
         int number = part.getInfo().getNumber();

@@ -12,7 +12,7 @@ import flare.model.BlobId;
 
 /**
  * Blob reference counting. Each slice in the extents of a version or part is one reference to its blob. A blob with no
- * references is dead, and its count never rises again (I2).
+ * references is dead, and its count never rises again (invariant I2).
  */
 final class References {
 

@@ -98,8 +98,9 @@ class MembershipPlanTest {
 
         refused(
                 () -> MembershipPlan.of(remove("c", "d"), members),
-                "3 voters need a majority of 2 that respond and are at most 10000 entries behind, but there are"
-                        + " only 1. b at host:1 is 10001 entries behind, e at host:1 does not respond");
+                "3 voters need a majority of 2. A voter counts only if it responds and is at most 10000 entries behind,"
+                        + " and the number of such voters would be 1. b at host:1 is 10001 entries behind,"
+                        + " e at host:1 does not respond");
         refused(() -> MembershipPlan.of(new Remove(List.of("d"), true), members), "4 voters need a majority of 3");
         assertThat(MembershipPlan.of(new Remove(List.of("b"), true), members).steps())
                 .containsExactly(List.of("a", "c", "d", "e"));
