@@ -86,8 +86,8 @@ public final class Flare implements AutoCloseable {
     }
 
     /**
-     * Shuts down gracefully: stops accepting requests, waits up to the shutdown limit for transfers in flight, and
-     * closes everything. An interrupt does not shorten the shutdown, and the interrupt flag stays set.
+     * Shuts down gracefully: stops accepting requests, waits up to {@code flare.shutdown-limit} for transfers in
+     * flight, and closes everything. An interrupt does not shorten the shutdown, and the interrupt flag stays set.
      */
     @Override
     public void close() {

@@ -39,12 +39,12 @@ public final class Policy {
         return parsed(json, new PolicyParser(Optional.of(bucket), Input.STORED));
     }
 
-    /** Like {@link #ofUser}, with the stricter checks for a policy that is about to be stored. */
+    /** Parses a user policy that is about to be stored. The checks are stricter than those of {@link #ofUser}. */
     public static Policy ofNewUserPolicy(byte[] json) {
         return parsed(json, new PolicyParser(Optional.empty(), Input.NEW));
     }
 
-    /** Like {@link #ofBucket}, with the stricter checks for a policy that is about to be stored. */
+    /** Parses a bucket policy that is about to be stored. The checks are stricter than those of {@link #ofBucket}. */
     public static Policy ofNewBucketPolicy(byte[] json, BucketName bucket) {
         return parsed(json, new PolicyParser(Optional.of(bucket), Input.NEW));
     }

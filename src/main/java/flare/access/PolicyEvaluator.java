@@ -106,7 +106,8 @@ public final class PolicyEvaluator {
     }
 
     /**
-     * Evaluates an action on an object, or on a missing one if {@code object} is empty. Never returns OBJECT_NEEDED.
+     * Evaluates an action on an object. An empty {@code object} means that the object does not exist. Never returns
+     * OBJECT_NEEDED.
      */
     public static Decision evaluate(AccessRequest request, BucketAccess bucket, Optional<ObjectAccess> object) {
         if (request.caller().isRoot()) {

@@ -122,7 +122,10 @@ public final class ClusterNodes {
         }
     }
 
-    /** Rejects a removal if more than a third of the remaining nodes are lost and have copies. That stops repair. */
+    /**
+     * Rejects a removal that would stop repair. Repair stops if more than a third of the nodes are lost and still have
+     * copies assigned to them.
+     */
     private static void rejectIfRepairWouldStop(List<Query.NodeUsage> nodes, NodeInfo leaving) {
         long lost = nodes.stream()
                 .filter(usage -> usage.node().state() == NodeState.LOST && usage.copies() > 0)

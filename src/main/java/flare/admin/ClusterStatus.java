@@ -116,7 +116,7 @@ public final class ClusterStatus implements ProcessStatus {
                 warnings(copies, nodes));
     }
 
-    /** Returns risks and partial outages, each with its remedy. */
+    /** Returns warnings about risks of data loss and about partial outages. */
     private List<String> warnings(int copies, List<NodeStatus> nodes) {
         List<URI> urls = nodes.stream()
                 .filter(node -> !node.wasRemoved())

@@ -12,7 +12,7 @@ public final class DiskLossRisk {
 
     private DiskLossRisk() {}
 
-    /** Returns true if the status warning is about this risk. */
+    /** Returns true if the given status warning was produced by {@link #warning}. */
     public static boolean isSubjectOf(String warning) {
         return warning.endsWith(ADVICE);
     }

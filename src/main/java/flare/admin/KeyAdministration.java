@@ -24,8 +24,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Shows and rotates the encryption keys, and exchanges the file key between API processes. The key is sent encrypted
- * with the cluster secret, so neither an eavesdropper nor a holder of the admin token can read it.
+ * Shows and rotates the encryption keys. Also lets API processes exchange the file key, which is the key in the
+ * {@code encryption-key} file that encrypts the master keys. The file key is encrypted with the cluster secret before
+ * it is sent, so neither an eavesdropper nor a holder of the admin token can read it.
  */
 public final class KeyAdministration {
 
@@ -74,7 +75,10 @@ public final class KeyAdministration {
                 state.file());
     }
 
-    /** Returns the requested file key in encrypted form. Throws NO_SUCH_CONFIGURATION if this process lacks the key. */
+    /**
+     * Returns the key-encryption key that has this fingerprint, itself encrypted with the cluster secret. Throws
+     * NO_SUCH_CONFIGURATION if this process does not have the key.
+     */
     public EncryptedKey fileKey(Optional<String> fingerprint) {
         return fingerprint
                 .flatMap(keys::fileKey)

@@ -60,14 +60,14 @@ public final class MetadataAdministration {
     private TimeReset report(Instant before, Instant after) {
         boolean changed = after.isBefore(before);
         if (changed) {
-            LOG.warn("An operator set the metadata's time back from {} to {}", before, after);
+            LOG.warn("An operator reset the metadata time from {} to {}", before, after);
         }
         if (isAhead(after)) {
             throw new FlareException(
                     Fault.CONFLICT,
-                    "Cannot set the metadata's time back to this server's clock, " + clock.instant()
-                            + ": the other voters' clocks keep it at " + after
-                            + ". Correct the clocks first; 'flare doctor' compares them");
+                    "Cannot reset the metadata time to this server's time, " + clock.instant()
+                            + ". The other voters' clocks are ahead, so the metadata time is still " + after
+                            + ". Correct the clocks first. Run 'flare doctor' to compare them");
         }
         return new TimeReset(changed, before.toString(), after.toString());
     }

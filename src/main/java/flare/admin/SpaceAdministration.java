@@ -124,8 +124,9 @@ public final class SpaceAdministration {
         }
         if (space.heldBytes() > 0) {
             waiting.add(format(space.heldBytes())
-                    + " or more belong to no object, but share blobs with other objects or parts (after "
-                    + "UploadPartCopy): the space is freed when those objects and parts are deleted");
+                    + " or more belong to no object, but are in blobs that are still partly in use after "
+                    + "UploadPartCopy: the space is freed when the objects and parts that use those blobs are"
+                    + " deleted");
         }
         if (space.uploadBytes() > 0) {
             waiting.add(format(space.uploadBytes()) + " are in parts of open uploads: see 'flare uploads list'");
@@ -155,7 +156,8 @@ public final class SpaceAdministration {
                 .count();
         if (held > 0 && oldest.isPresent()) {
             return prefix + held + " of the first " + freed.sample.size() + " may still be read by session "
-                    + oldest.get().id() + " (process " + oldest.get().process() + "), whose read mark is log entry "
+                    + oldest.get().id() + " (process " + oldest.get().process()
+                    + "), whose reads may use metadata as old as log entry "
                     + oldest.get().readMark();
         }
         return prefix

@@ -7,7 +7,7 @@ final class BackupLayout {
     static final String STATE = "state/";
     static final String DIGESTS = "digests";
 
-    /** The maximum number of state files. The metadata has roughly one file per 64 MiB. */
+    /** The maximum number of data files in a backup. The metadata has roughly one file per 64 MiB. */
     static final int MAX_FILES = 100_000;
 
     static final int MAX_HEADER_BYTES = 16 * 1024;

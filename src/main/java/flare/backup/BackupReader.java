@@ -10,8 +10,8 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Reads and verifies a backup as a stream. Every bit is covered by a checksum or a digest, or must be zero. Only one
- * buffer and one digest per file are held in memory.
+ * Reads and verifies a backup as a stream. Every bit is covered by a checksum or a digest, or must be zero. The reader
+ * keeps only a single buffer and the digest of each file in memory.
  */
 public final class BackupReader {
 

@@ -50,8 +50,8 @@ public final class BackupSource implements Closeable {
     private boolean ended;
 
     /**
-     * @param directory contains only the state's files
-     * @param onClose closed once, when this source is closed
+     * @param directory the directory to back up, which must contain only the metadata's data files
+     * @param onClose a resource that is closed exactly once, together with this source
      */
     public BackupSource(BackupHeader header, Path directory, Closeable onClose) throws IOException {
         this.header = header;

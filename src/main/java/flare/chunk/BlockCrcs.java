@@ -6,7 +6,7 @@ import java.util.Base64;
 
 /**
  * The CRC32C of each 64 KiB block of a chunk, in order. The last block may be shorter. Combining the values gives the
- * CRC32C of the whole chunk without reading its data (I9).
+ * CRC32C of the whole chunk without reading its data (invariant I9).
  */
 public final class BlockCrcs {
 

@@ -13,9 +13,9 @@ import org.apache.pekko.util.ByteString;
 
 /**
  * Verifies a copy while it is read, and emits the requested range. No byte is emitted until its whole block has matched
- * its checksum, and the checksums themselves are verified against the chunk's record (I9). The input is whole blocks,
- * split into buffers of any size. The stage fails with {@link CorruptBlockException} if a block is corrupt or the input
- * ends early.
+ * its checksum, and the checksums themselves are verified against the chunk's record (invariant I9). The input is whole
+ * blocks, split into buffers of any size. The stage fails with {@link CorruptBlockException} if a block is corrupt or
+ * the input ends early.
  *
  * <p>This is a custom stage because block and buffer boundaries differ. All blocks that end in the same input buffer are emitted as one element, without copying.
  */
@@ -35,7 +35,8 @@ public final class BlockVerifier extends GraphStage<FlowShape<ByteString, ByteSt
     }
 
     /**
-     * Creates a verifier. Throws {@link CorruptBlockException} if the table does not match the recorded checksum.
+     * Creates a verifier. Throws {@link CorruptBlockException} if the block checksums in {@code table} do not match the
+     * chunk's recorded length and checksum.
      *
      * @param chunkLength the recorded length of the whole chunk
      * @param crc32c the recorded checksum of the whole chunk
@@ -47,8 +48,8 @@ public final class BlockVerifier extends GraphStage<FlowShape<ByteString, ByteSt
         }
         if (table.size() != BlockCrcs.blocks(chunkLength) || table.fold(chunkLength) != crc32c) {
             throw new CorruptBlockException(
-                    "the table of " + table.size() + " block checksums does not match the recorded " + chunkLength
-                            + " bytes with CRC32C " + Integer.toHexString(crc32c));
+                    "the " + table.size() + " block checksums do not match the chunk's recorded length (" + chunkLength
+                            + " bytes) and CRC32C (" + Integer.toHexString(crc32c) + ")");
         }
         return new BlockVerifier(table, chunkLength, wanted);
     }

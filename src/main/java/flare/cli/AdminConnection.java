@@ -148,8 +148,8 @@ final class AdminConnection {
     }
 
     /**
-     * Like {@link #post}, but for slow operations. The server sends status 200 before such an operation has finished,
-     * so this method also checks the body for an error.
+     * Sends a POST request for a slow operation and prints the result. The server sends status 200 before the operation
+     * has finished, so this method also checks the body for an error.
      */
     <T> T postAndWait(String path, Class<T> type, Printer<T> printer) {
         byte[] body = post(path);

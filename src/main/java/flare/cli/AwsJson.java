@@ -53,8 +53,7 @@ final class AwsJson {
     private AwsJson() {}
 
     /**
-     * Converts JSON to XML. Throws {@link IllegalArgumentException} that locates any syntax error or wrongly typed
-     * value.
+     * Converts JSON to XML. Throws {@link IllegalArgumentException} for a syntax error or a value of the wrong type.
      *
      * @param root the name of the XML root element
      */

@@ -42,9 +42,9 @@ final class EncryptionCommand extends CommandGroup {
             @Mixin AdminConnection server,
             @Option(
                             names = "--new-file-key",
-                            description = "Also add a new file key to each encryption-key file and rewrap all "
-                                    + "master keys with it. Use this if the old file key was exposed or all "
-                                    + "copies of the file are lost.")
+                            description = "Also add a new key to each encryption-key file, and re-encrypt all "
+                                    + "master keys with that key. Use this if the file was exposed or all "
+                                    + "copies of it are lost.")
                     boolean newFileKey) {
         server.post(
                 KeyAdministration.STATUS + "/rotate" + (newFileKey ? "?new-file-key=true" : ""),
@@ -96,7 +96,7 @@ final class EncryptionCommand extends CommandGroup {
             out.println("Mount the key's disk, or put your copy of the file back.");
             return;
         }
-        out.println("This server keeps the file key in " + status.file() + ".");
+        out.println("This server's key file is " + status.file() + ".");
         out.println("Keep a copy of that file in a safe place. Without it, encrypted objects are lost.");
     }
 }

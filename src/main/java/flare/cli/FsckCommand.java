@@ -22,9 +22,9 @@ import picocli.CommandLine.Spec;
         mixinStandardHelpOptions = true,
         description = {
             "Check the metadata for consistency, or compare it with the disks.",
-            "Checks blob references and copies, objects and versions, per-node totals and queues. The check"
-                    + " reads a checkpoint, changes nothing and can take minutes. Each Raft peer has its own copy of "
-                    + "the metadata, so run it against each peer.",
+            "The check covers blob references, copies, objects, versions, per-node totals and queues. It "
+                    + "reads a checkpoint, changes nothing and can take minutes. Each Raft peer has its own copy of "
+                    + "the metadata, so run this command against each peer.",
             "If only one peer has problems, replace that peer with 'flare raft'. If all peers have "
                     + "problems, use 'flare metadata import --repair'.",
             "With --disks, compares the chunk records with the data nodes' disks in both directions. Add "
@@ -138,13 +138,13 @@ final class FsckCommand implements Callable<Integer> {
 
     private void print(DiskComparison result, PrintWriter out) {
         printFound(result, out);
-        out.println("Compared " + Text.count(result.chunks(), "chunk") + " with " + result.copies()
-                + " recorded copies against " + Text.count(result.onDisks(), "copy") + " on disk");
+        out.println("Checked " + result.chunks() + " chunks: " + result.copies() + " copies are recorded, and "
+                + result.onDisks() + " were found on disk");
         out.println("Missing copies: " + result.missing() + ", lost chunks: " + result.lost()
                 + (result.doubtful() > 0 ? ", possibly lost: " + result.doubtful() : ""));
-        out.println(
-                "On disk but not recorded: " + result.orphans() + " orphans, " + Text.count(result.unlocated(), "copy")
-                        + " of live chunks, " + result.foreign() + " foreign, " + result.inFlight() + " being written");
+        out.println("On disk but not recorded: " + result.orphans() + " orphans, " + result.unlocated()
+                + " copies of live chunks, " + result.foreign() + " from unknown sessions, " + result.inFlight()
+                + " being written");
         if (result.repaired() > 0) {
             out.println(
                     "Queued for healing: " + Text.count(result.repaired(), "copy") + ". See 'flare repair status'.");

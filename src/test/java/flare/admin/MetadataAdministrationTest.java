@@ -50,7 +50,7 @@ class MetadataAdministrationTest {
     @Test
     void serverWithSlowClockCannotSetTimeBeforeOtherVoters() {
         assertThatThrownBy(() -> reset(metadata, RIGHT.minus(Duration.ofDays(1))))
-                .hasMessageContaining("the other voters' clocks keep it at " + RIGHT);
+                .hasMessageContaining("The other voters' clocks are ahead, so the metadata time is still " + RIGHT);
         assertThat(metadata.state.query(new Query.GetTime())).isEqualTo(RIGHT);
     }
 

@@ -46,7 +46,8 @@ public final class SecretCheck implements Check {
                 .orElseGet(() -> Finding.ok(
                         NAME,
                         "flare.cluster-secret",
-                        describeSecrets() + "; set in the settings, so changing it requires a restart"))));
+                        describeSecrets()
+                                + "; the secret is not read from a file, so changing it requires a restart"))));
     }
 
     /** Describes the secrets by fingerprint, which lets operators compare processes without revealing a secret. */

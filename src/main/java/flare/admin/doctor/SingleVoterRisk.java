@@ -18,8 +18,8 @@ public final class SingleVoterRisk {
     private SingleVoterRisk() {}
 
     /**
-     * Describes the risk. Returns empty if there are several voters, or if the whole cluster is one machine that keeps
-     * one copy.
+     * Describes the risk of having only one Raft voter. Returns empty if there are several voters, or if the cluster
+     * runs on one machine and stores only one copy of each chunk.
      *
      * @param voters the number of voters, or 0 if unknown
      * @param nodes the addresses of the data nodes

@@ -140,7 +140,7 @@ public final class AdminPort {
         return handleRejections(ErrorResponses.REJECTIONS, () -> route);
     }
 
-    /** Rejects a request if the HTTP guard has marked it as malformed or as exceeding a limit. */
+    /** Rejects a request if its {@link GuardHeaders} report that it is malformed or that the server is overloaded. */
     private static Route applyGuardHeaders(HttpRequest request) {
         Optional<HttpHeader> violation = request.getHeader(GuardHeaders.VIOLATION);
         if (violation.isPresent()) {

@@ -13,7 +13,7 @@ import java.util.List;
 public record EncryptionStatus(List<Key> masterKeys, List<String> missing, List<String> memoryOnly, String file) {
 
     /**
-     * @param openedBy the fingerprint of the file key that decrypts this master key
+     * @param openedBy the fingerprint of the key in the key file that decrypts this master key
      * @param created the creation time in ISO 8601
      */
     public record Key(String id, String openedBy, String created) {}

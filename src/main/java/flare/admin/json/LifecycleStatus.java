@@ -6,11 +6,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * The JSON of {@code GET /admin/lifecycle}.
  *
- * @param state expiring, waiting (for midnight), paused, or restored. After a restore, nothing is deleted until repair
- *     and the orphan sweep are resumed.
+ * @param state expiring, waiting (for midnight), paused, or restored. The state "restored" means that the metadata was
+ *     restored from a backup, so nothing is deleted until repair and the orphan sweep are resumed.
  * @param buckets the number of buckets with lifecycle rules
  * @param waiting some of the buckets whose rules have not been applied yet
- * @param midnight the next midnight
+ * @param midnight the next midnight, when the rules are applied again
  * @param last the last completed pass, or null
  */
 public record LifecycleStatus(

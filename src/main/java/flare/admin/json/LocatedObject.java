@@ -29,7 +29,7 @@ public record LocatedObject(
      * A byte range of the object. The three chunk fields are null if the bytes are stored inline in the metadata.
      *
      * @param chunk the chunk id, {@code {blob}/{ordinal}}
-     * @param chunkLength the length of the whole chunk; a range created by a copy may cover only part of it
+     * @param chunkLength the length of the whole chunk; a range copied from another object may cover only part of it
      * @param crc32c the checksum of the whole chunk, as eight hex digits
      */
     public record Piece(

@@ -34,7 +34,8 @@ class BucketRoutesTest extends AdminPortFixture {
         assertThat(space.path("waiting").toString())
                 .contains(
                         "3 copies (90 bytes) await deletion on node 1: 1 of the first 2 may still be read by session 17"
-                                + " (process " + FixedMetadata.PROCESS + "), whose read mark is log entry 90")
+                                + " (process " + FixedMetadata.PROCESS
+                                + "), whose reads may use metadata as old as log entry 90")
                 .contains("600 bytes are in noncurrent object versions")
                 .contains("20 bytes or more belong to no object")
                 .contains("7 bytes are in the trash of node 3");
