@@ -107,17 +107,19 @@ final class MetadataCommand extends CommandGroup {
             name = "reset-time",
             mixinStandardHelpOptions = true,
             description = {
-                "Reset the metadata's time if an incorrect server clock has moved it into the future.",
-                "The time is set back to the servers' clocks, so check those first. Objects written while "
-                        + "the clocks are behind get dates that are too early, and expire too early."
+                "Reset the metadata time, which is used to date new objects, if an incorrect server clock "
+                        + "has moved it into the future.",
+                "First check that the servers' clocks are correct, because the metadata time is reset to "
+                        + "their current time. If they are behind, new objects get dates in the past and expire too "
+                        + "early."
             })
     void resetTime(@Mixin AdminConnection server) {
         server.post("/admin/metadata/reset-time", TimeReset.class, (reset, out) -> {
             if (reset.changed()) {
-                out.println("The metadata's time was set back from " + reset.before() + " to " + reset.after() + ".");
-                out.println("Objects written while it was ahead keep their dates.");
+                out.println("The metadata time was set back from " + reset.before() + " to " + reset.after() + ".");
+                out.println("Objects that were already written with future dates keep those dates.");
             } else {
-                out.println("The metadata's time, " + reset.after()
+                out.println("The metadata time, " + reset.after()
                         + ", is not ahead of the server's clock. Nothing was changed.");
             }
         });

@@ -131,7 +131,7 @@ final class UserCommand extends CommandGroup {
     @Command(
             name = "show",
             mixinStandardHelpOptions = true,
-            description = "Show a user with its policies and access keys, but not its secret keys.")
+            description = "Show a user's details, policies and access keys. Secret keys are not shown.")
     void show(@Mixin AdminConnection server, @Parameters(paramLabel = "NAME", description = NAME) String name) {
         server.get(path(name), UserStatus.class, UserCommand::print);
     }
@@ -159,8 +159,8 @@ final class UserCommand extends CommandGroup {
     @Command(
             name = "remove",
             mixinStandardHelpOptions = true,
-            description = "Remove a user with all keys and policies. The user's buckets and objects remain, owned"
-                    + " by the same canonical id.")
+            description = "Remove a user, including the user's access keys and policies. The user's buckets and "
+                    + "objects remain, and are still owned by the same canonical id.")
     void remove(@Mixin AdminConnection server, @Parameters(paramLabel = "NAME", description = NAME) String name) {
         server.request(
                 "DELETE",
