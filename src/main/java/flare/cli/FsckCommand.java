@@ -138,13 +138,13 @@ final class FsckCommand implements Callable<Integer> {
 
     private void print(DiskComparison result, PrintWriter out) {
         printFound(result, out);
-        out.println("Checked " + result.chunks() + " chunks: " + result.copies() + " copies are recorded, and "
-                + result.onDisks() + " were found on disk");
+        out.println("Checked " + Text.count(result.chunks(), "chunk") + ": " + Text.count(result.copies(), "copy")
+                + " recorded, " + Text.count(result.onDisks(), "copy") + " found on disk");
         out.println("Missing copies: " + result.missing() + ", lost chunks: " + result.lost()
                 + (result.doubtful() > 0 ? ", possibly lost: " + result.doubtful() : ""));
-        out.println("On disk but not recorded: " + result.orphans() + " orphans, " + result.unlocated()
-                + " copies of live chunks, " + result.foreign() + " from unknown sessions, " + result.inFlight()
-                + " being written");
+        out.println("On disk but not recorded: " + result.orphans() + " orphans, "
+                + Text.count(result.unlocated(), "copy") + " of live chunks, " + result.foreign()
+                + " from unknown sessions, " + result.inFlight() + " being written");
         if (result.repaired() > 0) {
             out.println(
                     "Queued for healing: " + Text.count(result.repaired(), "copy") + ". See 'flare repair status'.");

@@ -193,7 +193,7 @@ class WorkCommandsTest extends FlareCommandFixture {
         assertThat(requests).singleElement().asString().startsWith("POST /admin/fsck/disks ");
         assertThat(out.toString())
                 .startsWith("chunk 1/0: node 2 lacks its copy\ndamaged: photos/cat (version null)\n"
-                        + "Checked 8 chunks: 16 copies are recorded")
+                        + "Checked 8 chunks: 16 copies recorded")
                 .contains("Missing copies: 1, lost chunks: 0\n")
                 .contains("2 orphans")
                 .contains("flare fsck --disks --repair");
