@@ -72,7 +72,7 @@ final class LifecycleWorker implements Worker {
         this.term = term;
     }
 
-    /** Progress through one bucket for one midnight. */
+    /** The progress of one bucket's daily lifecycle run. */
     private static final class Pass {
 
         /** The phases of a pass, in order: expired versions, expired delete markers, and multipart uploads. */

@@ -70,9 +70,10 @@ public final class SessionExpiry implements Worker {
     }
 
     /**
-     * Returns true if sessions may have been unable to renew. The caller then restarts their expiry timers. Renewals
-     * fail while this process is paused or has no quorum, and while the log is stalled (for example on a hung disk)
-     * although reads still succeed. A stall is detectable because this process's own renewals normally advance the log.
+     * Returns true if sessions may have been unable to renew, in which case the caller restarts their expiry timers.
+     * Renewals fail while this process is paused or has no quorum. They also fail if the Raft log stalls, for example
+     * on a hung disk. Reads still succeed during such a stall, so it is detected from the applied index, which this
+     * process's own renewals normally advance.
      */
     private boolean wasStalled(long now) {
         long limit = settings.expireAfter().toNanos();

@@ -36,7 +36,6 @@ public record RawTarget(String rawPath, String rawQuery, List<Parameter> query) 
         return new RawTarget(path, query, parameters(query));
     }
 
-    /** Returns the value of the first parameter with this name. */
     public Optional<String> parameter(String name) {
         return query.stream()
                 .filter(parameter -> parameter.name().equals(name))

@@ -7,7 +7,6 @@ import java.util.function.Supplier;
 import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.actor.Cancellable;
 
-/** Timeouts for asynchronous work. */
 public final class Timeouts {
 
     private Timeouts() {}

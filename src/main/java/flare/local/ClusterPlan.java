@@ -33,7 +33,7 @@ public record ClusterPlan(
         List<String> jvmOptions,
         Network network,
         boolean tls,
-        @JsonInclude(JsonInclude.Include.NON_EMPTY) // older versions reject this field
+        @JsonInclude(JsonInclude.Include.NON_EMPTY) // omitted if empty, as older versions reject the field
         Set<String> forgotten) {
 
     /** The maximum number of nodes per role, which is also the size of each block of ports. */

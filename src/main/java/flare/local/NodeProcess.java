@@ -170,7 +170,7 @@ final class NodeProcess {
         }
     }
 
-    /** Returns true if the process has PF_EXITING set. This tells it apart from a kernel thread with the same pid. */
+    /** Returns true if PF_EXITING is set. The command line is not used, as it is also empty for kernel threads. */
     private static boolean isExiting(ProcessHandle process) {
         try {
             return (Long.parseLong(stat(process)[6]) & EXITING) != 0;

@@ -61,7 +61,7 @@ public sealed interface Command<R> {
 
     // ---- cluster ----------------------------------------------------------------------------------------------------
 
-    /** Creates the cluster and the bucket {@code object} unless the cluster exists. Returns the cluster's state. */
+    /** Creates the cluster and a bucket named "object", unless the cluster exists. Returns the cluster's state. */
     record InitCluster(UUID clusterId, ClusterSettings settings) implements Command<ClusterState> {}
 
     /** Adds a node, or returns the id that its UUID already has. Fails with CONFLICT if that node was removed. */
@@ -87,8 +87,8 @@ public sealed interface Command<R> {
      * more than a third of the nodes would be LOST, which suggests a mistake or a network failure. {@link SetNodeState}
      * has no such limit.
      *
-     * @param term the coordinator's term, or empty for an operator's command. The coordinator may only mark ACTIVE
-     *     nodes. If an operator marks the node, {@link ReturnNode} cannot reactivate it.
+     * @param term the coordinator's term, or empty for an operator's command. The coordinator can mark a node LOST only
+     *     if it is ACTIVE. If an operator marks the node LOST, {@link ReturnNode} cannot reactivate it.
      */
     record MarkLost(NodeId node, OptionalLong term) implements Command<Done> {}
 
@@ -206,7 +206,7 @@ public sealed interface Command<R> {
         }
     }
 
-    /** Records that buckets with nothing to expire are done for this midnight, unless their rules have changed. */
+    /** Marks buckets with nothing to expire as processed up to {@code midnight}, unless their rules have changed. */
     record PassMidnight(List<BucketRules> buckets, Instant midnight, long term) implements Command<Done> {
         public PassMidnight {
             buckets = List.copyOf(buckets);
@@ -245,7 +245,6 @@ public sealed interface Command<R> {
         }
     }
 
-    /** Sets or removes one of a bucket's configuration documents. */
     record SetDocument(BucketId bucket, DocumentKind kind, Optional<Document> document) implements Command<Done> {}
 
     /**
@@ -300,7 +299,9 @@ public sealed interface Command<R> {
             tags = tags.map(TreeMap::new);
         }
 
-        /** Creates a copy that has no lock except for the bucket's default retention. */
+        /**
+         * Creates a command that sets no object lock on the new version. The bucket's default retention still applies.
+         */
         public CopyObject(
                 CopySource source,
                 BucketId bucket,
@@ -329,7 +330,7 @@ public sealed interface Command<R> {
     /**
      * The data keys of the source object, rewrapped for the destination of a server-side copy.
      *
-     * @param own the destination's own data key, or empty if the destination is not reported as encrypted
+     * @param own the data key of the destination version itself, or empty if the source version has none
      * @param content one replacement for each key of the source's content, in order
      */
     record NewKeys(Optional<WrappedKey> own, List<WrappedKey> content) {
@@ -347,8 +348,8 @@ public sealed interface Command<R> {
     record CopySource(BucketId bucket, ObjectKey key, Optional<VersionId> version, long expectedVersion) {}
 
     /**
-     * Replaces the tags, the ACL or both of a version, by default the newest. Fails with NO_SUCH_BUCKET, NO_SUCH_KEY or
-     * NO_SUCH_VERSION, and with METHOD_NOT_ALLOWED for a delete marker.
+     * Replaces a version's tags, ACL or both. Uses the newest version if none is given. Fails with NO_SUCH_BUCKET,
+     * NO_SUCH_KEY or NO_SUCH_VERSION, and with METHOD_NOT_ALLOWED for a delete marker.
      */
     record AmendVersion(
             BucketId bucket,
@@ -374,7 +375,10 @@ public sealed interface Command<R> {
             BucketId bucket, ObjectKey key, Optional<VersionId> version, Optional<Retention> retention, boolean bypass)
             implements Command<ObjectInfo> {}
 
-    /** Turns a version's legal hold on or off. Fails like {@link SetRetention}. */
+    /**
+     * Turns a version's legal hold on or off. Fails with INVALID_REQUEST if the bucket has no object lock, and with the
+     * same errors as {@link AmendVersion}.
+     */
     record SetLegalHold(BucketId bucket, ObjectKey key, Optional<VersionId> version, boolean on)
             implements Command<ObjectInfo> {}
 
@@ -414,7 +418,10 @@ public sealed interface Command<R> {
             Checksum.Type checksumType)
             implements Command<UploadId> {}
 
-    /** Stores or replaces a part. Fails with NO_SUCH_UPLOAD, and with UNAVAILABLE like {@link PutObject}. */
+    /**
+     * Stores or replaces a part. Fails with NO_SUCH_UPLOAD, and with UNAVAILABLE under the same conditions as
+     * {@link PutObject}.
+     */
     record PutPart(
             UploadRef upload, int number, long size, String etag, Optional<Checksum> checksum, NewContent content)
             implements Command<PartInfo> {}
@@ -453,9 +460,9 @@ public sealed interface Command<R> {
     }
 
     /**
-     * Assembles the listed parts into the object and discards the other parts. The caller has already validated the
-     * parts, so this command only fails with INVALID_PART if a part has changed since. It can also fail with
-     * NO_SUCH_UPLOAD or PRECONDITION_FAILED. For a limited time, repeating the command returns the original result.
+     * Assembles the listed parts into the object and discards the other parts. The caller must validate the parts
+     * first. Fails with INVALID_PART if a part has changed since then, and can also fail with NO_SUCH_UPLOAD or
+     * PRECONDITION_FAILED. For a limited time, repeating the command returns the original result.
      */
     record CompleteUpload(
             UploadRef upload, List<PartRef> parts, String etag, Optional<Checksum> checksum, WriteCondition condition)
@@ -558,17 +565,17 @@ public sealed interface Command<R> {
     // ---- copies: reclaim and repair (I12)
     // -----------------------------------------------------------------------------
 
-    /** Marks the copies of up to {@code limit} chunks of an unreferenced blob FREED. Returns true if chunks remain. */
+    /** Creates FREED rows for up to {@code limit} chunks of an unreferenced blob. Returns true if chunks remain. */
     record FreeBlob(BlobId blob, int limit, long term) implements Command<Boolean> {}
 
     /** Marks the node's copies of these chunks FREED if they are orphans. Returns the new FREED rows. */
     record FreeOrphans(NodeId node, List<ChunkId> chunks, long term) implements Command<List<FreedCopy>> {}
 
     /**
-     * Adds the node as a location for copies that are on its disk but are not recorded in the metadata. This happens when a
-     * copy was moved after a backup, was written after the quorum was reached, or survived on a LOST node. Skips
-     * unreferenced chunks, copies that already have a record, and nodes that are neither ACTIVE nor DRAINING. Returns
-     * the number of locations added.
+     * Records copies that are on the node's disk but are missing from the metadata. Such a copy was moved after a
+     * backup, was written after the quorum was reached, or survived on a LOST node. Skips unreferenced chunks, copies
+     * that already have a record, and nodes that are neither ACTIVE nor DRAINING. Returns the number of copies
+     * recorded.
      */
     record AdoptCopies(NodeId node, List<ChunkId> chunks, long term) implements Command<Long> {
         public AdoptCopies {
@@ -576,24 +583,24 @@ public sealed interface Command<R> {
         }
     }
 
-    /** Removes the FREED rows of copies that were durably deleted, unless a row's index has changed in the meantime. */
+    /** Removes the FREED rows of durably deleted copies. A row is kept if its log index differs from the given one. */
     record ClearFreed(List<FreedCopy> copies) implements Command<Done> {}
 
     /**
-     * Creates a PENDING row for a copy that the target node is about to pull. Returns the row's log index, which
+     * Creates a PENDING row for a copy that the target node is about to fetch. Returns the row's log index, which
      * becomes the copy's generation. Fails with CONFLICT if the chunk no longer exists or the copy is already recorded.
      */
     record PlanCopy(ChunkId chunk, NodeId target, long term) implements Command<Long> {}
 
-    /** Replaces a PENDING row with a chunk location, once the pulled copy is durable and verified. */
+    /** Adds a new copy to the chunk's record and removes its PENDING row, once the copy is durable and verified. */
     record CommitCopy(ChunkId chunk, NodeId target, long pendingIndex) implements Command<Done> {}
 
-    /** Turns a PENDING row into a FREED row after the pull failed or was canceled. */
+    /** Turns a PENDING row into a FREED row after the transfer of the copy failed or was canceled. */
     record AbandonCopy(ChunkId chunk, NodeId target, long pendingIndex) implements Command<Done> {}
 
     /**
-     * Turns the location of a missing, corrupt or moved copy into a FREED row, and queues the chunk for repair if it
-     * now has too few copies. Fails with CONFLICT if this is the chunk's last location.
+     * Removes a missing, corrupt or moved copy from the chunk's record and marks the copy FREED. Queues the chunk for
+     * repair if it now has too few copies. Fails with CONFLICT if this is the chunk's last copy.
      *
      * @param checkedAt a log index that was applied before the copy was checked (feature level 2). The command fails
      *     with CONFLICT if the chunk has gained a copy since then, because the bad copy may have been rebuilt.
@@ -667,10 +674,11 @@ public sealed interface Command<R> {
     }
 
     /**
-     * Renews a session and updates its write mark and read mark. Fails with UNAVAILABLE if the session has ended.
+     * Renews a {@link Session} and updates its write mark and read mark. Fails with UNAVAILABLE if the session has
+     * ended.
      *
-     * @param abandoned blobs that will never be committed, and unused copies of committed blobs. The listed copies
-     *     become FREED unless they are PENDING or recorded as a chunk location.
+     * @param abandoned blobs that will never be committed, and unused copies of committed blobs. These copies become
+     *     FREED unless they are PENDING or listed in their chunk's record.
      */
     record RenewSession(long session, long writeMark, long readMark, List<NewContent.Blob> abandoned)
             implements Command<Done> {
@@ -687,6 +695,6 @@ public sealed interface Command<R> {
 
     // ---- records ----------------------------------------------------------------------------------------------------
 
-    /** A copy to delete. The node may only delete it if its generation is less than {@code index} (I12). */
+    /** A copy to delete. The copy is deleted only if its generation is less than {@code index} (invariant I12). */
     record FreedCopy(NodeId node, ChunkId chunk, long index) {}
 }

@@ -4,7 +4,7 @@ package flare.metadata;
 public enum CopyStatus {
     /** The chunk's record lists the node as a location. */
     LOCATED,
-    /** The node is pulling the copy. */
+    /** The node is fetching the copy from another node. */
     PENDING,
     /** The copy is scheduled for deletion. */
     FREED,

@@ -68,7 +68,8 @@ public interface Metadata {
     }
 
     /**
-     * Scans the local state for up to {@code limit} versions and parts that use the chunks. Fails like {@link #fsck}.
+     * Scans the local state for up to {@code limit} versions and parts that use the chunks. Fails with the same errors
+     * as {@link #fsck}.
      */
     default CompletionStage<List<Referent>> referents(Set<ChunkId> chunks, int limit) {
         throw new UnsupportedOperationException("This implementation has no stored rows");
@@ -76,7 +77,8 @@ public interface Metadata {
 
     /**
      * Opens a backup that includes everything committed before the call. The caller must close it. Fails with SLOW_DOWN
-     * if another backup is open, with UNAVAILABLE like {@link #read}, and with INTERNAL if rows cannot be read.
+     * if another backup is open, UNAVAILABLE if the leader cannot be confirmed in time, or INTERNAL if rows cannot be
+     * read.
      */
     default CompletionStage<BackupSource> export() {
         throw new UnsupportedOperationException("This implementation has no stored rows");

@@ -51,7 +51,10 @@ public sealed interface Query<R> {
     /** Lists all nodes with their usage, including REMOVED nodes. */
     record ListNodes() implements Query<List<NodeUsage>> {}
 
-    /** Lists the live sessions and their lowest read mark. Only copies freed before that mark may be deleted (I13). */
+    /**
+     * Lists the live sessions and their lowest read mark (see {@link Session}). Only copies that were freed before that
+     * log index may be deleted (invariant I13).
+     */
     record ListSessions() implements Query<Sessions> {}
 
     /** Returns the master keys, which wrap the data keys. Master keys are wrapped by a key outside the metadata. */
@@ -82,7 +85,6 @@ public sealed interface Query<R> {
     /** Returns the bucket properties that a write needs, or empty if the bucket does not exist. */
     record FindWriteTarget(BucketName name) implements Query<Optional<WriteTarget>> {}
 
-    /** Returns the bucket with its configuration, or empty if it does not exist. */
     record GetBucket(BucketName name) implements Query<Optional<BucketInfo>> {}
 
     /** Returns the bucket's lifecycle rules, if it has any. Fails with NO_SUCH_BUCKET. */
@@ -127,8 +129,8 @@ public sealed interface Query<R> {
     }
 
     /**
-     * Opens a version for reading. The caller must hold a {@link Session.Pin}. Fails like {@link StatObject}, and with
-     * UNAVAILABLE if the session has ended.
+     * Opens a version for reading. The caller must hold a {@link Session.Pin}. Fails with the same errors as
+     * {@link StatObject}, and with UNAVAILABLE if the session has ended.
      *
      * @param part the number of the part to return. Only one part is returned, because an object can have 10,000.
      */
@@ -140,10 +142,10 @@ public sealed interface Query<R> {
         }
     }
 
-    /** Returns the wrapped keys that a version's content is encrypted with. Fails like {@link StatObject}. */
+    /** Returns the wrapped keys that encrypt a version's content. Fails with the same errors as {@link StatObject}. */
     record ListContentKeys(BucketId bucket, ObjectKey key, Optional<VersionId> version) implements Query<ContentKeys> {}
 
-    /** Lists the parts of a completed multipart object in order. Fails like {@link StatObject}. */
+    /** Lists the parts of a completed multipart object in order. Fails with the same errors as {@link StatObject}. */
     record ListObjectParts(BucketId bucket, ObjectKey key, Optional<VersionId> version, int after, int limit)
             implements Query<ObjectParts> {}
 
@@ -218,13 +220,12 @@ public sealed interface Query<R> {
 
     // ---- copies -----------------------------------------------------------------------------------------------------
 
-    /** Lists the blobs that have no references but whose chunks still have locations. */
+    /** Lists the blobs that have no references but whose copies have not all been marked FREED yet. */
     record ListDeadBlobs(int limit) implements Query<List<BlobId>> {}
 
     /** Lists a node's FREED rows in chunk order. */
     record ListFreed(NodeId node, Optional<ChunkId> after, int limit) implements Query<List<Command.FreedCopy>> {}
 
-    /** Returns the FREED row of a copy, if it has one. */
     record FindFreed(NodeId node, ChunkId chunk) implements Query<Optional<Command.FreedCopy>> {}
 
     /**

@@ -6,7 +6,10 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 
-/** An operator's change to the Raft group. A peer is identified by its id, with or without the random suffix. */
+/**
+ * An operator's change to the Raft group. A peer that joined later has a random suffix in its id, which may be omitted
+ * here.
+ */
 public sealed interface RaftChange {
 
     /**

@@ -45,14 +45,17 @@ import org.reactivestreams.Publisher;
 
 /**
  * The HTTP client for a remote data node. All failures are {@link DataNodeException}s, of kind UNREACHABLE if the
- * outcome is unknown. PUTs and pulls are never retried. Other calls are retried once if the connection was stale or the
- * token was rejected, because both happen after the node restarts.
+ * outcome is unknown. PUTs and {@link #pull} calls are never retried. Other calls are retried once if the connection
+ * was stale or the token was rejected, because both happen after the node restarts.
  */
 final class HttpDataNode implements DataNode {
 
     /** The size limit for JSON responses, well above the size of an inventory page. */
     private static final long MAX_JSON_BYTES = 1 << 20;
-    /** The timeout of a pull, as a multiple of the stall timeout. A pull includes two transfers and an fsync. */
+    /**
+     * The timeout of {@link #pull}, as a multiple of the stall timeout. It is longer because the node must fetch the
+     * chunk from another node and sync it to disk before it responds.
+     */
     private static final int PULL_STALLS = 4;
     /** The maximum size of an HTTP chunk. Flare 0.1 nodes buffer whole HTTP chunks and reject any above 1 MiB. */
     private static final int MAX_PIECE_BYTES = 512 * 1024;

@@ -16,7 +16,7 @@ enum NodeError {
     REFUSED(503, Kind.REFUSED),
     BUSY(503, Kind.BUSY),
     CHECKSUM_MISMATCH(422, Kind.CHECKSUM_MISMATCH),
-    /** The node could not reach the source of a pull. */
+    /** The node could not reach the other node from which it was asked to fetch a copy. */
     UNREACHABLE(502, Kind.UNREACHABLE),
 
     TOKEN_REFUSED(401, Kind.REFUSED),
@@ -28,7 +28,7 @@ enum NodeError {
     METHOD_NOT_ALLOWED(405, Kind.REFUSED),
     RANGE_NOT_SATISFIABLE(416, Kind.REFUSED),
     TOO_LARGE(413, Kind.REFUSED),
-    /** The copy was not deleted, because it is newer than the copy that the request refers to (I12). */
+    /** The copy was not deleted, because it is newer than the copy that the request refers to (invariant I12). */
     STALE_GENERATION(409, Kind.CONFLICT),
     /** An unexpected error on the node. The outcome of the request is unknown. */
     INTERNAL(500, Kind.UNREACHABLE);

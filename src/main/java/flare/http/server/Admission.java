@@ -59,7 +59,7 @@ final class Admission {
 
         private final Reservation memory = heap.reserve(idleBytes);
 
-        /** Resizes the reservation, unless {@link #end} was called. A response may still arrive after a disconnect. */
+        /** Resizes the reservation. Does nothing after {@link #end}, because a response can outlive its connection. */
         void busy(boolean busy) {
             memory.resize(busy ? busyBytes : idleBytes);
         }

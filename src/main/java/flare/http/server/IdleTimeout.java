@@ -40,7 +40,7 @@ final class IdleTimeout extends GraphStage<BidiShape<ByteString, ByteString, Byt
     private final SocketConnection socket;
     private final BooleanSupplier responseUnfinished;
 
-    /** @param responseUnfinished if it returns true on timeout, the connection is reset to signal the failure */
+    /** @param responseUnfinished checked on timeout; if true, the connection is reset so the client sees an error */
     IdleTimeout(Duration timeout, SocketConnection socket, BooleanSupplier responseUnfinished) {
         this.timeout = timeout;
         this.socket = socket;

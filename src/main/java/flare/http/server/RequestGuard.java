@@ -26,9 +26,9 @@ import org.apache.pekko.util.ByteString;
  *                       HEAD → BODY(n) → HEAD …      CHUNKS → HEAD …      rejected: IGNORING
  * </pre>
  *
- * This is a custom stage because it tracks its position in the byte stream. A valid head passes with the
- * {@link GuardHeaders} added and forged ones removed. An invalid or late head is replaced by a request that
- * carries {@link GuardHeaders#VIOLATION} and closes the connection.
+ * This is a custom stage because it tracks its position in the byte stream. A head is the request line and headers.
+ * A valid head is passed on after forged {@link GuardHeaders} are removed and real ones are added. A head that is
+ * invalid or times out is replaced by a request that carries {@link GuardHeaders#VIOLATION} and closes the connection.
  *
  * <p>To prevent request smuggling, nothing is passed on after an invalid head, invalid chunk framing, or a PUT or
  * POST without a length. During shutdown the input ends after the current request, but the socket is still read,

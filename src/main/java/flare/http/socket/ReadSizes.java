@@ -27,7 +27,7 @@ final class ReadSizes {
         this(Runtime.getRuntime().maxMemory() / SHARE_OF_HEAP);
     }
 
-    /** @param budgetBytes the memory budget for the latest read of each socket, until its stream asks for more */
+    /** @param budgetBytes the memory budget for bytes that were read from the sockets but are not yet consumed */
     ReadSizes(long budgetBytes) {
         this.budget = new MemoryBudget(new ByteSize(budgetBytes));
     }

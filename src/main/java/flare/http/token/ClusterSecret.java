@@ -90,7 +90,7 @@ public final class ClusterSecret {
         return List.copyOf(keys);
     }
 
-    /** Replaces the secrets. If the text is invalid, throws like {@link #of} and keeps the current ones. */
+    /** Replaces the secrets. If the text is invalid, throws {@link IllegalArgumentException} and changes nothing. */
     void replace(String text) {
         keys = parse(text);
     }

@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Specs of the commands for buckets and their configuration. */
+/** The {@link CommandSpec}s (encoding and validation) of the commands for buckets and their configuration. */
 final class BucketSpecs {
 
     static final List<CommandSpec<?, ?>> ALL = List.of(

@@ -13,7 +13,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
-/** Specs of the cluster-wide commands. */
+/** The {@link CommandSpec}s (encoding and validation) of the cluster-wide commands. */
 final class ClusterSpecs {
 
     static final List<CommandSpec<?, ?>> ALL = List.of(
