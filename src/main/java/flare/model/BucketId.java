@@ -1,6 +1,6 @@
 package flare.model;
 
-/** A bucket's internal id. A bucket that is deleted and recreated under the same name gets a new id (I5). */
+/** A bucket's internal id. A deleted and recreated bucket gets a new id (invariant I5 in ARCHITECTURE.md). */
 public record BucketId(long value) {
 
     public BucketId {

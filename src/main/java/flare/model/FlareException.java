@@ -83,9 +83,8 @@ public final class FlareException extends RuntimeException {
             case INTERNAL, DATA_DAMAGED, NO_SUCH_NODE ->
                 Optional.of("The server encountered an internal error. Its log has the cause.");
             case UNAVAILABLE ->
-                Optional.of(
-                        "The server cannot reach its data or metadata now. Try again later; its log has the cause.");
-            case SLOW_DOWN -> Optional.of("The server is busy. Try again later; its log has the cause.");
+                Optional.of("The server cannot reach its data or metadata now. Try again later. See the server log.");
+            case SLOW_DOWN -> Optional.of("The server is busy. Try again later. See the server log.");
             case INSUFFICIENT_STORAGE ->
                 Optional.of("The server's disks are full. Delete objects, or ask an administrator to add space.");
             default -> Optional.empty();

@@ -17,7 +17,7 @@ public record MasterKey(String id, String fileKey, String wrapped, Instant creat
 
     public MasterKey {
         if (id.isEmpty() || id.length() > MAX_ID_LENGTH || fileKey.isEmpty() || fileKey.length() > MAX_ID_LENGTH) {
-            throw new IllegalArgumentException("Invalid master key id '" + id + "' or file key '" + fileKey + "'");
+            throw new IllegalArgumentException("Invalid master key id '" + id + "' or fingerprint '" + fileKey + "'");
         }
         if (wrapped.length() != 2 * WrappedKey.BYTES) {
             throw new IllegalArgumentException("Master key " + id + " has the invalid length " + wrapped.length());

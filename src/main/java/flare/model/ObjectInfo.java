@@ -39,7 +39,7 @@ public record ObjectInfo(
         return new ObjectInfo(key, version, size, etag, lastModified, other, extras, mark, parts);
     }
 
-    /** Creates a single-part object without extras in an unversioned bucket. */
+    /** Creates a single-part object in an unversioned bucket, with no tags, checksum or other {@link ObjectExtras}. */
     public ObjectInfo(
             ObjectKey key, long version, long size, String etag, Instant lastModified, ObjectAttributes attributes) {
         this(key, version, size, etag, lastModified, attributes, ObjectExtras.NONE, VersionMark.ONLY, 0);

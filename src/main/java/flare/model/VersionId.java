@@ -3,10 +3,10 @@ package flare.model;
 import java.util.regex.Pattern;
 
 /**
- * The version id that clients see. It is {@code null} for versions written while versioning was off or suspended, and
- * otherwise the internal version as 16 opaque hex digits.
+ * The version id that clients see. It is the string "null" for versions written while versioning was off or suspended.
+ * Otherwise, it is the internal version number, encoded as an opaque string of 16 hex digits.
  *
- * @param number the internal version, or 0 for the null version
+ * @param number the internal version number, or 0 for the null version
  */
 public record VersionId(long number) {
 

@@ -33,7 +33,6 @@ import org.apache.pekko.stream.Materializer;
 /** Wires the data nodes of this process, with one chunk store and one port per directory. */
 final class DataRole {
 
-    /** The feature level that introduced packs. */
     private static final int PACKS_SINCE = 4;
 
     private static final Duration BIND_LIMIT = Duration.ofSeconds(20);
@@ -164,7 +163,7 @@ final class DataRole {
         return disks;
     }
 
-    /** Assigns new data directories to the cluster. */
+    /** Records the cluster id in each data directory that does not have one yet. */
     void adoptCluster(UUID id) {
         nodes.values().forEach(node -> node.store().adoptCluster(id));
     }

@@ -80,7 +80,7 @@ final class LocalDisks {
         CompletionStage<Optional<String>> notReadyReason() {
             return health().handle((health, failure) -> {
                 if (failure != null) {
-                    return Optional.of("the disk of data node " + node.uuid() + " does not respond: " + failure);
+                    return Optional.of("the disk of data node " + node.uuid() + " is not responding: " + failure);
                 }
                 return health.disk() == DataNode.DiskState.FAILED
                         ? Optional.of("the disk of data node " + node.uuid() + " failed")

@@ -57,8 +57,8 @@ final class RequiredFiles {
         shutdown.add("required files", checks::cancel);
         metrics.gauge(
                 "flare.required.files.problems",
-                "Number of files that are needed for a restart but are missing, unreadable or changed in a "
-                        + "risky way",
+                "Number of files needed for a restart that are missing, unreadable, or changed in a way "
+                        + "that could cause problems after a restart",
                 files::problems);
         return files;
     }
@@ -95,7 +95,7 @@ final class RequiredFiles {
                         path,
                         () -> Secrets.root(settings.s3())
                                 .filter(next -> !next.secret().isSameAs(inUse.secret()))
-                                .map(next -> "the next start would use another root secret key"),
+                                .map(next -> "after a restart, the server would use a different root secret key"),
                         PUT_BACK));
     }
 

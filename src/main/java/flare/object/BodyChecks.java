@@ -42,7 +42,7 @@ public record BodyChecks(
         }
     }
 
-    /** Returns a copy that stores a checksum with this algorithm, unless a checksum to store is already chosen. */
+    /** Returns these checks with {@code algorithm} set for the stored checksum, unless an algorithm is already set. */
     public BodyChecks orStoring(ChecksumAlgorithm algorithm) {
         if (stored.isPresent()) {
             return this;

@@ -24,7 +24,7 @@ public interface BucketService {
     CompletionStage<Optional<BucketInfo>> find(BucketName name);
 
     /**
-     * Lists buckets by name, without their documents.
+     * Lists buckets in name order, without their configuration documents (policy, CORS and so on).
      *
      * @param owners the owners to include, where "" matches buckets without an owner; an empty set includes all
      * @param after the name to start after, or empty to start at the beginning

@@ -59,7 +59,7 @@ public interface EncryptionKeys {
     /** Returns a key from this process's key file, so that it can be sent to a process that lacks the key. */
     Optional<byte[]> fileKey(String fingerprint);
 
-    /** The other processes of the cluster. Stages do not fail if a process is unreachable. */
+    /** The other processes of the cluster. The methods complete normally even if a process is unreachable. */
     interface Peers {
 
         Peers NONE = fingerprint -> CompletableFuture.completedStage(Optional.empty());

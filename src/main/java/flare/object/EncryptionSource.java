@@ -7,9 +7,9 @@ import java.util.Optional;
 /**
  * The locations from which this process gets the key that unwraps the master keys.
  *
- * @param marker a file that shows that the key file was created, which lets Flare detect a lost key file; empty if the
- *     key file is in the data directory
- * @param chunks the directories of the data nodes in this process
+ * @param marker a file that records the key file's creation, so that Flare can detect a lost key file; empty if the key
+ *     file is in the data directory
+ * @param chunks this process's chunk directories, used to detect that the key file is on the same disk as the data
  * @param peers the processes to ask if the key file lacks a key
  */
 public record EncryptionSource(Path keyFile, Optional<Path> marker, List<Path> chunks, EncryptionKeys.Peers peers) {

@@ -22,9 +22,9 @@ import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 
 /**
- * Operations on multipart uploads. A bucket is identified by the id that the request was authorized for (I5). The
- * returned stages fail with {@link flare.model.FlareException}, whose fault is NO_SUCH_UPLOAD if the upload is not in
- * progress.
+ * Operations on multipart uploads. Callers pass the id of the bucket that was checked during authorization (invariant
+ * I5 in ARCHITECTURE.md). The returned stages fail with {@link flare.model.FlareException}, whose fault is
+ * NO_SUCH_UPLOAD if the upload is not in progress.
  */
 public interface MultipartService {
 

@@ -112,7 +112,7 @@ public interface ObjectService {
      * Sets or removes a version's retention. Fails with INVALID_REQUEST if the bucket has no object lock, and with
      * ACCESS_DENIED if the change would weaken an active retention. The errors of {@link #get} also apply.
      *
-     * @param bypass true if the caller requests, and is permitted, to bypass governance retention
+     * @param bypass true if the caller asked to bypass governance retention and has permission to do so
      */
     CompletionStage<ObjectInfo> setRetention(VersionRef object, Optional<Retention> retention, boolean bypass);
 

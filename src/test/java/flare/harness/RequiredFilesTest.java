@@ -58,7 +58,7 @@ class RequiredFilesTest {
             assertThat(problems(server))
                     .satisfiesExactlyInAnyOrder(
                             found ->
-                                    assertThat(found).startsWith("warn " + root).contains("another root secret"),
+                                    assertThat(found).startsWith("warn " + root).contains("different root secret"),
                             found -> assertThat(found).startsWith("fail").contains(key + ": no such file"),
                             found -> assertThat(found).startsWith("fail").contains(ca + ": no PEM data found"),
                             found -> assertThat(found).startsWith("fail").contains("Cannot read " + secret),

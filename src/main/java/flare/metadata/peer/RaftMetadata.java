@@ -325,7 +325,7 @@ public final class RaftMetadata implements Metadata, AutoCloseable {
         });
     }
 
-    /** Runs a full scan, of which only one may run at a time. */
+    /** Runs a full scan. Only one may run at a time. */
     private <T> CompletionStage<T> checking(Supplier<T> walk) {
         if (!checking.compareAndSet(false, true)) {
             return CompletableFuture.failedFuture(
@@ -397,7 +397,7 @@ public final class RaftMetadata implements Metadata, AutoCloseable {
         return renewed;
     }
 
-    /** Closes the session, fails the commands without an outcome, and stops the peer. */
+    /** Closes the session, fails all pending commands, and stops the peer. */
     @Override
     public void close() throws IOException {
         if (!node.failed()) {

@@ -20,7 +20,7 @@ public interface CommandLog {
     /** Completes when all entries committed before the call are applied locally. Fails without a leader. */
     CompletionStage<Void> confirm();
 
-    /** Returns true if {@link #confirm} would complete immediately, which requires a sole voter. */
+    /** Returns true if {@link #confirm} would complete immediately. This requires this peer to be the only voter. */
     boolean confirmed();
 
     /** A committed entry, with one outcome per command in the same order. */

@@ -88,9 +88,10 @@ final class DirectoryWatch implements Closeable {
     }
 
     /**
-     * Returns true if a snapshot may be written. After files were lost, this is allowed only during shutdown, and only
-     * if the directories still exist. That snapshot preserves the entries of a lost log segment. It is not taken
-     * earlier, because a snapshot that finds damage stops the process, which may hold the last copy of the metadata.
+     * Returns true if a snapshot may be written. After files are lost, this is allowed only during shutdown, and only
+     * if the directories still exist. The snapshot then saves the entries of a lost log segment. An earlier snapshot is
+     * too risky: if damage is detected while it is written, the process stops, and the process may hold the last copy
+     * of the metadata.
      */
     boolean allowsSnapshot(BooleanSupplier stopping) throws IOException {
         checkLogDirectory();
@@ -150,7 +151,7 @@ final class DirectoryWatch implements Closeable {
             found.ifPresentOrElse(
                     lost -> LOG.error("{}", lost.message()),
                     () -> LOG.info(
-                            "The metadata directory {} is complete again. Writes are accepted.", directory.root()));
+                            "The files in the metadata directory {} are back. Writes are accepted.", directory.root()));
         }
         if (found.isPresent() && !found.get().stateOnly()) {
             directory.recordExpectedIndex(stateMachine.appliedIndex());

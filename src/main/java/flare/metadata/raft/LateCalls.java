@@ -17,9 +17,7 @@ final class LateCalls {
     private static final int MAX_CALLERS = 256;
     /** Two clocks are assumed to differ in speed by less than 1/DRIFT. For comparison, chrony slews by up to 1/12. */
     private static final long DRIFT = 5;
-    /**
-     * If all of a caller's calls look late for this long, its clock probably paused, and its offset is measured anew.
-     */
+    /** If a caller's calls are all late for this long, its clock probably paused. Its offset is then measured again. */
     static final Duration RESYNC_AFTER = Duration.ofSeconds(10);
 
     private final long limitMicros;
@@ -54,7 +52,8 @@ final class LateCalls {
     }
 
     /**
-     * Tracks a caller's clock offset: the call id minus the local time, in microseconds. Late calls have lower offsets.
+     * Tracks a caller's clock offset in microseconds. A call id is the caller's send time, so the offset is the id
+     * minus the local time. A delayed call has a lower offset.
      */
     private final class Caller {
         private long maxOffset;

@@ -77,9 +77,8 @@ final class LogClock {
             earliestMillis = Math.min(stampMillis, steadyMillis + TOLERANCE_MILLIS);
             if (stampMillis - earliestMillis > WARN_JUMP_MILLIS && warned.compareAndSet(false, true)) {
                 LOG.warn(
-                        "The system clock jumped forward by {} while Flare was running. Object locks expire"
-                                + " according to the time before the jump until this process is restarted. Check the "
-                                + "clock before you restart.",
+                        "The system clock jumped forward by {} while Flare was running. Object lock expiry ignores the"
+                                + " jump until this process is restarted. Check the clock before you restart.",
                         Durations.format(Duration.ofMillis(clock.millis() - steadyMillis)));
             }
         }

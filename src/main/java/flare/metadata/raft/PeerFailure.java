@@ -39,10 +39,10 @@ final class PeerFailure {
 
     void lostFiles(String cause, boolean stateOnly) {
         report(new IllegalStateException(
-                "Peer " + peer + " stops because its metadata directory is incomplete: " + cause
+                "Peer " + peer + " is stopping because its metadata directory is incomplete: " + cause
                         + (stateOnly
-                                ? ". Start it again: it rebuilds the state from its snapshot and log."
-                                : ". Move the original files back and start it again. If they are gone, empty "
+                                ? ". Restart the peer to rebuild its state from the snapshot and log."
+                                : ". Move the original files back and restart the peer. If they are gone, empty "
                                         + directory + ". " + MetaDirectory.replaceInstructions(peer))));
     }
 

@@ -48,7 +48,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class RatisNode implements CommandLog, AutoCloseable {
 
-    /** The replicated state, the clock for log time, and the transport between peers. */
+    /** The replicated state, the clock that timestamps Raft log entries, and the transport between peers. */
     public record Replicated(LiveState.Opener opener, Clock clock, RaftTransport transport) {}
 
     private static final Logger LOG = LoggerFactory.getLogger(RatisNode.class);
@@ -151,7 +151,7 @@ public final class RatisNode implements CommandLog, AutoCloseable {
                 .build());
         watch.start();
         diskWatch.start();
-        // A lost vote is harmless for a sole voter. 'flare doctor' warns if more voters are added later.
+        // Losing the vote stored on disk is harmless for a sole voter. 'flare doctor' warns if voters are added later.
         if (!division.isSoleVoter()) {
             directory.voteWarning().ifPresent(LOG::warn);
         }
@@ -199,7 +199,10 @@ public final class RatisNode implements CommandLog, AutoCloseable {
         return failure.happened();
     }
 
-    /** Reports an unreadable state. The peer stops proposing, confirming and leading, and the process must stop. */
+    /**
+     * Reports that the metadata state cannot be read. The peer stops proposing commands, confirming that reads are up
+     * to date, and acting as leader. The process must then stop.
+     */
     public void stateFailed(Throwable cause) {
         LOG.error("Cannot read the metadata state. Stopping this process.", cause);
         failure.report(cause);
@@ -267,7 +270,7 @@ public final class RatisNode implements CommandLog, AutoCloseable {
     @Override
     public boolean confirmed() {
         // A sole voter needs no confirmation from others. However, it must have applied all committed entries, because
-        // clients may already have read their effects from a listener.
+        // a client may already have seen those changes on a non-voting peer (a listener).
         return !failure.happened()
                 && division.isSoleVoter()
                 && division.info().isLeaderReady()

@@ -46,7 +46,6 @@ final class ReadIndex {
         CompletionStage<Message> query(RaftPeer peer, Message request);
     }
 
-    /** The leader's term and commit index, and the other voters. */
     record Leading(long term, long committedIndex, List<RaftPeer> others) {
         Leading {
             others = List.copyOf(others);
@@ -73,7 +72,7 @@ final class ReadIndex {
         return group.leader()
                 .map(leader -> query(leader, INDEX))
                 .orElseGet(() -> CompletableFuture.failedStage(
-                        Unavailable.because("No Raft leader is known to ask for the read index")));
+                        Unavailable.because("Cannot get the read index because the Raft leader is unknown")));
     }
 
     /**

@@ -75,7 +75,7 @@ final class RollbackCheck {
                     .max();
         } catch (IOException | RuntimeException e) {
             LOG.info(
-                    "Peer {} does not respond yet, so it cannot confirm that the local Raft log is complete",
+                    "Peer {} has not responded yet, so it cannot confirm that the local Raft log is complete",
                     other.getId());
             LOG.debug("The rollback check failed", e);
             return OptionalLong.empty();

@@ -51,7 +51,7 @@ public final class EndedSessions {
         List<Long> ids;
         try (RowScan scan = batch.scan(Family.META, Keys.ended(id), Keys.prefixEnd(Keys.ENDED))) {
             if (!scan.next()) {
-                throw new IllegalStateException("No row of ended sessions covers id " + id);
+                throw new IllegalStateException("No stored range of ended sessions covers session " + id);
             }
             ids = decode(scan.value());
         }

@@ -35,7 +35,7 @@ public enum Family {
     PART("part", true),
     /** Noncurrent versions and all delete markers, newest first within each key. */
     VERSION("version", true),
-    /** The internal number of each key's null version (S3 version id "null"), if that version is in VERSION. */
+    /** Maps an object key to the number of its "null" version, if that version is noncurrent or a delete marker. */
     NULL_VERSION("null-version", true),
     /** Bucket configuration documents. They are separate from the bucket row, which changes with every write. */
     DOCUMENT("document", false),

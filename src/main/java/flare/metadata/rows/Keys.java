@@ -63,7 +63,7 @@ public final class Keys {
         return object(bucket, key.bytes());
     }
 
-    /** Returns the row key for an object key or a prefix of one. */
+    /** Returns the row key for an object key or a key prefix. */
     public static byte[] object(BucketId bucket, byte[] key) {
         return ByteBuffer.allocate(8 + key.length)
                 .putLong(bucket.value())
@@ -122,7 +122,10 @@ public final class Keys {
                 .array();
     }
 
-    /** Returns the key of a bucket's lifecycle state. It sorts before all age rows, because no bucket has id 0. */
+    /**
+     * Returns the key of a bucket's lifecycle state. It starts with 0, which is never a bucket id, so it sorts before
+     * all rows of the age index.
+     */
     public static byte[] lifecycleState(BucketId bucket) {
         return ByteBuffer.allocate(16).putLong(0).putLong(bucket.value()).array();
     }
@@ -136,7 +139,7 @@ public final class Keys {
         return ageRow(bucket, AGE, millis, version, key);
     }
 
-    /** Returns the key at which to start a scan of the age rows with at least the given time. */
+    /** Returns the start key for scanning the age index rows whose timestamp is {@code millis} or later. */
     public static byte[] ages(BucketId bucket, long millis) {
         return ageRow(bucket, AGE, millis, 0, FIRST);
     }

@@ -249,7 +249,7 @@ public final class Store implements AutoCloseable {
     /**
      * Writes a batch. Call only from the writer thread.
      *
-     * @param listedDeleted the {@link Family#isListed listed} families from which the batch deletes rows
+     * @param listedDeleted the column families that the batch deletes rows from, if S3 list requests scan them
      */
     void write(WriteBatchWithIndex batch, Set<Family> listedDeleted) throws RocksDBException {
         db.write(unlogged, batch);

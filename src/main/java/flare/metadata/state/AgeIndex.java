@@ -59,9 +59,9 @@ final class AgeIndex {
     }
 
     /**
-     * Schedules a recheck of a removed version's predecessor if the versions' dates are out of order, which can happen
-     * after the log time was set back. The removal then moves the date on which the predecessor became noncurrent into
-     * the past, and the lifecycle worker may already have processed that date.
+     * Schedules a recheck of a removed version's predecessor if the dates are out of order, as after the log time was
+     * set back. A version is noncurrent from its successor's creation date, so the removal then makes the predecessor's
+     * noncurrent date earlier. The lifecycle worker may already have processed that date.
      */
     private void recheckPredecessorIfMisdated(BucketRowOrBuilder bucket, ObjectKey key, ObjectRow removed) {
         BucketId id = new BucketId(bucket.getId());

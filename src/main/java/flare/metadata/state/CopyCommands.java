@@ -316,7 +316,7 @@ final class CopyCommands {
         return changed;
     }
 
-    /** Sets the blob's wanted number of copies, and updates the repair queue for all of its chunks to match. */
+    /** Sets the blob's target number of copies, and updates the repair queue for all of its chunks. */
     private void align(BlobId id, BlobRow blob, int wanted) {
         for (int ordinal = 0; ordinal < blob.getChunks(); ordinal++) {
             ChunkId chunk = new ChunkId(id, ordinal);

@@ -68,9 +68,7 @@ final class DueVersions {
         return toPage(numbered.get().number(), Optional.empty());
     }
 
-    /**
-     * Builds the page. Older versions come first, because a version is not expired if its successor is already gone.
-     */
+    /** Builds the page, oldest version first, because the expiry command skips a version whose successor is gone. */
     private Query.DueVersions toPage(long rules, Optional<byte[]> next) {
         List<Query.DueVersion> oldestFirst = due.values().stream()
                 .sorted(Comparator.comparingLong(match -> match.expiry().version()))

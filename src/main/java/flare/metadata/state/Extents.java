@@ -63,7 +63,7 @@ final class Extents {
                 : row.getKeysList().stream().map(KeyCodec::decode).toList();
     }
 
-    /** Returns the same content with its wrapped keys replaced in order. */
+    /** Returns a copy of the row with each wrapped key replaced by the key at the same position in {@code keys}. */
     static ExtentsRow withKeys(ExtentsRow row, List<WrappedKey> keys) {
         ApplyContext.require(
                 keys.size() == row.getKeysCount(),

@@ -174,7 +174,6 @@ final class MultipartCommands {
         return batch.space().isCounted(Family.PART, Keys.part(upload.id(), number));
     }
 
-    /** Stores a part, replacing any part with the same number. */
     private PartInfo storePart(UploadRef upload, PartInfo part, ExtentsRow extents) {
         byte[] key = Keys.part(upload.id(), part.number());
         byte[] old = batch.get(Family.PART, key);
@@ -244,8 +243,8 @@ final class MultipartCommands {
     }
 
     /**
-     * Transfers a part's blob references to the object. While the byte totals are still being computed, they may
-     * include only the part or only the object. In that case, this method adjusts the totals.
+     * Transfers a part's blob references to the object. If the space usage totals are still being computed, the part
+     * may have been counted but not the object, or the reverse. In that case, this method adjusts the totals.
      */
     private void moveToObject(UploadRef upload, PartRow part) {
         int number = part.getInfo().getNumber();

@@ -36,7 +36,6 @@ final class References {
         batch.put(Family.EXTENTS, Keys.number(version), extents);
     }
 
-    /** Deletes the version's extents and releases their references. */
     void drop(long version) {
         ExtentsRow extents = extents(version);
         byte[] key = Keys.number(version);
@@ -53,7 +52,7 @@ final class References {
         }
     }
 
-    /** Releases the reference of each slice. {@code counted} is true if the deleted row was in the byte totals. */
+    /** Releases each slice's reference. {@code counted} is true if the space usage totals include the slices' bytes. */
     void release(ExtentsRow extents, boolean counted) {
         for (SliceRow slice : extents.getSlicesList()) {
             if (!slice.hasInline()) {
@@ -62,7 +61,10 @@ final class References {
         }
     }
 
-    /** Adds the slices' bytes to the totals if {@code counted}, or else subtracts them. Keeps the reference counts. */
+    /**
+     * Adds the slices' bytes to the space usage totals if {@code counted} is true, and subtracts them otherwise. Does
+     * not change the reference counts.
+     */
     void recount(ExtentsRow extents, boolean counted) {
         for (SliceRow slice : extents.getSlicesList()) {
             if (!slice.hasInline()) {

@@ -100,8 +100,8 @@ public final class SessionCommands {
 
     /**
      * Frees the copies that a session has reported as unused, except those that are PENDING or listed in their chunk's
-     * record. If the blob is not committed, also marks it as abandoned, so that a late commit is rejected. Once the
-     * session's write mark has passed the blob, the write mark alone rejects such a commit.
+     * record. If the blob is not committed, also marks it as abandoned, so that a late commit is rejected. No mark is
+     * needed if the blob's counter is below the session's write mark (the lowest counter that can still be committed).
      */
     private void abandon(Command.NewContent.Blob blob, long writeMark) {
         boolean committed = batch.get(Family.BLOB, Keys.blob(blob.id())) != null;

@@ -237,8 +237,8 @@ final class StateQueries {
     private Query.Sessions sessions() {
         List<Query.SessionInfo> live = new ArrayList<>();
         PositionRow position = rows.read(Family.META, Keys.POSITION, PositionRow.parser());
-        // Find the lowest log index that any session's reads may depend on. A session that is opened later cannot
-        // depend on an index below the next one, so start from there.
+        // Find the lowest log index that any session's reads may depend on. Start with the last applied index + 1,
+        // because sessions that are opened later cannot depend on anything older.
         long lowest = position == null ? 0 : position.getIndex() + 1;
         try (RowScan scan = rows.scan(Family.SESSION, Keys.FIRST, Keys.LAST)) {
             while (scan.next()) {

@@ -40,7 +40,7 @@ final class TimeCommands {
         if (millis < entry.nowMillis()) {
             entry.resetTime(millis);
             lifecycles.restartAll();
-            // Moving the renewal time back expires no session, because the coordinator treats any change as a renewal.
+            // An earlier renewal time does not end a session, because the coordinator treats any change as a renewal.
             entry.batch().sessions().forEach(session -> session.setRenewedMillis(millis));
         }
         return new Command.Done();

@@ -191,8 +191,8 @@ final class UploadQueries {
         CopyQueries.checkLimit(list.limit());
         List<Query.DueUpload> due = new ArrayList<>();
         Optional<Query.NumberedRules> rules = lifecycles.rules(list.bucket());
-        // The query asks which uploads are due at a given midnight. That midnight can be in the future if the log time
-        // was set back during a lifecycle pass.
+        // The requested midnight can be in the future if the Raft log's clock was set back during a lifecycle pass. In
+        // that case, no upload is due yet.
         boolean premature = list.midnight().toEpochMilli() > nowMillis();
         if (premature || rules.filter(known -> known.rules().abortsUploads()).isEmpty()) {
             return due;

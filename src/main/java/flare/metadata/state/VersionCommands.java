@@ -14,7 +14,7 @@ import flare.model.VersionLock;
 
 /**
  * Adds, removes and replaces the versions of a key, using the layout of {@link VersionRows}. Object lock is enforced
- * here, because every change to a version goes through this class (I16).
+ * here, because every change to a version goes through this class (invariant I16 in ARCHITECTURE.md).
  */
 final class VersionCommands {
 

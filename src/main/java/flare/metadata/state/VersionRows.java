@@ -135,7 +135,7 @@ public final class VersionRows {
         return count;
     }
 
-    /** Returns the key's null version if it is stored in the column family VERSION. */
+    /** Returns the key's null version if it is noncurrent or a delete marker. Otherwise, returns null. */
     public @Nullable ObjectRow olderNull(BucketId bucket, ObjectKey key) {
         byte[] number = rows.get(Family.NULL_VERSION, Keys.object(bucket, key));
         ObjectRow row = number == null
@@ -189,7 +189,7 @@ public final class VersionRows {
         return row;
     }
 
-    /** Returns true if the key has a current version that is older than the given number. */
+    /** Returns true if the key has a current version whose version number is less than {@code number}. */
     boolean isNewestBefore(BucketId bucket, ObjectKey key, long number) {
         ObjectRow newest = current(bucket, key);
         return newest != null && newest.getVersion() < number;

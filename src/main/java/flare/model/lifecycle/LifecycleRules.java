@@ -53,7 +53,6 @@ public record LifecycleRules(List<LifecycleRule> rules, String minimumSize) {
         }
     }
 
-    /** An expiration time and the rule that causes it. */
     public record Due(Instant at, LifecycleRule rule) {}
 
     private Stream<LifecycleRule> enabled() {
@@ -64,7 +63,7 @@ public record LifecycleRules(List<LifecycleRule> rules, String minimumSize) {
         return all.min(Comparator.comparing(Due::at));
     }
 
-    /** Returns when a current version expires. */
+    /** Returns the time at which a current version expires. */
     public Optional<Due> ofCurrent(Version version, LifecycleDays days) {
         return earliest(enabled()
                 .filter(rule -> rule.filter().matches(version.key(), version.size(), version.tags()))
@@ -85,9 +84,7 @@ public record LifecycleRules(List<LifecycleRule> rules, String minimumSize) {
         return expiration.days().map(number -> days.after(written, number));
     }
 
-    /**
-     * Returns when a delete marker that has no older versions is removed. Rules with tag or size filters do not apply.
-     */
+    /** Returns the removal time of a delete marker with no older versions. Ignores rules with tag or size filters. */
     public Optional<Due> ofExpiredMarker(ObjectKey key, Instant written, LifecycleDays days) {
         return earliest(enabled()
                 .filter(rule -> rule.filter().matches(key)
@@ -118,7 +115,7 @@ public record LifecycleRules(List<LifecycleRule> rules, String minimumSize) {
                         .stream()));
     }
 
-    /** Returns when an incomplete upload is aborted, or empty if no rule applies. */
+    /** Returns the time at which an incomplete upload is due to be aborted, or empty if no rule applies. */
     public Optional<Due> ofUpload(ObjectKey key, Instant initiated, LifecycleDays days) {
         return earliest(enabled()
                 .filter(rule -> rule.filter().matches(key))
