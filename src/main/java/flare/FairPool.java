@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class FairPool extends ExecutorServiceConfigurator {
 
-    /** On average, a thread checks for an external task once per this many tasks, so local work has priority. */
+    /** The average number of tasks that a thread runs between checks for external tasks. Local work has priority. */
     private static final int EXTERNAL_TASK_INTERVAL = 4;
 
     private final int parallelism;

@@ -9,9 +9,9 @@ import java.util.Optional;
 /**
  * The access control list of a bucket or an object.
  *
- * <p>A canned ACL is stored as its name. Any other ACL is stored as {@code grants}, followed by one word per grant: the
- * permission's letter, then {@code *} for all users, {@code +} for authenticated users, or a canonical id (empty for
- * root).
+ * <p>A canned ACL is stored as its name. Any other ACL is stored as the literal word "grants" and one token per grant.
+ * A token is the permission's letter followed by the grantee: {@code *} for all users, {@code +} for authenticated
+ * users, or a canonical id (empty for root).
  */
 public sealed interface Acl {
 

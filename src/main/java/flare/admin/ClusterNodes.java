@@ -67,7 +67,6 @@ public final class ClusterNodes {
         });
     }
 
-    /** Returns the node's status, or fails with NO_SUCH_NODE. */
     public CompletionStage<NodeStatus> find(NodeId node) {
         return list().thenApply(nodes -> nodes.stream()
                 .filter(status -> status.id() == node.value())
@@ -76,8 +75,8 @@ public final class ClusterNodes {
     }
 
     /**
-     * Changes a node's state. Fails with CONFLICT if the node holds copies that prevent the change. Unless
-     * {@code forced} is set, it also fails if the change would needlessly lose copies or stop writes.
+     * Changes a node's state. Fails with CONFLICT if a node to be removed still has copies. Unless {@code forced} is
+     * set, it also fails if the change would give up copies that are still readable, or would stop writes or repair.
      */
     public CompletionStage<NodeStatus> setState(NodeId node, NodeState state, boolean forced) {
         Command<Command.Done> command = state == NodeState.LOST && !forced

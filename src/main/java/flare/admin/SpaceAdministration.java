@@ -123,17 +123,15 @@ public final class SpaceAdministration {
                     + " are in noncurrent object versions: delete them by version id to free the space");
         }
         if (space.heldBytes() > 0) {
-            waiting.add(format(space.heldBytes())
-                    + " or more belong to no object, but are in blobs that are still partly in use after "
-                    + "UploadPartCopy: the space is freed when the objects and parts that use those blobs are"
-                    + " deleted");
+            waiting.add("At least " + format(space.heldBytes()) + " are unused, but share blobs with data that"
+                    + " UploadPartCopy copied: delete the objects and parts that use those blobs to free the space");
         }
         if (space.uploadBytes() > 0) {
-            waiting.add(format(space.uploadBytes()) + " are in parts of open uploads: see 'flare uploads list'");
+            waiting.add(format(space.uploadBytes()) + " are in incomplete multipart uploads: see 'flare uploads list'");
         }
         if (space.deadBytes() > 0) {
             waiting.add(format(space.deadBytes()) + " (before replication) are in unreferenced blobs:"
-                    + (restored ? " " + WorkerCursor.RESTORED : " their copies are being freed and deleted"));
+                    + (restored ? " " + WorkerCursor.RESTORED : " their copies are being deleted"));
         }
         return waiting;
     }
@@ -155,9 +153,9 @@ public final class SpaceAdministration {
                 .filter(copy -> copy.index() >= freed.sessions.lowestReadMark())
                 .count();
         if (held > 0 && oldest.isPresent()) {
-            return prefix + held + " of the first " + freed.sample.size() + " may still be read by session "
+            return prefix + held + " of the " + freed.sample.size() + " copies checked may still be read by session "
                     + oldest.get().id() + " (process " + oldest.get().process()
-                    + "), whose reads may use metadata as old as log entry "
+                    + "). Its reads may use metadata as old as log entry "
                     + oldest.get().readMark();
         }
         return prefix

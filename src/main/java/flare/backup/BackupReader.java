@@ -161,7 +161,7 @@ public final class BackupReader {
         int length = BackupLayout.END_BYTES;
         while (length > 0) {
             if (!TarHeader.isZero(piece, 0, length)) {
-                throw new BackupException("unexpected data after the end of the backup, before byte " + position);
+                throw new BackupException("unexpected data after the end of the backup (" + position + " bytes read)");
             }
             length = in.readNBytes(piece, 0, piece.length);
             position += length;

@@ -75,7 +75,7 @@ final class BucketSettingCommands {
             mixinStandardHelpOptions = true,
             description = {
                 "Change or remove a bucket setting, such as versioning or encryption.",
-                "A FILE contains the S3 document or the AWS CLI's JSON. Use - for standard input."
+                "FILE contains the setting as S3 XML or AWS CLI JSON. Use '-' for standard input."
             },
             footerHeading = "%nSettings and their values:%n")
     @SuppressWarnings("NullAway.Init") // set by picocli

@@ -26,7 +26,7 @@ final class ClientCredentials {
     @Option(
             names = "--secret-key-file",
             paramLabel = "FILE",
-            description = "Read the secret key from this file, or from standard input with -.")
+            description = "Read the secret key from FILE. If FILE is '-', read it from standard input.")
     private @Nullable String secretFile;
 
     @Option(

@@ -37,8 +37,9 @@ import picocli.CommandLine.Spec;
             "  flare fsck --disks --repair",
             "  flare fsck --admin http://10.0.0.7:8001 --json",
             "",
-            "Exit status: 0 no problems or all missing copies will be healed, 1 problems found or check "
-                    + "incomplete, 2 usage error, 3 server unreachable."
+            "Exit status: 0 if there are no problems, or if all missing copies will be healed; 1 if "
+                    + "problems were found or the check is incomplete; 2 for a usage error; 3 if the server is "
+                    + "unreachable."
         })
 @SuppressWarnings("NullAway.Init") // set by picocli
 final class FsckCommand implements Callable<Integer> {

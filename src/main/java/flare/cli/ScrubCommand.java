@@ -113,7 +113,7 @@ final class ScrubCommand extends CommandGroup {
         return Text.count(pass.copies(), "copy") + ", " + Text.bytes(pass.bytes()) + "; " + pass.corrupt()
                 + " corrupt, "
                 + pass.missing() + " missing"
-                + (pass.kept() == 0 ? "" : ", " + pass.kept() + " kept for lack of a good copy")
+                + (pass.kept() == 0 ? "" : ", " + pass.kept() + " bad but kept (no known good copy)")
                 + (pass.unanswered() == 0 ? "" : ", " + pass.unanswered() + " unreachable")
                 + (pass.damaged() == 0 ? "" : "; " + pass.damaged() + " CHUNKS WITHOUT A GOOD COPY");
     }

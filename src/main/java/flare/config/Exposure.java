@@ -4,7 +4,7 @@ import java.net.InetAddress;
 import java.net.URI;
 import java.net.UnknownHostException;
 
-/** Checks that span several settings, such as whether a port may be exposed and whether a cluster secret is needed. */
+/** Validates combinations of settings, such as whether a port may be exposed and whether a cluster secret is needed. */
 final class Exposure {
 
     private Exposure() {}

@@ -70,7 +70,7 @@ public record S3Settings(
                     rootSecretKeyFile.get(),
                     "only one of root-secret-key and root-secret-key-file");
         }
-        // A trailing newline is not part of a key, just as when the key is read from a file.
+        // Strip surrounding whitespace, such as a trailing newline, as is done for a key read from a file.
         rootAccessKey = rootAccessKey.map(String::strip);
         rootSecretKey = rootSecretKey.map(String::strip);
         boolean hasSecret = rootSecretKey.isPresent() || rootSecretKeyFile.isPresent();

@@ -27,7 +27,7 @@ public final class SettingsFile {
 
     private static final String PREFIX = Settings.ROOT + ".";
 
-    /** Credentials and TLS settings. Misplacing one is an error, because the server would silently be less secure. */
+    /** Credentials and TLS settings. Outside the flare block they are errors, because ignoring them is insecure. */
     private static final Set<String> PROTECTIVE = Set.of(
             "s3.root-access-key",
             "s3.root-secret-key",
@@ -111,7 +111,7 @@ public final class SettingsFile {
             String message = value.origin().description() + ": " + path
                     + " is outside the block flare { } and has no effect. "
                     + intended.map(setting -> "Write it as " + setting + " inside that block.")
-                            .orElse("It is not a setting of Flare: correct it or remove it.");
+                            .orElse("It is not a Flare setting. Correct or remove it.");
             (intended.filter(PROTECTIVE::contains).isPresent() ? errors : warnings).add(message);
         });
         if (!errors.isEmpty()) {

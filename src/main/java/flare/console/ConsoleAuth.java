@@ -35,7 +35,7 @@ final class ConsoleAuth {
         return logins.isEmpty();
     }
 
-    /** Returns the login. Fails with 401 if there is none, or with 409 if a write comes from another user's page. */
+    /** Returns the login, or fails with 401. A write fails with 409 if its page was loaded for a different user. */
     CompletionStage<Login> authenticate(ConsoleRequest request) {
         return findLogin(request).thenApply(found -> {
             Login login = found.orElseThrow(() -> new ConsoleException(

@@ -109,12 +109,12 @@ public interface DataNode {
      *
      * @param clusterId empty if the node has not joined a cluster yet
      * @param incarnation a counter that increases at each start
-     * @param process a random id per start; it shows whether two addresses reach the same node or a clone of its disk
+     * @param process a random id chosen at startup, to tell one node with two addresses from nodes with cloned disks
      * @param clockMillis the node's wall clock; token expiry uses a separate monotonic clock
      * @param setAside the number of quarantined copies
      * @param reserveBytes the part of the free space that new copies may not use, or -1 if not reported
      * @param trashBytes the size of deleted copies that still use space, or -1 if not reported
-     * @param volume an id of the file system, equal for nodes that share their space; empty if unknown
+     * @param volume an id that is the same for all nodes on the same file system; empty if unknown
      * @param packsReady false while the pack index is being rebuilt or cannot be opened; not meaningful on a failed
      *     disk
      */

@@ -107,8 +107,8 @@ final class LifecycleWorker implements Worker {
             return advance();
         } catch (FlareException e) {
             if (e.fault() == Fault.UNAVAILABLE) {
-                // The state machine may have rejected the command because it is not yet midnight in log time. Start
-                // over and read the log time again, in case an operator has set it back.
+                // The command may have been rejected because the log time has not reached the expiration time
+                // (midnight). Restart the pass and reread the log time, in case an operator has set it back.
                 pass = null;
                 waiting.clear();
                 quiet.clear();

@@ -11,9 +11,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Aborts multipart uploads that are too old (by log time) or whose bucket was deleted, and removes the records of
- * uploads that ended long ago. Uploads that match a lifecycle rule are left to {@link LifecycleWorker}. Uses one
- * command per upload, because an upload can have thousands of parts to free.
+ * Aborts multipart uploads that are too old (by the Raft log's clock) or whose bucket was deleted, and removes the
+ * records of uploads that ended long ago. Uploads that match a lifecycle rule are left to {@link LifecycleWorker}. Uses
+ * one command per upload, because an upload can have thousands of parts to free.
  */
 public final class UploadExpiry implements Worker {
 

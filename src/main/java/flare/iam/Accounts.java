@@ -28,7 +28,7 @@ public interface Accounts {
 
     /**
      * Looks up an access key. Fails with UNAVAILABLE instead of returning a result that could be stale, because a
-     * deleted key must never be accepted (I11).
+     * deleted key must never be accepted (invariant I11 in ARCHITECTURE.md).
      */
     CompletionStage<Optional<Account>> find(AccessKeyId accessKey);
 }

@@ -80,7 +80,7 @@ class WorkCommandsTest extends FlareCommandFixture {
                 .contains("state     running, started manually")
                 .contains("data      10 copies, 10.0 MiB; scrub rate 1.0 MiB/s")
                 .contains(
-                        "since 2026-01-02T00:00:00Z: 5 copies, 5.0 MiB; 1 corrupt, 2 missing, 1 kept for lack of a good copy,"
+                        "since 2026-01-02T00:00:00Z: 5 copies, 5.0 MiB; 1 corrupt, 2 missing, 1 bad but kept (no known good copy),"
                                 + " 4 unreachable")
                 .contains(
                         "last      2026-01-01T00:00:00Z to 2026-01-01T01:00:00Z: 9 copies, 9.0 MiB; 0 corrupt, 0 missing");

@@ -63,7 +63,7 @@ class SettingsFileTest {
                         file + ": 1: copies is outside the block flare { } and has no effect."
                                 + " Write it as copies inside that block.",
                         file + ": 2: shop.admin.token is outside the block flare { } and has no effect."
-                                + " It is not a setting of Flare: correct it or remove it.");
+                                + " It is not a Flare setting. Correct or remove it.");
     }
 
     @ParameterizedTest

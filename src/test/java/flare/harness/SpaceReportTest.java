@@ -81,7 +81,7 @@ class SpaceReportTest {
             assertThat(client.delete("big")).isEqualTo(204);
             assertStored(flare, 100 + SLICE, BIG, BIG - SLICE, 2L * BIG);
             assertThat(report(flare).path("waiting").toString())
-                    .contains(new ByteSize(BIG - SLICE).format() + " or more belong to no object")
+                    .contains("At least " + new ByteSize(BIG - SLICE).format() + " are unused")
                     .contains("in the trash of node");
             assertThat(client.delete("slice")).isEqualTo(204);
             await().atMost(LIMIT).untilAsserted(() -> assertStored(flare, 100, 0, 0, 0));

@@ -21,7 +21,7 @@ import java.util.concurrent.CompletionStage;
 /**
  * Compares the clocks of the cluster's API processes, because each process validates signatures against its own clock.
  * The remote time comes from the {@code Date} response header (RFC 9110, section 6.6.1), which has a resolution of one
- * second. Unreachable processes are skipped. The check also detects a log time that is ahead of all clocks.
+ * second. Unreachable processes are skipped. Also detects if the Raft log's timestamp is ahead of all clocks.
  */
 public final class ApiClocksCheck implements Check {
 

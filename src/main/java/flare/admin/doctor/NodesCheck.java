@@ -143,9 +143,10 @@ public final class NodesCheck implements Check {
                         NO_RESPONSE + reason(failure),
                         isRejection(failure)
                                 ? "The node rejected the request. Make sure that both processes use "
-                                        + "the same flare.cluster-secret. If another node is at this address,"
-                                        + " check the address and the mount. If its disk is gone, run 'flare "
-                                        + "node lost " + node.info().id() + "'"
+                                        + "the same flare.cluster-secret. If a different node responds, check"
+                                        + " the address and that the correct disk is mounted. If the original"
+                                        + " disk is gone, run 'flare node lost "
+                                        + node.info().id() + "'"
                                 : "Start the node or check the network. If its disk is gone, run " + "'flare node lost "
                                         + node.info().id() + "'"));
             }

@@ -68,7 +68,7 @@ public final class RaftCheck implements Check {
                 .orElseGet(() -> Finding.fail(
                         NAME,
                         "leader",
-                        status.peer() + " knows no leader",
+                        status.peer() + " has no known leader",
                         "A majority of the voters must be running and able to reach each other. Check with "
                                 + "'flare raft status'"));
     }

@@ -32,7 +32,7 @@ public final class WeightsCheck implements Check {
         this.nodes = nodes;
     }
 
-    /** A node with its share of the disk's capacity in bytes, and its relative share of the data. */
+    /** A node, its capacity in bytes (nodes on the same disk split the disk's capacity), and its effective weight. */
     private record Load(NodeView node, double capacity, double share) {}
 
     @Override
@@ -94,8 +94,8 @@ public final class WeightsCheck implements Check {
         return Finding.warn(
                 NAME,
                 id + " at " + load.node.node().url(),
-                "relative to its share of the data, its disk has only " + percent
-                        + " % of the capacity of the other nodes, so it will fill up first",
+                "its disk will fill up first: for each byte that it must store, it has only " + percent
+                        + " % as much capacity as the other nodes have on average",
                 holdsAll
                         ? "This node stores a copy of everything because the number of nodes does not"
                                 + " exceed the number of copies. Add a node or give this node a larger disk"

@@ -21,9 +21,7 @@ final class DiskMetrics {
         chunks = rows(
                 metrics, "flare.disk.chunks", "Number of chunks on a disk of this process, updated every few minutes");
         state = rows(
-                metrics,
-                "flare.disk.state",
-                "Always 1; the state label contains the current state of a disk of this process");
+                metrics, "flare.disk.state", "Always 1 for each local disk; the state label shows its current state");
     }
 
     private static MultiGauge rows(Metrics metrics, String name, String description) {

@@ -14,7 +14,7 @@ import org.apache.pekko.http.javadsl.server.Route;
 import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 
-/** Routes that export the metadata, reset its log time, check its consistency and compare it with the disks. */
+/** Routes that export and check the metadata, compare it with the disks, and reset the Raft log's clock. */
 final class MetadataRoutes extends AdminRoutes {
     private final MetadataAdministration metadata;
     private final BackgroundWork work;

@@ -7,7 +7,7 @@ import flare.model.FlareException;
 import java.util.List;
 import org.apache.pekko.http.javadsl.server.Route;
 
-/** The members of the Raft group: list, add and remove them, and transfer the leadership. */
+/** Routes that list, add and remove members of the Raft group, and transfer leadership. */
 final class RaftRoutes extends AdminRoutes {
     private final RaftAdministration raft;
 

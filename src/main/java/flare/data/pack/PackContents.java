@@ -98,7 +98,8 @@ record PackContents(List<Located> records, int end, int tail, boolean isClosed, 
                         || PackReader.isIntact(format, file, located)) {
                     valid.add(located);
                 } else {
-                    // This is usually a torn write. If it is a read error, mark the pack as damaged to preserve it.
+                    // An invalid record is usually a torn write. If the record is unreadable instead, mark the pack as
+                    // damaged so that the pack is not deleted.
                     damaged |= at(located) + located.record().bytes() <= size
                             && read(file, at(located), located.record().bytes()).isEmpty();
                 }

@@ -15,16 +15,17 @@ import java.util.UUID;
 import java.util.zip.CRC32C;
 
 /**
- * The format of one pack, version 1; integers are big-endian.
+ * The format of one pack, version 1. Sizes are in bytes, and integers are big-endian. See {@link PackRecord} for the
+ * meaning of a record's fields.
  *
  * <pre>
  * header    "FLAREPAK"  version:4  zeros:4  cluster:16  number:8  salt:16  zeros:4  crc32c:4                  64 bytes
  * record    "FREC"  kind:1  zeros:3  blob:16  ordinal:4  length:4  generation:8
- *           deleted pack:8  deleted offset:4  synced:4  crc32c of the data:4  crc32c:4                            64 bytes
+ *           deletesPack:8  deletesOffset:4  synced:4  dataCrc:4  crc32c:4                                  64 bytes
  *           data, CRC32C of each 64 KiB block, zeros to a multiple of 64
  * …
  * contents  offset:4, followed by the record header's fields from kind through synced                           56 bytes each
- * trailer   entries:4  zeros:4  contents at:8  crc32c of the contents:4  of the header:4  of the trailer so far:4  "PEND"
+ * trailer   entries:4  zeros:4  contentsOffset:8  contentsCrc:4  headerCrc:4  trailerCrc:4  "PEND"
  * </pre>
  *
  * <p>A record header's checksum also covers the salt, pack number and offset, so that user data or a misdirected write
@@ -39,7 +40,6 @@ record PackFile(UUID cluster, UUID salt, long number) {
 
     static final int HEADER_BYTES = 64;
     static final int RECORD_HEADER_BYTES = 64;
-    /** Records start at multiples of this value. */
     static final int ALIGNMENT = 64;
 
     static final int ENTRY_BYTES = 56;

@@ -18,12 +18,13 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Maps each packed chunk to its location. The index is only a cache of the packs: a crash may roll it back, and
- * recovery then reads the missing records from the packs.
+ * recovery then reads the unindexed records from the packs. A pack's mark is the offset up to which it is indexed.
  *
  * <pre>
- * 'c' chunk id       generation:8  pack:8  offset:4  length:4
- * 'e' dead location  (empty)
- * 'p' pack           mark:4  state:1  live copies:4  live bytes:8  dead bytes:8  damaged:1
+ * key                            value
+ * 'c' chunk id                   generation:8  pack:8  offset:4  length:4
+ * 'e' location of a dead record  (empty)
+ * 'p' pack                       mark:4  state:1  liveCopies:4  liveBytes:8  deadBytes:8  damaged:1
  * </pre>
  */
 final class PackIndex implements AutoCloseable {

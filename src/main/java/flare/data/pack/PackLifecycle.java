@@ -28,7 +28,7 @@ final class PackLifecycle {
     private volatile String notReady = "The packs are being loaded";
     private volatile boolean closing;
 
-    /** The pack set whose index has failed but is not closed yet. Guarded by {@code this}. */
+    /** The index failure of a pack set that is still open, or null. Guarded by {@code this}. */
     private @Nullable Failure failure;
     /** True if the index has already failed once and was reopened without a rebuild. Background thread only. */
     private boolean failedBefore;

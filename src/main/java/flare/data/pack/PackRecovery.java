@@ -17,7 +17,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Brings the index up to date at startup by reading the missing records from the packs. Data that may exist only in the
+ * Brings the index up to date at startup by scanning the packs for unindexed records. Data that may exist only in the
  * page cache is written to disk again before it is indexed. Existing packs are never appended to after a restart.
  */
 final class PackRecovery {

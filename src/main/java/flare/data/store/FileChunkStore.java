@@ -75,7 +75,7 @@ public final class FileChunkStore implements ChunkStore {
     private final DataSettings settings;
     private final AtomicLong names = new AtomicLong();
     private final AtomicBoolean measuring = new AtomicBoolean();
-    /** Set when opening the packs begins. Housekeeping clears it, so a failed open is not retried before then. */
+    /** Set when the store starts to open the packs. A failed attempt is not retried until housekeeping clears this. */
     private final AtomicBoolean opening = new AtomicBoolean();
 
     private volatile boolean closed;
@@ -394,7 +394,6 @@ public final class FileChunkStore implements ChunkStore {
                 .whenComplete((times, failure) -> measuring.set(false));
     }
 
-    /** Periodically expires the trash and compacts the packs until the store is closed. */
     private void scheduleHousekeeping() {
         CompletableFuture.delayedExecutor(HOUSEKEEPING_MILLIS, TimeUnit.MILLISECONDS)
                 .execute(() -> {

@@ -15,7 +15,6 @@ record IncomingCopy(Header header, CopyReceipt receipt, BlockCrcs crcs) {
         return header.chunk();
     }
 
-    /** The outcome for the existing copy. */
     enum Verdict {
         /** The existing copy is identical and not older, so it is kept. */
         KEPT,
@@ -40,6 +39,6 @@ record IncomingCopy(Header header, CopyReceipt receipt, BlockCrcs crcs) {
 
     CorruptChunkException difference() {
         return new CorruptChunkException(
-                "the content differs from the incoming copy of generation " + header.generation());
+                "the stored copy differs from the incoming copy (generation " + header.generation() + ")");
     }
 }

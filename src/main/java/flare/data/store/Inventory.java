@@ -24,18 +24,18 @@ import java.util.function.LongConsumer;
  */
 final class Inventory {
 
-    /** The maximum number of cached windows, one per concurrent listing. Each window takes up to 4 MiB. */
+    /** The maximum number of cached windows (ranges of chunk ids). Each listing uses one window of up to 4 MiB. */
     private static final int MAX_WINDOWS = 3;
 
     private final Disk disk;
     private final StoreLayout layout;
     private final int window;
     private final LongConsumer onQuarantinedCount;
-    /** The cached windows, most recently used first. They are cleared whenever a new listing starts. */
+    /** The cached ranges of chunk ids, most recently used first. The cache is cleared when a new listing starts. */
     private final List<Window> windows = new ArrayList<>();
 
     /**
-     * @param window the number of ids per window
+     * @param window the maximum number of chunk ids that one scan collects in memory
      * @param onQuarantinedCount receives the number of quarantined files after each scan
      */
     Inventory(Disk disk, StoreLayout layout, int window, LongConsumer onQuarantinedCount) {

@@ -94,7 +94,7 @@ public record StoreIdentity(UUID node, Optional<UUID> cluster, long incarnation,
             throw new DataNodeException(Kind.REFUSED, "it cannot be read: " + IoReason.of(e), e);
         }
         if (found.filter(identity -> identity.node().equals(node)).isEmpty()) {
-            throw new DataNodeException(Kind.REFUSED, "it is damaged, or is not the identity of data node " + node);
+            throw new DataNodeException(Kind.REFUSED, "the file is damaged or does not belong to node " + node);
         }
     }
 

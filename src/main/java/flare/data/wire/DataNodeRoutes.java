@@ -264,7 +264,7 @@ final class DataNodeRoutes extends AllDirectives {
             if (!absent) {
                 throw new NodeRequestException(
                         NodeError.STALE_GENERATION,
-                        "Chunk " + chunk + " was kept because its generation is not below " + freedIndex);
+                        "Chunk " + chunk + " was not deleted: it was written at or after log index " + freedIndex);
             }
             return HttpResponse.create();
         });

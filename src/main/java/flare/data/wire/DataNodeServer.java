@@ -116,7 +116,7 @@ public final class DataNodeServer {
      * Converts the route to a request handler. Unlike {@link Route#handler}, this one does not switch threads: it routes
      * on the connection's thread and responds on the thread that completes the work.
      */
-    @SuppressWarnings("deprecation") // The replacement for asyncHandler does not accept an execution context.
+    @SuppressWarnings("deprecation") // asyncHandler is deprecated, but its replacement takes no execution context.
     private Function<HttpRequest, CompletionStage<HttpResponse>> handler() {
         ExecutionContextExecutor sameThread = ExecutionContext.fromExecutor(Runnable::run);
         var classic = system.classicSystem();

@@ -85,7 +85,7 @@ final class IdleTimeout extends GraphStage<BidiShape<ByteString, ByteString, Byt
             failStage(new TimeoutException("The connection was idle for " + timeout.toMillis() + " ms"));
         }
 
-        /** Passes one direction through. Each direction ends on its own, and a failure ends both. */
+        /** Forwards the data in one direction. Each direction completes independently, but a failure ends both. */
         private final class Direction extends AbstractInOutHandler {
 
             private final Inlet<ByteString> in;

@@ -62,7 +62,7 @@ final class OpenConnections {
     /**
      * Returns true if no response is still being written or delivered.
      *
-     * @param timeout the time allowed for the delivery of a long response, counted from its last byte
+     * @param timeout how long to wait for a client to receive a large response after its last byte was written
      */
     boolean areSettled(int localPort, long nowNanos, Duration timeout) {
         if (!connections.stream().allMatch(connection -> connection.isHandedOver(nowNanos))) {

@@ -31,8 +31,8 @@ import org.apache.pekko.util.ByteString;
  * invalid or times out is replaced by a request that carries {@link GuardHeaders#VIOLATION} and closes the connection.
  *
  * <p>To prevent request smuggling, nothing is passed on after an invalid head, invalid chunk framing, or a PUT or
- * POST without a length. During shutdown the input ends after the current request, but the socket is still read,
- * because a client that closes the connection thereby confirms that it has received the response.
+ * POST without a length. During shutdown, no request is passed on after the current one. The stage still reads
+ * the socket to detect when the client closes it, which confirms that the response has arrived.
  */
 public final class RequestGuard extends GraphStage<FlowShape<ByteString, ByteString>> {
 

@@ -41,7 +41,7 @@ final class ReadSizes {
             return (int) Math.max(SMALL_BYTES, Math.min(LARGE_BYTES, budget.available()));
         }
 
-        /** Records how many bytes the socket buffers: the size of its latest read, or 0 once that is consumed. */
+        /** Records the number of buffered bytes: the size of the latest read, or 0 once those bytes are consumed. */
         void holds(int bytes) {
             lastRead.resize(bytes);
         }

@@ -64,7 +64,7 @@ record NodeKeys(
         if (!ALGORITHMS.contains(algorithm)) {
             throw new InvalidCertificateException(
                     files.chain(),
-                    "the key algorithm is " + algorithm + ", but the metadata log supports only RSA and EC keys",
+                    "the key algorithm is " + algorithm + ", but TLS for Raft supports only RSA and EC keys",
                     null);
         }
         try {

@@ -96,7 +96,6 @@ public final class TlsStage extends GraphStage<BidiShape<ByteString, ByteString,
         private ByteString decrypted = ByteString.emptyByteString();
 
         private boolean begun;
-        /** True if more input is needed to complete a TLS record. */
         private boolean needsInput = true;
         /** True once the session has ended. Nothing more is sent, and input is discarded. */
         private boolean finished;
@@ -172,7 +171,7 @@ public final class TlsStage extends GraphStage<BidiShape<ByteString, ByteString,
         /** Sends the handshake records that the engine produces, combined into one stream element. */
         private boolean wrap() throws SSLException {
             if (isClosed(cipherOut)) {
-                // The handshake cannot continue without output, so discard the input and wait for it to end.
+                // The output is closed, so the handshake cannot continue. Discard incoming bytes until the input ends.
                 cipher = TlsEngine.NOTHING;
                 needsInput = true;
             }

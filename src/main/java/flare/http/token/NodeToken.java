@@ -87,7 +87,7 @@ public final class NodeToken {
         return cluster;
     }
 
-    /** Verifies the signature in its Base64 form, because decoding would also accept altered strings. */
+    /** Compares the signatures as Base64 text, because different Base64 strings can decode to the same bytes. */
     private static boolean isSigned(ClusterSecret secret, String message, String signature) {
         byte[] presented = signature.getBytes(StandardCharsets.US_ASCII);
         boolean valid = false;

@@ -33,11 +33,11 @@ class BucketRoutesTest extends AdminPortFixture {
         assertThat(space.path("next").asText()).isEqualTo("b-bucket");
         assertThat(space.path("waiting").toString())
                 .contains(
-                        "3 copies (90 bytes) await deletion on node 1: 1 of the first 2 may still be read by session 17"
+                        "3 copies (90 bytes) await deletion on node 1: 1 of the 2 copies checked may still be read by session 17"
                                 + " (process " + FixedMetadata.PROCESS
-                                + "), whose reads may use metadata as old as log entry 90")
+                                + "). Its reads may use metadata as old as log entry 90")
                 .contains("600 bytes are in noncurrent object versions")
-                .contains("20 bytes or more belong to no object")
+                .contains("At least 20 bytes are unused")
                 .contains("7 bytes are in the trash of node 3");
         assertThat(json(get(LOOPBACK, "/admin/space?after=b-bucket"))
                         .path("next")

@@ -48,7 +48,7 @@ class NodeCertificateTest {
                         + " CN=stranger, issued by CN=strangers-ca: ",
                 "node.crt | node.crt | node.key | node.crt: the certificate of CN=node is not a CA certificate",
                 "node.key | node.crt | node.key | node.key: no certificate found",
-                "nodes-ca.crt | ed25519.crt | ed25519.key | ed25519.crt: the key algorithm is EdDSA, but the metadata log supports only RSA",
+                "nodes-ca.crt | ed25519.crt | ed25519.key | ed25519.crt: the key algorithm is EdDSA, but TLS for Raft supports only RSA",
             })
     void rejectsFilesThatOtherNodesWouldReject(String ca, String chain, String key, String message) {
         assertThatThrownBy(() -> load(ca, chain, key))
