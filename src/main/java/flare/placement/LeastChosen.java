@@ -74,11 +74,11 @@ final class LeastChosen {
     }
 
     /**
-     * Raises the count of each slow node to the lowest count among the other nodes in its zone. A slow node is skipped,
-     * so its count falls behind. Without this adjustment, it would receive all of its zone's copies after it recovers.
+     * Raises each slow node's count in {@link #chosen} to the lowest count among the other nodes in its zone. A slow
+     * node is skipped, so its count falls behind. It would otherwise get all of its zone's copies after it recovers.
      *
-     * <p>If all nodes in a zone are slow, their counts are raised to the highest of the other zones' minimum counts.
-     * The highest value is used because nodes in small zones get the most copies.
+     * <p>If all nodes in a zone are slow, this method takes the lowest count in each other zone and uses the largest of
+     * these. Nodes in small zones have higher counts, so a lower value could leave the slow nodes behind.
      */
     private void alignSlowNodes(Set<NodeId> slow) {
         Map<Integer, Double> leastOfZone = new HashMap<>();

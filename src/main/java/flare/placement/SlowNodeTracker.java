@@ -116,7 +116,7 @@ public final class SlowNodeTracker {
         return history != null && history.lags && !history.isTrialDue();
     }
 
-    /** Returns true if the node lags and this transfer is its trial transfer. If so, also schedules the next trial. */
+    /** Returns true if the node is slow and it is time to test it with one transfer. If so, schedules the next test. */
     public boolean beginsTrial(NodeId node) {
         History history = histories.get(node);
         return history != null && history.lags && history.takeTrial();

@@ -78,8 +78,8 @@ import org.jspecify.annotations.Nullable;
 public final class Repair {
 
     /**
-     * Pause between the rounds of an on-demand reclaim. It is short because idle rounds are cheap, and because a
-     * session may advance its read mark at any moment, which allows more copies to be deleted.
+     * Pause between the rounds of an on-demand reclaim. It is short because idle rounds are cheap, and because more
+     * copies can be deleted as soon as a session reports that its older reads have finished.
      */
     private static final Duration RECLAIM_PAUSE = Duration.ofMillis(250);
 

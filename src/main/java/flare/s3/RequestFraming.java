@@ -27,7 +27,7 @@ final class RequestFraming {
 
     private static final Pattern FULL_RANGE = Pattern.compile("bytes 0-(\\d{1,18})/(\\d{1,18})");
 
-    /** Rejects the request if {@link RequestGuard} has flagged it as invalid, unsupported or causing overload. */
+    /** Rejects the request if {@link RequestGuard} found it invalid or unsupported, or found the server overloaded. */
     static void check(Headers headers) {
         Optional<String> violation = headers.first(GuardHeaders.VIOLATION);
         if (violation.isPresent()) {

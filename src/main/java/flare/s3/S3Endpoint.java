@@ -61,7 +61,7 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.MDC;
 
 /**
- * The S3 endpoint. It also serves {@code /object/{key}}, which is the bucket named "object". All requests pass
+ * The S3 endpoint. The {@code /object/{key}} API accesses objects in the bucket named "object". All requests pass
  * through the same pipeline, and all failures are rendered as S3 error responses in one place.
  *
  * <pre>

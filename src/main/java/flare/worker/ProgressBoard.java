@@ -31,7 +31,7 @@ public final class ProgressBoard {
         String worker = progress.worker();
         reports.put(worker, progress);
         if (measured.add(worker)) {
-            gauge("flare.repair.done", "Units of background work done in this term", worker, Progress::done);
+            gauge("flare.repair.done", "Units of work done since the last leader election", worker, Progress::done);
             gauge("flare.repair.left", "Units of background work remaining, -1 if unknown", worker, Progress::left);
             gauge("flare.repair.rate", "Units of background work per second", worker, Progress::perSecond);
             gauge(

@@ -19,9 +19,9 @@ import java.util.function.Function;
 /**
  * Caches the id and default encryption of buckets by name.
  *
- * <p>A stale entry is harmless, because metadata queries and commands fail if the bucket id no longer exists (I5) or if
- * the bucket now requires encryption. This class then looks up the name again and retries the action once. An action
- * that consumes a request body cannot be retried, and must use {@link #current} instead.
+ * <p>A stale entry is harmless, because metadata queries and commands fail if the bucket id no longer exists or if the
+ * bucket now requires encryption (see invariant I5 in ARCHITECTURE.md). This class then looks up the name again and
+ * retries the action once. An action that consumes a request body cannot be retried, and must use {@link #current}.
  */
 public final class Buckets {
 
@@ -66,7 +66,7 @@ public final class Buckets {
         });
     }
 
-    /** Returns the bucket for which the request was authorized, if any. Otherwise looks up the name, uncached. */
+    /** Returns the bucket that the request was authorized for, if any, or else looks it up without using the cache. */
     public CompletionStage<WriteTarget> current(BucketRef bucket) {
         return bucket.authorized()
                 .<CompletionStage<WriteTarget>>map(authorized -> CompletableFuture.completedFuture(target(authorized)))

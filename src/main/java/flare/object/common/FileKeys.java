@@ -86,7 +86,7 @@ final class FileKeys {
             LOG.error("Cannot use the encryption key file {}: {}", file.path(), IoReason.of(e));
             throw new FlareException(
                             Fault.UNAVAILABLE,
-                            "The server cannot use its encryption key file. Its log has the reason.",
+                            "The server cannot use its encryption key file. See the server log for details.",
                             e)
                     .shownToClients();
         }
@@ -100,13 +100,13 @@ final class FileKeys {
             throw new FlareException(
                     Fault.CONFLICT,
                     "Cannot write the encryption key file " + file.path() + ": " + IoReason.of(e)
-                            + ". Its directory must exist and be writable for the server (under systemd: ReadWritePaths=)."
-                            + " Move a damaged file out of the way first.",
+                            + ". Its directory must exist and be writable by the server. Under systemd, add it to"
+                            + " ReadWritePaths=. If the key file is damaged, move it elsewhere and try again.",
                     e);
         }
     }
 
-    /** Throws UNAVAILABLE if the master key's file key is not in the key file and would be lost on restart. */
+    /** Throws UNAVAILABLE if a restart would lose the key that decrypts this master key, because it is not on disk. */
     void requireStored(MasterKey key) {
         if (!file.contents().stored().contains(key.fileKey())) {
             throw new FlareException(
@@ -138,7 +138,7 @@ final class FileKeys {
         }
     }
 
-    /** Returns the fingerprints of the required file keys that are only in memory, and that a restart would lose. */
+    /** Returns the fingerprints of the keys that decrypt these master keys but would be lost on restart. */
     List<String> memoryOnly(List<MasterKey> masterKeys) {
         return notStored(masterKeys).stream().filter(inMemory::contains).toList();
     }

@@ -56,7 +56,7 @@ public final class KeyRing implements EncryptionKeys {
      * A snapshot of the master keys.
      *
      * @param open the unwrapped master keys, by id
-     * @param missing fingerprints of the file keys that are neither in the key file nor in memory
+     * @param missing fingerprints of the keys that are needed to unwrap master keys but could not be found
      * @param nanos the time of the snapshot
      */
     private record Ring(Query.MasterKeys known, Map<String, SecretKey256> open, List<String> missing, long nanos) {
@@ -90,7 +90,7 @@ public final class KeyRing implements EncryptionKeys {
 
     /**
      * Generates a data key. Fails with NOT_IMPLEMENTED if the cluster's feature level is too low for encryption, and
-     * with UNAVAILABLE if the file key is missing.
+     * with UNAVAILABLE if the key file lacks the key that decrypts the master key.
      */
     public CompletionStage<NewKey> newKey(Encryption encryption) {
         return wrapper(encryption).thenApply(wrapper -> {
@@ -166,12 +166,12 @@ public final class KeyRing implements EncryptionKeys {
         return master;
     }
 
-    /** Returns the message for a missing file key. Clients see it, so it does not contain the file's path. */
+    /** Returns the message for keys that are missing from the key file. It omits the path, because clients see it. */
     private static String missingKeyMessage(List<String> missing) {
-        return "This API process lacks the encryption key "
-                + (missing.isEmpty() ? "" : "with the fingerprint " + String.join(", ", missing) + " ")
-                + "that encrypted objects need, and no other process could provide it. Run 'flare doctor' to "
-                + "see how to fix this";
+        return "This API process lacks the encryption key"
+                + (missing.isEmpty() ? "" : " with the fingerprint " + String.join(", ", missing))
+                + ". Encrypted objects need this key, and no other process could provide it."
+                + " Run 'flare doctor' to see how to fix this";
     }
 
     private CompletionStage<Boolean> requireFeatureLevel() {
@@ -328,8 +328,8 @@ public final class KeyRing implements EncryptionKeys {
     }
 
     /**
-     * Rejects a rotation while a file key is only in memory, because rotation would recreate the key file, possibly on
-     * an empty mount point.
+     * Rejects a rotation if a required key is in memory but not in the key file. The file's disk may be unmounted, and
+     * rotation would then create a new key file in the empty mount point.
      */
     private void rejectIfOnlyInMemory(Ring found) {
         fileKeys.check(found.known().keys());

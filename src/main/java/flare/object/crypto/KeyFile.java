@@ -110,10 +110,10 @@ public final class KeyFile {
     }
 
     /**
-     * Writes all keys from memory and from the file, and creates the file if it is missing. Call this only on an
+     * Merges the keys in memory into the key file, and creates the file if it is missing. Call this only on an
      * operator's command. An unreadable file is not overwritten.
      *
-     * @param last the key for new master keys
+     * @param last the key to write last, which will be used to encrypt new master keys
      */
     public synchronized void restore(SecretKey256 last) throws IOException {
         if (!Files.notExists(path)) {

@@ -35,7 +35,7 @@ public final class ChunkPages {
         this.known = known;
     }
 
-    /** Creates the mapping. {@code known} holds the leading chunks of a blob, if they are already loaded. */
+    /** Maps the slices to their chunks. {@code known} holds a blob's first chunks, if they are already loaded. */
     public static ChunkPages of(Metadata metadata, List<Slice> slices, List<ChunkRecord> known) {
         return new ChunkPages(metadata, slices, known);
     }

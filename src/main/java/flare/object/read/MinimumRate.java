@@ -7,14 +7,13 @@ package flare.object.read;
  */
 final class MinimumRate {
 
-    /** The largest burst that earns full credit: one server buffer, plus the same amount in the client's buffers. */
+    /** The largest burst that counts fully toward the minimum rate: one server buffer plus as much on the client. */
     static final long BURST_BYTES = 512 * 1024;
 
     private final long bytesPerInterval;
     private long creditBytes;
     private long intervalBytes;
 
-    /** Starts with credit for one interval. */
     MinimumRate(long bytesPerInterval) {
         this.bytesPerInterval = bytesPerInterval;
         this.creditBytes = bytesPerInterval;

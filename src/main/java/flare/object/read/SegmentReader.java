@@ -145,7 +145,7 @@ final class SegmentReader {
         });
     }
 
-    /** Unwraps each distinct key once. Ciphers are created lazily, because an object may have many thousand slices. */
+    /** Unwraps each distinct key once. Ciphers are created lazily, because an object may have thousands of slices. */
     private CompletionStage<Iterable<EncryptedRange>> unwrapKeys(List<Extent.EncryptedSlice> slices) {
         Set<WrappedKey> wrapped = new HashSet<>();
         slices.forEach(slice -> wrapped.add(slice.key()));

@@ -35,7 +35,7 @@ final class AttemptedCopies {
         pendingResponses.add(response.toCompletableFuture());
     }
 
-    /** Records a chunk that is being written. {@code end} completes once the chunk will start no more copies. */
+    /** Records a chunk that is being written. {@code end} completes when no more copies of it can be started. */
     synchronized void addChunk(CompletionStage<?> end) {
         pendingResponses.removeIf(CompletableFuture::isDone);
         pendingResponses.add(end.toCompletableFuture());

@@ -28,7 +28,7 @@ final class ChunkBacklog {
         return first == 0;
     }
 
-    /** Returns a retained buffer. Copies nearly always need the oldest or the newest one. */
+    /** Returns a retained buffer. Callers nearly always request the oldest or the newest buffer. */
     ByteString get(long number) {
         if (number == first) {
             return pieces.getFirst();

@@ -148,11 +148,11 @@ final class StragglerPolicy {
     }
 
     /**
-     * Returns whether each durable copy was slow, indexed by copy number. If a chunk has only one copy, that copy never
-     * counts as slow. This lets a node in a single-copy cluster lose its slow status.
+     * Returns whether each durable copy was slow, indexed by copy number. A chunk's only copy never counts as slow, so
+     * that a node in a single-copy cluster does not stay marked as slow forever.
      *
-     * @param lastByteNanos the time at which the chunk ended. Earlier time is ignored, because the copies may have been
-     *     waiting for the client.
+     * @param lastByteNanos the time at which the chunk's last byte arrived. Delays are measured from this point,
+     *     because until then the copies may have been waiting for the client.
      */
     Map<Integer, Boolean> slowCopies(long lastByteNanos) {
         long fastest = copies.stream()

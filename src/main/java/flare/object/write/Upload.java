@@ -39,7 +39,7 @@ import org.apache.pekko.util.ByteString;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One attempt to store an object or a part. It makes the data durable first, and then commits one metadata command (I6).
+ * One attempt to store an object or a part. It makes the data durable, and then commits one metadata command.
  *
  * <pre>
  *  body ─► checks, Digests ─► Chunker ─► for each chunk, several at a time:         ─► commit
@@ -52,11 +52,12 @@ import org.jspecify.annotations.Nullable;
  * otherwise {@link BufferedFanOut} writes it as one chunk. Both copy writers use {@link QuorumWrite}.
  *
  * <p>The upload leases a blob id for its first chunk. It settles the blob (ends the lease) when the commit succeeds,
- * and abandons the blob when the commit can never succeed. It does neither while the outcome is unknown (I7).
+ * and abandons the blob when the commit can never succeed. It does neither while the outcome is unknown.
+ * See invariants I6 and I7 in ARCHITECTURE.md.
  */
 final class Upload {
 
-    /** The largest body that is fully buffered. Streaming would retain just as many bytes to restart a failed copy. */
+    /** Bodies up to this size are buffered. Streaming would save no memory, because it keeps this much for retries. */
     static final int SMALL_BYTES = 256 * 1024;
 
     private final ObjectEnvironment environment;
@@ -105,7 +106,6 @@ final class Upload {
         return verifyOrAbandon(small ? collectAndStore(read) : storeInChunks(read));
     }
 
-    /** Collects a small body before storing it, because streaming it would gain nothing. */
     private CompletionStage<Stored> collectAndStore(Source<ByteString, CompletionStage<Digests.Summary>> body) {
         Pair<CompletionStage<Digests.Summary>, CompletionStage<ByteString>> running = body.toMat(
                         Sink.fold(ByteString.emptyByteString(), ByteString::concat), Keep.both())
@@ -264,8 +264,8 @@ final class Upload {
     record Description(long size, String etag, Optional<Checksum> checksum, NewContent content) {}
 
     /**
-     * Submits the commit command. Fails with UNAVAILABLE after the commit timeout. In that case the blob is settled or
-     * abandoned later, when the command's result arrives.
+     * Submits the commit command. Fails with UNAVAILABLE after the commit timeout. In that case the blob is kept or
+     * abandoned later, depending on whether the command succeeds.
      */
     <T> CompletionStage<T> commit(Stored written, Function<Description, Command<T>> command) {
         if (blob != null) {

@@ -13,8 +13,8 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * Repairs the missing copies that {@link DiskFsck} found. Verifies the other copies at the repair rate and, if one is
- * good, removes the missing copy from the record so that healing replaces it.
+ * Repairs the missing copies that {@link DiskFsck} found. Verifies the other copies, subject to the repair rate limit.
+ * If one is good, removes the missing copy from the chunk's metadata so that healing replaces it.
  */
 public final class DiskRepair {
 

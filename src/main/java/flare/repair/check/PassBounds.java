@@ -8,8 +8,8 @@ import java.util.Map;
 
 /**
  * Identifies blobs that were created after a point in time. A blob is new if its session was opened later, or if its
- * counter is at or above the write mark that its session had at that time. Skipping new blobs lets a scan finish even
- * if clients write faster than the scan reads.
+ * sequence number is at least the session's write mark at that time (all blobs below that mark were finished). Skipping
+ * new blobs lets a scan finish even if clients write faster than the scan reads.
  */
 final class PassBounds {
 
@@ -18,7 +18,7 @@ final class PassBounds {
 
     PassBounds(List<Query.SessionInfo> live) {
         live.forEach(session -> writeMarks.put(session.id(), session.writeMark()));
-        // Session ids are log indexes, so the newest session has the highest id. With no sessions, no blob is new.
+        // Session ids increase over time. If no session is live, use MAX_VALUE so that the scan skips no blobs.
         newestSession = live.stream().mapToLong(Query.SessionInfo::id).max().orElse(Long.MAX_VALUE);
     }
 

@@ -23,8 +23,8 @@ import org.jspecify.annotations.Nullable;
  * Reclaims space on demand. Each round runs the reclaim worker and the orphan sweep. Rounds repeat until nothing is
  * left to reclaim and the nodes' trash is empty, or until the timeout expires. The repair rate limit applies.
  *
- * <p>Between rounds, this class pauses so that sessions can renew. Only a renewal advances a session's read mark and
- * reports its aborted uploads.
+ * <p>Between rounds, this class waits for sessions to be renewed. Space can be freed only after a renewal has reported
+ * which reads have finished and which uploads were aborted.
  */
 public final class ReclaimNow {
 

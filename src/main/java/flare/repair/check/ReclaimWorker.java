@@ -95,8 +95,8 @@ public class ReclaimWorker implements Worker {
     public Step step() {
         progress |= freeDeadBlobs();
         boolean more = false;
-        // Read the sessions before the FREED rows. A session that is opened after this read cannot be using any copy
-        // that is already freed (invariant I13).
+        // Read the sessions before the FREED rows. It is safe to miss a session that opens after this read, because a
+        // session never uses copies that were freed before it opened (invariant I13).
         long below = freeableBelow(metadata.read(new Query.ListSessions()));
         List<Deletion> deletions = new ArrayList<>();
         for (Query.NodeUsage usage : metadata.read(new Query.ListNodes())) {

@@ -23,9 +23,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Checks after each restart of a data node that the node still has its recorded copies. This detects a disk that was
- * restored from a recent image. The node's incarnation number, which counts its starts, cannot reveal an image that was
- * taken after the most recent start. Without this check, the loss of all writes since the image would go unnoticed
- * until a read or a scrub. Copies of uploads that are in flight during the check are verified only by the scrub.
+ * rolled back to a recent snapshot. The node's incarnation number (its start count) does not reveal the rollback if the
+ * snapshot was taken during the node's previous run. Without this check, the lost writes would go unnoticed until a
+ * read or a scrub. Copies of uploads that are in flight during the check are verified only by the scrub.
  */
 public final class RestartCheck implements Worker {
 

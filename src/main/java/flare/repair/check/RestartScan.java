@@ -38,7 +38,7 @@ final class RestartScan {
     static final class Visit {
 
         private final DataNode node;
-        /** The process id of the node that is being checked. */
+        /** Identifies the current run of the node that is being checked. It changes on every restart. */
         final String start;
 
         /** Copies in the current page of records that have not appeared in the node's inventory yet. */

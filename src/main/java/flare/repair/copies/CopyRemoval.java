@@ -30,7 +30,7 @@ public final class CopyRemoval {
             others = List.copyOf(others);
         }
 
-        /** Describes the old copy on {@code node} as redundant, given a new copy on node {@code by}. */
+        /** Returns a {@link RedundantCopy} for the copy on {@code node}, which the copy on {@code by} replaces. */
         public static RedundantCopy replaced(ChunkRecord chunk, NodeId node, NodeId by) {
             List<NodeId> others = new ArrayList<>(chunk.nodes());
             others.remove(node);
@@ -67,11 +67,10 @@ public final class CopyRemoval {
     }
 
     /**
-     * Clears a FREED row that prevents the node from receiving a new copy of the chunk. Returns true if it was cleared.
+     * Clears the pending deletion (FREED row) that keeps the node from receiving a new copy. Returns true on success.
      *
-     * <p>Clearing the row is unsafe while reclaim may be deleting the old copy, because that deletion could remove the
-     * new copy. The row is therefore cleared only while deletion is blocked, either because reclaim is paused or
-     * because reads are in flight. Deletion can stay blocked for hours.
+     * <p>The row is cleared only while the deletion is blocked, because reclamation is paused or reads are in flight.
+     * Otherwise a running deletion could remove the new copy. Waiting for a blocked deletion instead could take hours.
      */
     public boolean clearBlockedDeletion(ChunkId chunk, NodeId node) {
         Optional<Command.FreedCopy> row =

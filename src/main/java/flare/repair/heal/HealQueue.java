@@ -31,9 +31,9 @@ final class HealQueue {
     private static final int MAX_ROWS = 10_000;
 
     /**
-     * Limits the time wasted on chunks that cannot be healed. A pass returns to the head of the queue only after it has
-     * spent this many times as long on successful repairs as on failed repairs and on scans that found no work. The
-     * time spent on such scans is also multiplied by this factor to give the backoff after the pass.
+     * Limits the time wasted on failed repairs and on scans that find no work. A pass returns to the head of the queue
+     * only when its time on successful repairs exceeds the wasted time multiplied by this factor. The backoff after a
+     * pass is at least this factor times the duration of the scans that found no work.
      */
     private static final int WASTED_TIME_FACTOR = 4;
 
@@ -105,7 +105,6 @@ final class HealQueue {
         left--;
     }
 
-    /** Records that a chunk could not be healed, and skips it for a while. */
     void defer(ChunkRecord chunk, String reason) {
         tried();
         pass.failed++;

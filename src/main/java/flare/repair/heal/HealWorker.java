@@ -39,7 +39,7 @@ public final class HealWorker implements Worker {
     /** Maximum poll interval. It is short because fast healing reduces the risk of data loss and polls are cheap. */
     private static final Duration MAX_POLL_INTERVAL = Duration.ofMillis(300);
 
-    /** An urgent evacuation (of chunks with one copy left) gets this many times as much time as the heal queue. */
+    /** The ratio of time spent on urgent evacuation (chunks with one copy left) to time spent on the heal queue. */
     private static final int URGENT_SHARE = 4;
 
     /** Limit on {@link #aheadNanos}. Without it, a task that ran alone for days would then be starved for days. */
@@ -57,7 +57,7 @@ public final class HealWorker implements Worker {
     private long leftoversDueNanos;
     private boolean evacuated;
     private long stepBeganNanos;
-    /** How much more than its fair share of time evacuation has used. Negative if it has used less. */
+    /** The time that evacuation has used beyond its fair share. Negative if it has used less. */
     private long aheadNanos;
 
     private long done;

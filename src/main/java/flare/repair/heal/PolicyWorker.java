@@ -20,7 +20,7 @@ import java.util.Optional;
  */
 public final class PolicyWorker implements Worker {
 
-    /** Cursor keys that record which start request triggered the running scan and the last completed scan. */
+    /** Names of values in the saved cursor. They identify the running scan and the last completed scan. */
     private static final String WALKING = "walking";
 
     private static final String WALKED = "walked";

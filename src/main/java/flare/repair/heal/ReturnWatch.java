@@ -51,7 +51,7 @@ public final class ReturnWatch implements Worker {
         return stored.cursor().number(RETURNS);
     }
 
-    /** Returns a predicate that matches the nodes recorded as unusable. Their recovery increments the count. */
+    /** Returns a predicate for the nodes recorded as unusable. When one recovers, rebalancing starts another scan. */
     static Predicate<NodeId> awaited(BlockingMetadata metadata) {
         Set<String> away = away(metadata.read(new Query.GetWorker(NAME)));
         return node -> away.contains(node.toString());
@@ -91,7 +91,6 @@ public final class ReturnWatch implements Worker {
         return new Step.Idle(interval);
     }
 
-    /** Returns the ids of the unusable nodes, which are stored in the cursor's position. */
     private static Set<String> away(Query.WorkerState stored) {
         String position = stored.cursor().position();
         return position.isEmpty() ? Set.of() : Set.of(position.split(" ", -1));

@@ -51,9 +51,9 @@ final class WalkBackoff<N> {
     }
 
     /**
-     * Returns true if the backoff is still running and the nodes have not improved since the scan started.
+     * Returns true if the backoff has not expired and no node change could let a new scan make progress.
      *
-     * @param asGood tests whether the node state at the start of the scan was at least as good as the current state
+     * @param asGood given the node state at the start of the scan, returns true if no such change has occurred since
      */
     boolean isActive(Predicate<N> asGood) {
         return nanoTime.getAsLong() - untilNanos < 0 && begunWith.filter(asGood).isPresent();

@@ -192,7 +192,6 @@ public final class NodeSync implements Worker {
         }
     }
 
-    /** Chooses one of a node's addresses. Prefers non-loopback addresses, and among those the registered one. */
     private Response preferred(List<Response> responses, @Nullable NodeInfo node) {
         List<Response> found = responses.stream()
                 .filter(one -> !Machine.of(one.url()).isLoopback())
@@ -268,8 +267,8 @@ public final class NodeSync implements Worker {
                 .findFirst()
                 .orElse(node.state());
         if (state == NodeState.ACTIVE) {
-            // Set the node to DRAINING, which lasts until an operator acts. The incarnation check alone is not enough,
-            // because the node would pass it again after a few more restarts.
+            // Set the node to DRAINING until an operator intervenes. A restored disk is detected by its outdated
+            // incarnation number, but each restart increases that number, so the node would soon look current again.
             metadata.submit(new Command.SetNodeState(node.id(), NodeState.DRAINING));
             changes++;
         } else if (state == NodeState.LOST && !heldBack.contains(node.id())) {

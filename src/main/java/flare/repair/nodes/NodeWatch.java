@@ -48,7 +48,7 @@ public final class NodeWatch implements Worker {
      *
      * @param responding true if the expected node responds, even if its disk has failed
      * @param diskFailed true if the node responds and reports a failed disk
-     * @param healthy true if the node is healthy, regardless of its state
+     * @param healthy true if the node passes its health checks, even if it is marked DRAINING or LOST
      * @param trusted true if the node's identity is not in doubt
      */
     public record NodeChecks(

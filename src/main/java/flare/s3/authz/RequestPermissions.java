@@ -42,21 +42,19 @@ public record RequestPermissions(
 
     static final Consumer<ObjectInfo> ANY_VERSION = version -> {};
 
-    /** Authorizes the tags in the request body, once it has been parsed. */
+    /** Authorizes the tags in the parsed request body. Fails with ACCESS_DENIED if the caller may not set them. */
     @FunctionalInterface
     public interface TagCheck {
         TagCheck ANY = tags -> CompletableFuture.completedFuture(null);
 
-        /** Fails with ACCESS_DENIED if the caller may not set these tags. */
         CompletionStage<Void> allow(Map<String, String> tags);
     }
 
-    /** Authorizes the retention or legal hold in the request body, once it has been parsed. */
+    /** Authorizes the retention or legal hold in the parsed request body, or fails with ACCESS_DENIED. */
     @FunctionalInterface
     public interface LockCheck {
         LockCheck ANY = lock -> CompletableFuture.completedFuture(null);
 
-        /** Fails with ACCESS_DENIED if the caller may not set this lock. */
         CompletionStage<Void> allow(VersionLock lock);
     }
 
@@ -65,7 +63,7 @@ public record RequestPermissions(
     public interface DeleteCheck {
         DeleteCheck ANY = (key, version, etag) -> CompletableFuture.completedFuture(null);
 
-        /** Fails with ACCESS_DENIED if the caller may not delete the key. {@code etag} becomes {@code s3:if-match}. */
+        /** Fails with ACCESS_DENIED if the delete is denied. The ETag sets the condition key {@code s3:if-match}. */
         CompletionStage<Void> allowDelete(String key, Optional<String> version, Optional<String> etag);
     }
 
@@ -95,7 +93,10 @@ public record RequestPermissions(
             OtherActions.ANY,
             VisibleBuckets.ALL);
 
-    /** Returns a reference to the named bucket. If authorization read that bucket, the reference is pinned to it. */
+    /**
+     * Returns a reference to the named bucket. If the bucket was looked up during authorization, the reference includes
+     * its id, so that it cannot match a new bucket with the same name.
+     */
     public BucketRef bucket(BucketName name) {
         return new BucketRef(
                 name,

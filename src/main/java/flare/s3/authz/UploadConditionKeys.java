@@ -45,8 +45,8 @@ import java.util.function.Consumer;
  * of their own, so they inherit the encryption, ACL, storage class, lock and tags that the upload was created with.
  *
  * <p>An upload does not record whether a default value, such as the storage class STANDARD, was requested explicitly.
- * The original CreateMultipartUpload request therefore cannot be reconstructed exactly. A request is allowed if the
- * policies allow it with the keys of any CreateMultipartUpload request that could have created the upload.
+ * Several different CreateMultipartUpload requests could therefore have created it. Access is granted if the condition
+ * keys of at least one of those requests satisfy the policies.
  */
 final class UploadConditionKeys {
 
@@ -68,7 +68,7 @@ final class UploadConditionKeys {
         this.access = access;
     }
 
-    /** Adds the upload's condition keys to the context. The upload is read only if a policy uses these keys. */
+    /** Adds the upload's condition keys to the context. Looks up the upload only if a policy uses these keys. */
     CompletionStage<RequestContext> addTo(RequestContext context, Caller caller, Operation operation, S3Request head) {
         if (!ROUTES.contains(operation.route()) || !PolicyEvaluator.dependsOnWriteSettings(caller, access)) {
             return CompletableFuture.completedFuture(context);
@@ -159,8 +159,8 @@ final class UploadConditionKeys {
     }
 
     /**
-     * Adds the ACL keys to the candidates. A bucket with ACLs disabled accepts owner-only ACLs without storing them, so
-     * the upload may have been created with any such ACL.
+     * Adds the ACL condition keys to each request context that could have created the upload. A bucket with ACLs
+     * disabled accepts owner-only ACLs without storing them, so the upload may have been created with any such ACL.
      */
     private List<RequestContext> withAcls(List<RequestContext> candidates, Optional<Acl> stored) {
         if (stored.isPresent()) {

@@ -41,7 +41,7 @@ final class WriteConditionKeys {
     static void add(RequestContext.Builder context, Operation operation, Headers headers, Instant now) {
         boolean writesObject = NewObjectAcl.appliesTo(operation);
         if (writesObject || SET_ACL.contains(operation.route())) {
-            // Root's id is not needed here. It is only used to expand the empty id that stands for root in stored ACLs.
+            // Pass "" as the root user's id. The real id is needed only for stored ACLs, not for ACLs from headers.
             AclHeaders.parse(headers).ifPresent(acl -> addAcl(context, acl, ""));
         }
         if (writesObject) {
@@ -78,9 +78,9 @@ final class WriteConditionKeys {
     }
 
     /**
-     * Adds the condition keys for a new object's settings. The encryption algorithm is not validated yet. As in S3, an
-     * algorithm that is both unsupported and denied by a policy therefore results in a 403. The storage class and the
-     * redirect location are used exactly as sent, because they are also stored that way.
+     * Adds the condition keys for a new object's settings. The encryption algorithm is validated after authorization,
+     * so an unsupported algorithm that a policy denies results in a 403, as in S3. The storage class and the redirect
+     * location are used exactly as sent, because they are also stored that way.
      */
     private static void addObjectSettings(RequestContext.Builder context, Headers headers, Instant now) {
         VersionLock lock = WriteOptions.requested(headers).lock();

@@ -32,7 +32,7 @@ public final class EncryptionRules {
         XmlElement rule = root.only("Rule").allowOnly(BY_DEFAULT, BUCKET_KEY, BLOCKED);
         List<String> blocked =
                 rule.child(BLOCKED).map(EncryptionRules::blockedTypes).orElse(List.of());
-        // As in S3, a rule may list only blocked encryption types. The default encryption is then SSE-S3.
+        // As in S3, a rule that lists blocked encryption types may omit the default encryption, which is then SSE-S3.
         if (blocked.isEmpty() || rule.child(BY_DEFAULT).isPresent()) {
             requireSseS3(rule.only(BY_DEFAULT));
         }

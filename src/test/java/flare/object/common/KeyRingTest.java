@@ -199,7 +199,7 @@ class KeyRingTest {
         assertThat(ring.known().fileProblem().orElseThrow()).contains("line 1");
         assertThat(fault(ring.newKey(Encryption.SSE_S3))).isEqualTo(Fault.UNAVAILABLE);
         assertThat(opened(ring, key)).isEqualTo(fingerprint);
-        assertThatThrownBy(ring::restoreFile).hasMessageContaining("Move a damaged file");
+        assertThatThrownBy(ring::restoreFile).hasMessageContaining("If the key file is damaged, move it elsewhere");
         assertThat(file).hasContent("damaged");
 
         Files.writeString(file, good);
