@@ -75,7 +75,7 @@ public record ClusterPlan(
         between("--peers", peers, 1, Math.min(api, MAX_PEERS));
         if (peers % 2 == 0) {
             throw new LocalClusterException("--peers " + peers + " is not allowed: expected an odd number, because "
-                    + peers + " voters tolerate no more failures than " + (peers - 1));
+                    + peers + " voters tolerate only as many failures as " + (peers - 1) + " voters");
         }
         between("--copies", copies, 1, data);
         between("--port", port, 1, MAX_PORT - BLOCKS * BLOCK + 1);
@@ -99,7 +99,6 @@ public record ClusterPlan(
         this(api, data, peers, copies, port, heapMebibytes, settings, jvmOptions, network, false, Set.of());
     }
 
-    /** Returns a plan with the same nodes and different process options. */
     public ClusterPlan with(int heapMebibytes, Map<String, String> settings, List<String> jvmOptions) {
         return new ClusterPlan(
                 api, data, peers, copies, port, heapMebibytes, settings, jvmOptions, network, tls, forgotten);
@@ -137,8 +136,9 @@ public record ClusterPlan(
     }
 
     /**
-     * Returns all nodes, including forgotten ones. S3 ports start at {@code port}. The other ports start at these
-     * offsets: API node admin ports +100, Raft ports +200, data ports +300, data node admin ports +400.
+     * Returns all nodes, including those dropped by {@code flare cluster forget}. S3 ports start at {@code port}. The
+     * other ports start at these offsets: API node admin ports +100, Raft ports +200, data ports +300, data node admin
+     * ports +400.
      */
     List<LocalNode> planned() {
         List<LocalNode> nodes = new ArrayList<>();
@@ -169,7 +169,7 @@ public record ClusterPlan(
                 .findFirst()
                 .orElseThrow(() -> new LocalClusterException(
                         forgotten.contains(name)
-                                ? name + " was forgotten and is no longer part of this cluster"
+                                ? name + " was dropped from this cluster by 'flare cluster forget'"
                                 : "Unknown node " + name + ": this cluster has api-1 to api-" + api
                                         + " and data-1 to data-" + data));
     }

@@ -35,7 +35,7 @@ final class ConfigText {
                         .map(node -> plan.address(node).toString())
                         .toList()));
         if (plan.api() > 1) {
-            // Include forgotten peers, because the Raft group's id is derived from all initial peers.
+            // Include peers that were dropped later, because the Raft group's id is derived from all initial peers.
             line(text, "flare.raft.peers", list(peers(plan.planned())));
         }
         if (plan.network().separatesNodes()) {

@@ -38,7 +38,6 @@ public final class LocalCluster {
 
     /** Chooses the plan of a new or resumed cluster. Throws if the request conflicts with the existing cluster. */
     public interface Planner {
-        /** @param existing the plan stored in the directory, if any */
         ClusterPlan plan(Optional<ClusterPlan> existing);
     }
 
@@ -170,7 +169,8 @@ public final class LocalCluster {
     }
 
     /**
-     * Stops all nodes and returns their number. API nodes stop first, because their last requests need the data nodes.
+     * Stops all nodes and returns how many were stopped. API nodes stop first, because their last requests need the
+     * data nodes.
      */
     public int down() {
         try (ClusterDirectory.Lock lock = directory.lock()) {

@@ -50,13 +50,14 @@ import java.util.UUID;
 /**
  * A change to the replicated state, with result type {@code R}. The time, operation id and session are added on
  * submission. Applying a command is deterministic, and a failure is returned as a result instead of being thrown (I4).
- * Upper-case names in the comments below are the {@link flare.model.Fault}s that a command can fail with.
+ * Labels such as I4 refer to the invariants in ARCHITECTURE.md. Upper-case names in the comments below are the
+ * {@link flare.model.Fault}s that a command can fail with.
  *
- * <p>The coordinator's commands carry its Raft term, and fail with CONFLICT if they are applied in a different term.
+ * <p>The coordinator runs the background workers on the Raft leader. Its commands carry the leader's term, and fail
+ * with CONFLICT if they are applied in a different term.
  */
 public sealed interface Command<R> {
 
-    /** The result of a command that returns no value. */
     record Done() {}
 
     // ---- cluster ----------------------------------------------------------------------------------------------------
@@ -213,14 +214,14 @@ public sealed interface Command<R> {
         }
     }
 
-    /** A bucket and the number of its current lifecycle rule set. */
+    /** A bucket and the revision number of its current lifecycle rules. */
     record BucketRules(BucketId bucket, long rules) {}
 
     /**
      * A version or delete marker that is due to expire, with the conditions that must still hold.
      *
      * @param successor the next newer version, which made this version noncurrent. If it is 0, this version must still
-     *     be the newest, and a delete marker must be the key's only version.
+     *     be the newest. If it is 0 and this version is a delete marker, the key must have no other version.
      * @param newerKept how many newer noncurrent versions must exist, not counting delete markers
      * @param tags the tags that the version must have
      */
@@ -250,8 +251,8 @@ public sealed interface Command<R> {
     /**
      * Atomically stores a new version of {@code key}. Like every conditional command, it fails with PRECONDITION_FAILED
      * if the condition does not hold, or with NO_SUCH_KEY if If-Match finds no object. It also fails with
-     * NO_SUCH_BUCKET, and with UNAVAILABLE if the blob's session has ended or its counter is below the session's write
-     * mark (I7).
+     * NO_SUCH_BUCKET, and with UNAVAILABLE if the blob's session has ended or the counter in the blob's id is below the
+     * {@link Session}'s write mark (invariant I7).
      */
     record PutObject(
             BucketId bucket,
@@ -277,7 +278,7 @@ public sealed interface Command<R> {
     }
 
     /**
-     * Stores a new version that shares the extents of an existing version, so that no data is moved (I2). Fails with
+     * Stores a new version that shares the extents of an existing one, so no data is moved (invariant I2). Fails with
      * NO_SUCH_BUCKET, NO_SUCH_KEY or NO_SUCH_VERSION, and with CONFLICT if the source is not the expected version. If
      * {@code attributes}, {@code tags}, {@code checksum} or {@code keys} is empty, the source's value is used.
      */
@@ -427,11 +428,12 @@ public sealed interface Command<R> {
             implements Command<PartInfo> {}
 
     /**
-     * Stores a part that shares bytes with an existing object (I2). In addition to the errors of {@link CopyObject},
-     * fails with NO_SUCH_UPLOAD, and with RANGE_NOT_SATISFIABLE if the range extends past the end of the source.
+     * Stores a part that shares bytes with an existing object (invariant I2). In addition to the errors of
+     * {@link CopyObject}, fails with NO_SUCH_UPLOAD, and with RANGE_NOT_SATISFIABLE if the range extends past the end
+     * of the source.
      *
-     * @param etag the part's ETag. If empty, the source's ETag is used if it is the MD5 of exactly the copied bytes.
-     *     Otherwise an ETag is generated.
+     * @param etag the part's ETag. If empty, an ETag is generated, unless the source's ETag is the MD5 of exactly the
+     *     copied bytes and can be reused.
      * @param keys one replacement for each of the source's data keys, or empty to keep those keys
      */
     record CopyPart(
@@ -495,7 +497,7 @@ public sealed interface Command<R> {
         }
     }
 
-    /** The content of a new version or part. It never refers to an existing blob (I2). */
+    /** The content of a new version or part. It never refers to an existing blob (invariant I2 in ARCHITECTURE.md). */
     sealed interface NewContent {
 
         /** Content that is stored directly in the Raft log and the metadata. */
@@ -608,8 +610,8 @@ public sealed interface Command<R> {
     record DropCopy(ChunkId chunk, NodeId node, OptionalLong checkedAt) implements Command<Done> {}
 
     /**
-     * Drops a healthy copy that is redundant (I15). The command is valid only in the term in which it was issued,
-     * because the next coordinator may rely on this copy and drop another one.
+     * Drops a healthy copy that is no longer needed (invariant I15). The command is valid only in the term in which it
+     * was issued, because the next coordinator may rely on this copy and drop another one.
      *
      * @param others the nodes that hold the remaining copies. The command fails with CONFLICT if any of those copies
      *     has been dropped, for example by an earlier command that timed out but still took effect.
@@ -628,7 +630,6 @@ public sealed interface Command<R> {
     /** Starts, pauses or resumes a worker, regardless of the process in which it runs. */
     record ControlWorker(String worker, WorkerAction action) implements Command<Done> {}
 
-    /** An operator's action on a worker. */
     enum WorkerAction {
         /** Restarts the worker from the beginning and ends a pause. */
         START,

@@ -132,7 +132,8 @@ public sealed interface Query<R> {
      * Opens a version for reading. The caller must hold a {@link Session.Pin}. Fails with the same errors as
      * {@link StatObject}, and with UNAVAILABLE if the session has ended.
      *
-     * @param part the number of the part to return. Only one part is returned, because an object can have 10,000.
+     * @param part the number of the part to return. The result never lists all parts, because an object can have up to
+     *     10,000 of them.
      */
     record OpenObject(BucketId bucket, ObjectKey key, Optional<VersionId> version, Optional<Integer> part, long session)
             implements Query<OpenedObject> {
@@ -245,7 +246,9 @@ public sealed interface Query<R> {
      */
     record ListRepairs(Optional<RepairItem> after, int limit) implements Query<List<RepairItem>> {}
 
-    /** Returns the status of each of the given copies on a node, in the same order (I14). */
+    /**
+     * Returns the status of each given copy on a node, in the same order (invariant I14 in ARCHITECTURE.md).
+     */
     record ExplainCopies(NodeId node, List<ChunkId> chunks) implements Query<List<CopyStatus>> {}
 
     /** Lists all chunk records in id order, for scrub and fsck. */
@@ -344,7 +347,7 @@ public sealed interface Query<R> {
     /**
      * A page of versions that are due to expire.
      *
-     * @param rules the number of the rule set that selected the versions, or 0 if the bucket has no rules
+     * @param rules the revision of the lifecycle rules that selected the versions, or 0 if the bucket has no rules
      * @param rowsRead the number of age index rows that were read
      * @param abortsUploads true if the rules also abort incomplete uploads
      */
@@ -386,8 +389,8 @@ public sealed interface Query<R> {
             Instant lastRenewed) {}
 
     /**
-     * The live sessions and their lowest read mark. If no session is live, the mark is the index of the next log entry,
-     * because a future session may need any copy that is freed from then on.
+     * The live sessions and their lowest read mark: the log index from which freed copies must be kept for reads. If no
+     * session is live, it is the next log index, because a future session may need any copy freed from then on.
      */
     record Sessions(List<SessionInfo> live, long lowestReadMark) {}
 
@@ -409,14 +412,14 @@ public sealed interface Query<R> {
     /**
      * The cluster's byte totals. They are logical sizes, so they are not multiplied by the number of copies.
      *
-     * @param counted true if all rows have been counted. Until then, all totals except {@code freed} are 0.
+     * @param counted true if all rows have been counted. Until then, the byte totals are 0, but {@code freed} is valid.
      * @param bytes the size of the current versions
      * @param olderBytes the size of the noncurrent versions
      * @param uploadBytes the size of the parts of open uploads
      * @param blobBytes the size of the referenced blobs
      * @param deadBytes the size of the unreferenced blobs that still have copies
      * @param heldBytes a lower bound on the unused bytes in blobs that are only partly referenced
-     * @param freed the nodes that still have copies to delete
+     * @param freed the pending deletions of each node that has any
      */
     record Space(
             boolean counted,

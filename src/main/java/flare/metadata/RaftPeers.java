@@ -3,7 +3,7 @@ package flare.metadata;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 
-/** Lists and changes the members of the Raft group. Stages fail with {@link flare.model.FlareException}. */
+/** Lists and changes the members of the Raft group. On error, the futures fail with a {@code FlareException}. */
 public interface RaftPeers {
 
     /** Asks every member for its status. A member that does not respond is reported as unreachable. */

@@ -6,9 +6,9 @@ import java.util.List;
 
 /**
  * An API process's registration in the state machine. The process renews the session every few seconds and reports two
- * values. The <em>write mark</em> is the lowest counter of any blob whose write is still in flight. The <em>read
- * mark</em> is the lowest log index that a read in flight may depend on. When a session ends, the process opens a new
- * one with a new id.
+ * values. The <em>write mark</em> is the lowest sequence number (the counter in the blob id) of any blob that is still
+ * being written. The <em>read mark</em> is the lowest log index that a read in flight may depend on. When a session
+ * ends, the process opens a new one with a new id.
  *
  * <p>Thread-safe. Every method fails with UNAVAILABLE while no session is live.
  */
@@ -40,7 +40,7 @@ public interface Session {
     /** Registers a read before its first query. Copies freed from now on are kept until the pin is closed (I13). */
     Pin pin();
 
-    /** A registered read. Closing it more than once has no effect. */
+    /** Keeps the data of a read in flight from being deleted. Closing it more than once has no effect. */
     interface Pin extends AutoCloseable {
 
         /** Returns the id of the session that holds the pin. {@link Query.OpenObject} checks that it is still live. */

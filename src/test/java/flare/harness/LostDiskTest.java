@@ -142,8 +142,8 @@ class LostDiskTest {
                 assertThat(third.awaitExit(LIMIT)).isNotZero();
                 assertThat(third.logTail())
                         .contains("Peer api-3 has lost its Raft log")
-                        .contains("It must not vote with an empty directory")
-                        .contains("flare.raft.join = true, a new flare.raft.peer")
+                        .contains("This peer must not vote, because its directory is empty")
+                        .contains("flare.raft.join = true, a new name in flare.raft.peer")
                         .contains("'flare raft add NEW --replace api-3'");
 
                 // If the emptied peer voted, there would be a majority.

@@ -154,7 +154,7 @@ class ClusterPlanTest {
         assertThat(api.raft().peers()).as("the group id is derived from them").hasSize(3);
         assertThat(api.node().dataNodes()).hasSize(2);
         assertThatThrownBy(() -> rest.node("api-3"))
-                .hasMessage("api-3 was forgotten and is no longer part of this cluster");
+                .hasMessage("api-3 was dropped from this cluster by 'flare cluster forget'");
         assertThatThrownBy(() -> rest.without(List.of(plan.node("api-1"), plan.node("api-2"))))
                 .hasMessage("Cannot forget these nodes: no API node would be left");
     }

@@ -169,7 +169,7 @@ class LocalClusterTest {
         assertThat(run("status")).isEqualTo(1);
         assertThat(out.toString()).contains("api-1", "api-3").doesNotContain("api-2 ");
         assertThat(run("start", "api-2")).isEqualTo(1);
-        assertThat(err.toString()).contains("api-2 was forgotten");
+        assertThat(err.toString()).contains("api-2 was dropped from this cluster");
     }
 
     @Test

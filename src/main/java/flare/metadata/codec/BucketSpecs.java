@@ -85,7 +85,7 @@ final class BucketSpecs {
         return Math.max(ofDocuments, create.objectLock() ? 3 : 1);
     }
 
-    /** Requires level 5 to block SSE-C, because a level 4 server would store the setting but not enforce it. */
+    /** A setting that blocks SSE-C needs feature level 5, because a level 4 server would store but not enforce it. */
     private static int level(DocumentKind kind, Document document) {
         boolean blocksCustomerKeys =
                 kind == DocumentKind.ENCRYPTION && BucketEncryption.blocksCustomerKeys(document.bytes());

@@ -45,7 +45,7 @@ public final class CommandCheck {
         require(limit >= 1 && limit <= MAX_ROWS, "limit", limit);
     }
 
-    /** Checks the name of a worker or of a value in its cursor. */
+    /** Validates a worker name, or the name of a field in a worker's saved cursor. */
     public static void worker(String name) {
         boolean plain = !name.isEmpty()
                 && name.length() <= MAX_NAME_LENGTH

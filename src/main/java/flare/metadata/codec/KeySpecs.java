@@ -6,7 +6,7 @@ import flare.metadata.wire.SetMasterKeysOrder;
 import flare.model.MasterKey;
 import java.util.List;
 
-/** Specs of the commands for the cluster's master keys. */
+/** Defines how the commands that manage master keys are encoded, decoded and validated. */
 final class KeySpecs {
 
     /** Allows a daily rotation of the master key for almost three years. */

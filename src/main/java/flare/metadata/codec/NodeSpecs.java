@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 
-/** Specs of the commands for data nodes. */
+/** Defines how the metadata commands that manage data nodes are encoded, decoded and validated. */
 final class NodeSpecs {
 
     private static final int MAX_ZONE_LENGTH = 255;

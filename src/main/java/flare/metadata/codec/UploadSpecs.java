@@ -23,7 +23,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Specs of the commands for multipart uploads. */
+/** Defines how the multipart upload commands are encoded, decoded and validated. */
 final class UploadSpecs {
 
     static final List<CommandSpec<?, ?>> ALL = List.of(

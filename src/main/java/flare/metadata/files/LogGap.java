@@ -20,13 +20,14 @@ public final class LogGap {
     private static final Logger LOG = LoggerFactory.getLogger(LogGap.class);
 
     /** The remedy for a peer that has lost acknowledged entries. */
-    public static final String REMEDY = "replace it with a new peer id or, if it is the only peer, import a backup";
+    public static final String REMEDY =
+            "replace it with a peer that has a new id or, if it is the only peer, import a backup";
 
     private LogGap() {}
 
     /**
-     * Repairs crash damage in the log, and returns the index of the last entry in the log or a snapshot. Also takes a
-     * new snapshot if there is a gap between the last readable snapshot and the start of the log.
+     * Repairs crash damage in the log, and returns the last index of the log or of the newest snapshot, whichever is
+     * higher. Also takes a snapshot if there is a gap between the last readable one and the log's start.
      *
      * @param current the Ratis directory that contains the log
      * @throws IOException if entries are damaged or missing; the log is then left unchanged
@@ -40,7 +41,7 @@ public final class LogGap {
         if (applied + 1 < begin) {
             throw new IOException("The Raft log starts at entry " + begin + ", but the state only reaches entry "
                     + applied + " and no intact snapshot goes further. The entries in between are lost on this node. "
-                    + "Restore a snapshot, or leave this peer down and replace it with a new peer id");
+                    + "Restore a snapshot, or leave this peer down and replace it with a peer that has a new id");
         }
         long last = segments.stream().mapToLong(CheckedSegment::last).reduce(newest, Math::max);
         if (applied > Math.max(0, last)) {

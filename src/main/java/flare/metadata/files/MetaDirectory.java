@@ -31,7 +31,7 @@ public final class MetaDirectory implements AutoCloseable {
      * initial peer's name cannot be reused. Running peers must be listed because the initial peers may all be gone.
      */
     public static final String JOIN_SETTINGS =
-            "with flare.raft.join = true, a new flare.raft.peer, and running peers in flare.raft.peers";
+            "with flare.raft.join = true, a new name in flare.raft.peer, and flare.raft.peers listing live peers";
 
     public static final String IDENTITY = "identity";
     private static final String FORMAT = "flare-meta 1";
@@ -101,7 +101,6 @@ public final class MetaDirectory implements AutoCloseable {
         }
     }
 
-    /** Throws {@link IOException} if the directory has ever been used. */
     public void requireUnused() throws IOException {
         rejectUnfinishedImport();
         try (Stream<Path> groups = Files.list(raft());
@@ -192,7 +191,7 @@ public final class MetaDirectory implements AutoCloseable {
         if (!Files.exists(identityFile())) {
             DurableFiles.sync(raft());
             DurableFiles.sync(root);
-            // Ratis has created directories since open(), and on btrfs they don't inherit the D attribute.
+            // Ratis created directories after open(). On btrfs they don't inherit synchronous updates (chattr +D).
             makeRenamesDurable();
             DurableFiles.replace(identityFile(), render(identity).getBytes(StandardCharsets.UTF_8));
         }
@@ -339,10 +338,10 @@ public final class MetaDirectory implements AutoCloseable {
             return Optional.empty();
         }
         return Optional.of(
-                raft() + " has no D attribute: after a power loss this peer may forget a vote, and two leaders"
-                        + " may be elected in one term. "
+                raft() + " has no D attribute (synchronous directory updates). After a power loss, this peer may"
+                        + " forget a vote, and two leaders may be elected in one term. "
                         + (renames == DirectorySync.Outcome.NO_PROGRAM
                                 ? "Install chattr (package e2fsprogs) and restart."
-                                : "The file system does not support it: use ext4, or mount with dirsync or wsync."));
+                                : "This file system does not support D: use ext4, or mount with dirsync or wsync."));
     }
 }

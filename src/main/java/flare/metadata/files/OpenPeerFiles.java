@@ -65,7 +65,7 @@ public final class OpenPeerFiles implements Closeable {
         }
     }
 
-    /** Checks the log's directory, and thereby all directories above it, with one system call. */
+    /** Returns an error message if the log directory or one of its parents is gone. Needs only one system call. */
     public Optional<String> logDirectoryLoss() {
         return log.loss();
     }

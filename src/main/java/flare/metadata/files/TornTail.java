@@ -16,12 +16,13 @@ import java.util.zip.CRC32C;
  * and a disk writes sectors atomically but in any order, so after a power loss any sector of an unsynced entry may be
  * missing. Such an entry was never acknowledged. It is discarded, because Ratis would otherwise refuse to start.
  *
- * <p>Anything else is corruption, which stops startup and leaves the log unchanged. Ratis would mistake a corrupt length
- * for a truncated entry and drop the rest of the log. A zeroed sector alone proves nothing, because an entry may contain
- * zeros and a corrupt length may extend into the preallocated space. An entry is therefore torn only if, in addition:
+ * <p>Anything else is corruption, which stops startup and leaves the log unchanged. Without this check, Ratis would
+ * mistake a corrupt length for a truncated entry and drop the rest of the log. A zeroed sector alone proves nothing,
+ * because an entry may contain zeros and a corrupt length may extend into the preallocated space. An invalid entry with
+ * a zeroed sector is therefore torn only if all of the following hold:
  *
  * <ul>
- *   <li>neither the state nor a snapshot contains it, because they contain only synced entries;
+ *   <li>neither the state machine nor a snapshot contains it, because they contain only synced entries;
  *   <li>no valid entry from a later sync follows it (entries from the same sync are discarded with it);
  *   <li>correcting its length or a single bit does not make it valid.
  * </ul>
@@ -33,7 +34,6 @@ import java.util.zip.CRC32C;
 final class TornTail {
 
     private static final byte[] HEADER = "RaftLog1".getBytes(StandardCharsets.US_ASCII);
-    /** Maximum number of entries written between two syncs. */
     static final int MAX_ENTRIES_PER_SYNC = 128;
 
     private static final int SECTOR = 512;
@@ -117,14 +117,13 @@ final class TornTail {
         return end <= limit && difference(at, (int) end) == 0;
     }
 
-    /** Returns the offset after the entry's checksum, or an offset past the file if its length is invalid. */
+    /** Returns the offset after the entry's checksum. If the entry's length is invalid, it is past the file's end. */
     private long end(int at) {
         bytes.position(at);
         long length = readVarint();
         return length < 0 || length > limit ? Long.MAX_VALUE : bytes.position() + length + Integer.BYTES;
     }
 
-    /** Returns the XOR of the stored and the computed checksum. */
     private int difference(int at, int end) {
         int checksumAt = end - Integer.BYTES;
         CRC32C crc = new CRC32C();

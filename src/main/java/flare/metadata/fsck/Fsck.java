@@ -21,8 +21,8 @@ import org.jspecify.annotations.Nullable;
  * counters and queues) with the source rows, and checks that referenced rows exist. Memory use is bounded. Blob
  * references are counted in a table of limited size, in as many passes as necessary.
  *
- * <p>A repair recomputes derived data. Versions and parts determine the references, and chunk, FREED and PENDING rows
- * determine the node usage. Missing rows that cannot be recomputed are replaced by the placeholders of
+ * <p>A repair recomputes derived data. Reference counts come from versions and parts. Node usage comes from the chunk
+ * rows, FREED rows and PENDING rows. Missing rows that cannot be recomputed are replaced by the placeholders of
  * {@link LostContent}.
  */
 public final class Fsck {

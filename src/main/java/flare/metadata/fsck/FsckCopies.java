@@ -129,7 +129,7 @@ final class FsckCopies {
         return atRow;
     }
 
-    /** Counts a blob's FREED and PENDING rows. Also checks the rows that sort before them, whose blobs do not exist. */
+    /** Counts a blob's FREED and PENDING rows. Also checks earlier rows, which belong to nonexistent blobs. */
     private long traces(@Nullable BlobId blob, boolean exists) {
         long traces = 0;
         for (Copies copies : scans) {
@@ -208,8 +208,8 @@ final class FsckCopies {
                 reportMissing(
                         expected,
                         row.getChunks(),
-                        "blob " + id + " should have " + row.getChunks() + " chunks, but the last one found is "
-                                + (expected - 1));
+                        "blob " + id + " should have " + row.getChunks() + " chunks, but the last one found has index "
+                                + (expected - 1) + " (counting from 0)");
             }
             return atRow;
         }
@@ -340,7 +340,7 @@ final class FsckCopies {
         if (wanted == 0 || copies == 0 || copies == wanted || copies != queuedCopies) {
             findings.problem(
                     "chunk " + chunk + " has " + copies + " of " + wanted
-                            + " copies, but is queued for repair as having " + queuedCopies,
+                            + " copies, but the copy count in its repair queue entry is " + queuedCopies,
                     batch -> batch.delete(Family.REPAIR, key));
         }
     }

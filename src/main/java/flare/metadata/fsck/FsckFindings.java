@@ -37,7 +37,7 @@ public final class FsckFindings {
         this.batchSize = 0;
     }
 
-    /** Creates findings that collect up to {@code batchSize} repairs. Further repairs need another run. */
+    /** Creates a collector for findings and up to {@code batchSize} repairs. Further repairs need another run. */
     FsckFindings(FsckRepair applyRepairs, EntryBatch target, int batchSize) {
         this.applyRepairs = applyRepairs;
         this.target = target;

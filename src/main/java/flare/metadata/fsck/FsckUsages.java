@@ -36,7 +36,7 @@ final class FsckUsages {
         return usages.computeIfAbsent(node, id -> new Usage());
     }
 
-    /** Compares the usage. Must be called after all copies have been counted. */
+    /** Compares the stored usage counters with the totals from the scan. Call it after all copies are counted. */
     void check(CountersRow counters) {
         Usage all = new Usage();
         try (RowScan scan = rows.scan(Family.USAGE, Keys.FIRST, Keys.LAST)) {

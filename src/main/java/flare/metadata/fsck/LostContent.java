@@ -46,7 +46,7 @@ final class LostContent {
                 .anyMatch(slice -> !slice.hasInline() && slice.getSession() == NO_SESSION);
     }
 
-    /** Computes the blob's full chunk length from the length of one chunk. Returns 0 if that is not possible. */
+    /** Infers the length of every chunk except the last from the given chunk. Returns 0 if that is not possible. */
     static long fullLength(BlobRow blob, ChunkId chunk, long length) {
         boolean last = chunk.ordinal() == blob.getChunks() - 1;
         return !last ? length : chunk.ordinal() == 0 ? 0 : (blob.getSize() - length) / chunk.ordinal();

@@ -23,10 +23,10 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Changes the rows of a backup during a restore. It increments the epoch and ends all earlier sessions, including those
- * opened after the backup. It raises the feature level to the maximum, because older releases cannot tell which
- * sessions a restore ended. It also pauses the deletion of chunks until an operator resumes it, because a chunk that
- * was written after the backup may be the only remaining copy of some data.
+ * Changes the rows of a backup during a restore. It increments the epoch and ends all sessions opened before the
+ * restore, even those that the backup does not contain. It raises the feature level to the maximum, because older
+ * releases cannot tell which sessions a restore ended. It also pauses the deletion of chunks until an operator resumes
+ * it, because a chunk that was written after the backup may be the only remaining copy of some data.
  */
 public final class Restore {
 

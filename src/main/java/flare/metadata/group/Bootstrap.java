@@ -114,7 +114,7 @@ final class Bootstrap {
         if (now - nextLogNanos < 0 && responses.equals(lastLogged)) {
             return;
         }
-        // Don't log after the first round of requests, because the other peers are probably still starting.
+        // Don't log the results of the first round, because the other peers are probably still starting.
         boolean first = lastLogged.isEmpty();
         lastLogged = Map.copyOf(responses);
         nextLogNanos = now + LOG_INTERVAL.toNanos();
@@ -141,7 +141,7 @@ final class Bootstrap {
         boolean removed = wasRemoved(other);
         return new IOException("Peer " + own.peer()
                 + (removed ? " was removed from the Raft group" : " has lost its Raft log") + ", according to "
-                + other.id() + " at " + other.address() + ". It must not vote with an empty directory. "
+                + other.id() + " at " + other.address() + ". This peer must not vote, because its directory is empty. "
                 + (removed ? MetaDirectory.rejoinInstructions() : MetaDirectory.replaceInstructions(own.peer())));
     }
 

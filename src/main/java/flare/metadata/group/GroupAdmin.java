@@ -78,7 +78,6 @@ public final class GroupAdmin implements RaftPeers, Closeable {
         return CompletableFuture.runAsync(() -> changeNow(change), threads);
     }
 
-    /** Transfers leadership to another voter if the given peer is the leader. */
     CompletionStage<Void> transferAwayFrom(RaftPeerId peer) {
         return CompletableFuture.runAsync(
                 () -> {
@@ -212,8 +211,8 @@ public final class GroupAdmin implements RaftPeers, Closeable {
 
     /**
      * Forces a leader change after voters were added, to work around a Ratis problem. If a voter was added during the
-     * leader's term, the leader treats it as still catching up. The leader then ignores higher terms from that voter,
-     * and stops replicating to it if a joining listener fails.
+     * leader's term, the leader treats it as still catching up. The leader then ignores higher terms from that voter.
+     * It also stops replicating to that voter if another peer fails to join as a listener.
      */
     private void changeLeader() {
         try {

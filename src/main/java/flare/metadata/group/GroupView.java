@@ -101,8 +101,8 @@ record GroupView(
     }
 
     /**
-     * Returns the peer with the id that it reported. That id differs from the configured id if it has a random suffix,
-     * or if a new peer has taken over the address.
+     * Returns a copy of the peer that uses the id from its response. That id may differ from the configured id: it may
+     * have a random suffix, or a new peer may have taken over the address.
      */
     private static RaftPeer responder(RaftPeer requested, GroupInfoReply info) {
         return RaftPeer.newBuilder(requested)

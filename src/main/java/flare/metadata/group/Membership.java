@@ -20,8 +20,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * This process's peer id and Raft group. They are derived from the settings at the first start, and read from the
- * identity file after that. At the first start, the configured peers bootstrap a group together, or a joining process
- * discovers their group. A joining process adds a random suffix to its id, so that an old peer's id is never reused.
+ * identity file after that. The initial peers bootstrap a group together. A process that joins later discovers the
+ * existing group instead. It adds a random suffix to its id, so that an old peer's id is never reused.
  *
  * @param initialPeers the initial members; ignored once Ratis has stored a configuration
  * @param joins true if this peer still has to be added to the group as a listener

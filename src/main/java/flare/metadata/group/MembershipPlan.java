@@ -123,7 +123,7 @@ record MembershipPlan(List<List<String>> steps, List<String> listeners) {
                         ? "; to undo, run 'flare raft remove " + String.join(" ", added) + even(before) + "'"
                         : "")
                 + (now.size() % 2 == 0
-                        ? ". Until then, the group tolerates no more failures than with one voter fewer"
+                        ? ". Until then, the number of voters is even, so one voter adds no fault tolerance"
                         : "");
     }
 

@@ -65,7 +65,7 @@ final class CommandQueue {
         this.maxEntryBytes = maxEntryBytes;
     }
 
-    /** Returns the number of commands without an outcome, whether packed or waiting. */
+    /** Returns the number of unfinished commands, both those already in a batch and those still queued. */
     int size() {
         return size;
     }

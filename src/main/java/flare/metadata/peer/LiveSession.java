@@ -142,7 +142,7 @@ final class LiveSession implements Session {
         }
     }
 
-    /** Returns the current marks and as many abandoned blobs as fit. Requires a live session. */
+    /** Returns the write and read marks and as many abandoned blobs as fit in one renewal. Requires a live session. */
     Marks marks(int maxAbandoned) {
         synchronized (lock) {
             Registration live = live();
@@ -160,7 +160,7 @@ final class LiveSession implements Session {
         }
     }
 
-    /** Called after a renewal is applied. Removes the blobs that it reported. */
+    /** Called after a renewal is applied. Stops tracking the abandoned blobs that the renewal reported. */
     void renewed(Marks marks) {
         synchronized (lock) {
             Registration current = registration;

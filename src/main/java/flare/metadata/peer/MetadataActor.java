@@ -67,7 +67,7 @@ final class MetadataActor extends AbstractBehavior<MetadataActor.Message> {
         }
     }
 
-    /** Fails all commands without an outcome and stops the actor. */
+    /** Fails all unfinished commands and stops the actor. */
     record Stop() implements Message {}
 
     private record BatchCommitted(Batch batch, Committed committed) implements Message {}

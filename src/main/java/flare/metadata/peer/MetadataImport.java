@@ -51,8 +51,8 @@ import org.jspecify.annotations.Nullable;
 public final class MetadataImport {
 
     /**
-     * The factor that converts the clock to a log index. No real log grows this fast, and the resulting indexes fit in
-     * version ids until the year 2109.
+     * The rate used to derive a log index from the current time. No real log grows at this rate, so the index exceeds
+     * all earlier ones. It fits in a version id until the year 2109.
      */
     private static final long ENTRIES_PER_MILLI = 32;
 
@@ -115,8 +115,9 @@ public final class MetadataImport {
     }
 
     /**
-     * Imports a backup. Throws {@link IOException} if the directory is in use, the clock is behind the backup, or the
-     * backup is damaged, from a newer version, or from a different cluster than the data nodes in the directory.
+     * Imports a backup. Throws {@link IOException} if the directory is in use or the system time is before the backup's
+     * time. Also throws if the backup is damaged, was written by a newer version, or belongs to a different cluster
+     * than the data nodes in the directory.
      *
      * @param dataDir the {@code flare.data-dir} of the process that will use the metadata
      * @param peer {@code id@host:port}, as in {@code flare.raft.peers}
@@ -193,17 +194,16 @@ public final class MetadataImport {
         };
     }
 
-    /**
-     * Computes the new log index from the clock. Throws {@link IOException} if that index may already have been used.
-     */
+    /** Derives the new log index from the time. Throws {@link IOException} if that index may already have been used. */
     static long nextLogIndex(BackupHeader header, Instant now) throws IOException {
-        // The backup's index can imply a later time than its timestamp, if an earlier restore ran with a fast clock.
+        // If an earlier restore ran on a clock that was ahead, the backup's log index can correspond to a time
+        // after the backup was taken.
         Instant ofLog = Instant.ofEpochMilli(header.index() / ENTRIES_PER_MILLI + 1);
         Instant latest = ofLog.isAfter(header.taken()) ? ofLog : header.taken();
         if (now.isBefore(latest)) {
             throw new IOException("The system clock (" + now + ") is behind the time of the backup (" + latest
-                    + "). Set the clock first, because it is used to generate version and session ids that "
-                    + "were never issued.");
+                    + "). Correct the clock first. Version and session ids are based on it, "
+                    + "so old ids could otherwise be reused.");
         }
         return now.toEpochMilli() * ENTRIES_PER_MILLI;
     }

@@ -187,7 +187,7 @@ class LogDamageTest {
         assertThatThrownBy(() -> cluster.start(PEER))
                 .isInstanceOf(IOException.class)
                 .hasMessageContaining("entries 20 to 29 are missing between " + head + " and " + tail)
-                .hasMessageContaining("replace it with a new peer id");
+                .hasMessageContaining("replace it with a peer that has a new id");
         assertThat(head).hasBinaryContent(entries(bytes, 0, 20));
         assertThat(tail).hasBinaryContent(entries(bytes, 30, 40));
 

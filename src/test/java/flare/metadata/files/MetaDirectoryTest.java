@@ -55,7 +55,7 @@ class MetaDirectoryTest {
                     .isInstanceOf(IOException.class)
                     .hasMessageContaining("Its votes and its log are lost")
                     .hasMessageContaining("'flare raft add NEW --replace a'")
-                    .hasMessageContaining("a new flare.raft.peer");
+                    .hasMessageContaining("a new name in flare.raft.peer");
         }
     }
 

@@ -70,7 +70,7 @@ class BootstrapTest {
                 .isInstanceOf(IOException.class)
                 .withMessageContaining("Peer c has lost its Raft log")
                 .withMessageContaining("'flare raft add NEW --replace c'")
-                .withMessageContaining("a new flare.raft.peer");
+                .withMessageContaining("a new name in flare.raft.peer");
 
         cluster.start("b");
         awaitSessions(List.of("a", "b"));

@@ -114,7 +114,7 @@ class MembershipPlanTest {
         assertThat(MembershipPlan.describeProgress(List.of("a"), List.of("a", "b"), List.of("a", "b", "c")))
                 .isEqualTo(
                         "The voters are now: a, b. To continue, run 'flare raft add c'; to undo, run 'flare raft remove b'."
-                                + " Until then, the group tolerates no more failures than with one voter fewer");
+                                + " Until then, the number of voters is even, so one voter adds no fault tolerance");
         assertThat(MembershipPlan.describeProgress(
                         List.of("a", "b", "c"), List.of("a", "b", "d"), List.of("a", "b", "d", "e")))
                 .isEqualTo("The voters are now: a, b, d. To continue, run 'flare raft add e --even'");

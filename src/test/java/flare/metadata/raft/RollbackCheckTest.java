@@ -58,7 +58,7 @@ class RollbackCheckTest {
         assertThatThrownBy(() -> cluster.start("c"))
                 .isInstanceOf(IOException.class)
                 .hasMessageContaining("was restored from an older copy")
-                .hasMessageContaining("replace it with a new peer id");
+                .hasMessageContaining("replace it with a peer that has a new id");
 
         Files.move(cluster.directory("c"), root.resolve("away"));
         Files.move(newest, cluster.directory("c"));
