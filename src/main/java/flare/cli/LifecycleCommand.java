@@ -11,7 +11,7 @@ import picocli.CommandLine.Mixin;
         description = "Show, pause or resume lifecycle expiration.",
         footerHeading = "%nExamples:%n",
         footer = {
-            "  flare lifecycle status     Show pending buckets and the last run",
+            "  flare lifecycle status     Show the progress and the last run",
             "  flare lifecycle pause      Stop expiring objects in all buckets",
             "  flare lifecycle resume"
         })

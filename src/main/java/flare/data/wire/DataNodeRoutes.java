@@ -12,6 +12,7 @@ import flare.data.DataNode.CopyReceipt;
 import flare.data.DataNode.NodeHealth;
 import flare.data.DataNodeException;
 import flare.data.wire.NodeTarget.BlockRange;
+import flare.http.GuardHeaders;
 import flare.model.ChunkId;
 import java.time.Clock;
 import java.time.Duration;
@@ -21,6 +22,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
+import java.util.function.Supplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.actor.Cancellable;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -63,6 +67,8 @@ final class DataNodeRoutes extends AllDirectives {
 
     private static final PathMatcher2<String, String> CHUNK =
             segment("chunks").slash(segment(NodeTarget.BLOB)).slash(segment(NodeTarget.ORDINAL));
+    private static final Pattern TRANSFER =
+            Pattern.compile("/chunks/(" + NodeTarget.BLOB + ")/(" + NodeTarget.ORDINAL + ")(?:\\?.*)?");
     private static final int MAX_INVENTORY = 10_000;
 
     /**
@@ -89,7 +95,23 @@ final class DataNodeRoutes extends AllDirectives {
         this.clock = clock;
     }
 
-    /** Builds the route. Alternatives are tried in order, so the most frequent requests come first. */
+    /** Returns the handler for a PUT or GET of a chunk. These requests bypass the routing DSL for speed (decision 0049). */
+    Optional<Supplier<CompletionStage<HttpResponse>>> transfer(HttpRequest request) {
+        boolean put = request.method().equals(HttpMethods.PUT);
+        Matcher path = TRANSFER.matcher(NodeWire.header(request, GuardHeaders.RAW_TARGET));
+        if (!(put || request.method().equals(HttpMethods.GET)) || !path.matches()) {
+            return Optional.empty();
+        }
+        return Optional.of(() -> {
+            ChunkId chunk = NodeTarget.chunkId(path.group(1), path.group(2));
+            return respond(
+                    request,
+                    (same, target) ->
+                            put ? store(chunk, request).thenApply(DataNodeRoutes::receipt) : read(chunk, request));
+        });
+    }
+
+    /** Builds the route for all other requests. */
     Route route() {
         Route inventory = serve((request, target) -> inventory(target), "after", "limit");
         Route health = serve((request, target) -> node.health().thenApply(this::health));
@@ -111,8 +133,6 @@ final class DataNodeRoutes extends AllDirectives {
 
     private Route chunk(ChunkId chunk) {
         return concat(
-                put(() -> serve((request, target) -> store(chunk, request).thenApply(DataNodeRoutes::receipt))),
-                get(() -> serve((request, target) -> read(chunk, request))),
                 head(() -> serve((request, target) -> node.verify(chunk).thenApply(DataNodeRoutes::receipt))),
                 delete(() -> serve((request, target) -> remove(chunk, target.positive("freed")), "freed")));
     }
@@ -133,18 +153,21 @@ final class DataNodeRoutes extends AllDirectives {
      *
      * @param parameters the query parameters that the route allows
      */
-    private Route serve(
-            BiFunction<HttpRequest, NodeTarget, CompletionStage<HttpResponse>> handler, String... parameters) {
-        return extractRequest(request -> {
-            NodeTarget target = NodeTarget.of(request);
-            target.allowOnly(parameters);
-            if (!request.method().equals(HttpMethods.PUT) && !request.entity().isKnownEmpty()) {
-                throw new NodeRequestException(NodeError.MALFORMED, "Only PUT requests may have a body");
-            }
-            return completeWithFuture(handler.apply(request, target)
-                    .exceptionally(failure -> ErrorResponses.of(node.uuid(), request, failure)));
-        });
+    private Route serve(Handler handler, String... parameters) {
+        return extractRequest(request -> completeWithFuture(respond(request, handler, parameters)));
     }
+
+    private CompletionStage<HttpResponse> respond(HttpRequest request, Handler handler, String... parameters) {
+        NodeTarget target = NodeTarget.of(request);
+        target.allowOnly(parameters);
+        if (!request.method().equals(HttpMethods.PUT) && !request.entity().isKnownEmpty()) {
+            throw new NodeRequestException(NodeError.MALFORMED, "Only PUT requests may have a body");
+        }
+        return handler.apply(request, target)
+                .exceptionally(failure -> ErrorResponses.of(node.uuid(), request, failure));
+    }
+
+    private interface Handler extends BiFunction<HttpRequest, NodeTarget, CompletionStage<HttpResponse>> {}
 
     /** Streams the body into {@link DataNode#put}, which writes it to disk through a {@code ChunkSink}. */
     private CompletionStage<CopyReceipt> store(ChunkId chunk, HttpRequest request) {

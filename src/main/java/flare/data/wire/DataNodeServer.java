@@ -120,9 +120,9 @@ public final class DataNodeServer {
     private Function<HttpRequest, CompletionStage<HttpResponse>> handler() {
         ExecutionContextExecutor sameThread = ExecutionContext.fromExecutor(Runnable::run);
         var classic = system.classicSystem();
+        DataNodeRoutes routes = new DataNodeRoutes(system, node, settings, clock);
         var handler = Route$.MODULE$.asyncHandler(
-                authenticated(new DataNodeRoutes(system, node, settings, clock).route())
-                        .asScala(),
+                authenticated(routes.route()).asScala(),
                 (RoutingSettings) RoutingSettings.apply(classic),
                 (org.apache.pekko.http.scaladsl.settings.ParserSettings)
                         ServerSettings.create(classic).getParserSettings(),
@@ -132,6 +132,15 @@ public final class DataNodeServer {
                 rejections().asScala(),
                 ExceptionHandler.newBuilder().matchAny(this::fail).build().asScala());
         return request -> {
+            var transfer = routes.transfer(request);
+            if (transfer.isPresent()) {
+                try {
+                    authenticate(request);
+                    return transfer.get().get();
+                } catch (RuntimeException e) {
+                    return CompletableFuture.completedFuture(discardAndFail(request, e));
+                }
+            }
             CompletableFuture<HttpResponse> response = new CompletableFuture<>();
             handler.apply((org.apache.pekko.http.scaladsl.model.HttpRequest) request)
                     .onComplete(result -> result.fold(response::completeExceptionally, response::complete), sameThread);
@@ -141,18 +150,22 @@ public final class DataNodeServer {
 
     private Route authenticated(Route routes) {
         return extractRequest(request -> {
-            rejectIfMarked(request, GuardHeaders.VIOLATION, NodeError.MALFORMED);
-            rejectIfMarked(request, GuardHeaders.OVERLOAD, NodeError.BUSY);
-            String target = NodeWire.header(request, GuardHeaders.RAW_TARGET);
-            // A health check needs no token. If one is sent anyway, verify it, so that callers can test their secret.
-            if (!target.equals(NodeCall.HEALTH.target())
-                    || request.getHeader(NodeToken.HEADER).isPresent()) {
-                checkToken(request, new NodeToken.Call(request.method().name(), target, node.uuid()));
-            }
+            authenticate(request);
             // Route by the raw path, because the token signs it. Pekko would decode the path and resolve "..".
-            String rawPath = NodeTarget.parse(target).path().replace("%", "%25");
+            String rawPath = NodeTarget.of(request).path().replace("%", "%25");
             return mapUnmatchedPath(normalized -> rawPath, () -> routes);
         });
+    }
+
+    private void authenticate(HttpRequest request) {
+        rejectIfMarked(request, GuardHeaders.VIOLATION, NodeError.MALFORMED);
+        rejectIfMarked(request, GuardHeaders.OVERLOAD, NodeError.BUSY);
+        String target = NodeWire.header(request, GuardHeaders.RAW_TARGET);
+        // A health check needs no token. If one is sent anyway, verify it, so that callers can test their secret.
+        if (!target.equals(NodeCall.HEALTH.target())
+                || request.getHeader(NodeToken.HEADER).isPresent()) {
+            checkToken(request, new NodeToken.Call(request.method().name(), target, node.uuid()));
+        }
     }
 
     private RejectionHandler rejections() {
@@ -167,16 +180,18 @@ public final class DataNodeServer {
         return fail(new NodeRequestException(error, message));
     }
 
-    /** Discards the body of a request that no handler has accepted, and responds with the error. */
     private Route fail(Throwable failure) {
-        return extractRequest(request -> {
-            request.entity()
-                    .withSizeLimit(DISCARDED_BYTES)
-                    .getDataBytes()
-                    .to(Sink.ignore())
-                    .run(system);
-            return complete(ErrorResponses.of(node.uuid(), request, failure));
-        });
+        return extractRequest(request -> complete(discardAndFail(request, failure)));
+    }
+
+    /** Discards the body of a request that no handler has accepted, and returns the error response. */
+    private HttpResponse discardAndFail(HttpRequest request, Throwable failure) {
+        request.entity()
+                .withSizeLimit(DISCARDED_BYTES)
+                .getDataBytes()
+                .to(Sink.ignore())
+                .run(system);
+        return ErrorResponses.of(node.uuid(), request, failure);
     }
 
     private static void rejectIfMarked(HttpRequest request, String header, NodeError error) {

@@ -23,7 +23,7 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks buckets, versions, uploads, their content and the number of users. Uploads of a deleted bucket are valid,
+ * Checks buckets, versions, uploads, their content and the count of user accounts. Uploads of a deleted bucket are valid,
  * because they remain until they expire.
  */
 final class FsckVersions {

@@ -390,7 +390,7 @@ public final class RaftMetadata implements Metadata, AutoCloseable {
                 .register(metrics);
     }
 
-    /** Renews the session immediately. Completes when the blobs abandoned so far have been reported. */
+    /** Renews the session now. The renewal also reports this process's abandoned blobs to the leader. */
     public CompletionStage<Void> renewSession() {
         CompletableFuture<Void> renewed = new CompletableFuture<>();
         keeper.tell(new SessionKeeper.RenewNow(renewed));

@@ -5,7 +5,7 @@ import flare.metadata.codec.Outcome;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 
-/** The interface of the replicated log that the actors use. No method waits for the log. */
+/** The interface of the replicated log that the actors use. All methods are non-blocking. */
 public interface CommandLog {
 
     /**
