@@ -94,16 +94,17 @@ public final class ObjectFixture implements AutoCloseable {
     }
 
     static final int UPLOAD_MEBIBYTES = 16;
+    private static final Duration SHORT_LAG_TIME = Duration.ofMillis(200);
 
     static ObjectSettings settings(Etag etag) {
-        return settings(etag, 1);
+        return settings(etag, 1, SHORT_LAG_TIME);
     }
 
     static ObjectSettings withReadAhead(int chunks) {
-        return settings(Etag.MD5, chunks);
+        return settings(Etag.MD5, chunks, SHORT_LAG_TIME);
     }
 
-    private static ObjectSettings settings(Etag etag, int readAhead) {
+    private static ObjectSettings settings(Etag etag, int readAhead, Duration lagTime) {
         return new ObjectSettings(
                 new ByteSize(CHUNK_BYTES),
                 1,
@@ -120,7 +121,7 @@ public final class ObjectFixture implements AutoCloseable {
                 2,
                 readAhead,
                 new ByteSize(100 * 1024),
-                Duration.ofMillis(200),
+                lagTime,
                 Duration.ofMillis(400),
                 Duration.ofMillis(400),
                 Duration.ofMillis(50),
@@ -129,6 +130,11 @@ public final class ObjectFixture implements AutoCloseable {
 
     public static ObjectFixture of(ActorSystem system, int nodes, int copies) {
         return new ObjectFixture(system, nodes, copies, settings(Etag.MD5));
+    }
+
+    /** Creates a fixture in which a pause of the JVM cannot make a healthy node's copy count as too slow. */
+    static ObjectFixture withLongLagTime(ActorSystem system, int nodes, int copies) {
+        return new ObjectFixture(system, nodes, copies, settings(Etag.MD5, 1, Duration.ofMinutes(1)));
     }
 
     ObjectFixture(ActorSystem system, int nodeCount, int copies, ObjectSettings settings) {
