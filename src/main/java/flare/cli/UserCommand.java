@@ -29,7 +29,7 @@ import picocli.CommandLine.Parameters;
         subcommands = {UserKeyCommand.class, UserPolicyCommand.class},
         footerHeading = "%nExamples:%n",
         footer = {
-            "  flare user add anna --policy readwrite      Print the new credentials once",
+            "  flare user add anna --policy readwrite      Create a user with full S3 access",
             "  flare user add bob --access-key BOB --secret-key-file bob.secret",
             "  flare user list",
             "  flare user key add anna                     Add a second key for rotation",

@@ -35,7 +35,7 @@ final class ConsoleAuth {
         return logins.isEmpty();
     }
 
-    /** Returns the login, or fails with 401. A write fails with 409 if its page was loaded for a different user. */
+    /** Returns the login, or fails with 401. A write from a tab that another user opened fails with 409. */
     CompletionStage<Login> authenticate(ConsoleRequest request) {
         return findLogin(request).thenApply(found -> {
             Login login = found.orElseThrow(() -> new ConsoleException(

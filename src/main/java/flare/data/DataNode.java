@@ -109,7 +109,8 @@ public interface DataNode {
      *
      * @param clusterId empty if the node has not joined a cluster yet
      * @param incarnation a counter that increases at each start
-     * @param process a random id chosen at startup, to tell one node with two addresses from nodes with cloned disks
+     * @param process a random id chosen at startup. It distinguishes one node that has two addresses from two nodes
+     *     whose disks are clones.
      * @param clockMillis the node's wall clock; token expiry uses a separate monotonic clock
      * @param setAside the number of quarantined copies
      * @param reserveBytes the part of the free space that new copies may not use, or -1 if not reported

@@ -13,7 +13,7 @@ public record ChunkRecord(ChunkId id, long length, int crc32c, List<NodeId> node
 
     public ChunkRecord {
         if (length < 1) {
-            throw new IllegalArgumentException("Chunk " + id + " has the invalid length " + length);
+            throw new IllegalArgumentException("Chunk " + id + " has an invalid length: " + length);
         }
         nodes = List.copyOf(nodes);
     }

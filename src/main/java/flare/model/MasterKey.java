@@ -20,7 +20,7 @@ public record MasterKey(String id, String fileKey, String wrapped, Instant creat
             throw new IllegalArgumentException("Invalid master key id '" + id + "' or fingerprint '" + fileKey + "'");
         }
         if (wrapped.length() != 2 * WrappedKey.BYTES) {
-            throw new IllegalArgumentException("Master key " + id + " has the invalid length " + wrapped.length());
+            throw new IllegalArgumentException("Master key " + id + " has an invalid length: " + wrapped.length());
         }
         created = Instant.ofEpochMilli(Objects.requireNonNull(created).toEpochMilli());
     }

@@ -26,8 +26,8 @@ public final class CommandSpec<R, C extends Command<R>> {
         WITHOUT_SESSION,
 
         /**
-         * The command needs its own log entry. Otherwise, a peer that runs release 0.1.0 would apply the command
-         * without seeing the sessions that other commands in the same entry open or end.
+         * The command must not be batched with other commands in one log entry. A peer that runs release 0.1.0 would
+         * not see the session changes that those commands make.
          */
         ALONE,
 

@@ -222,8 +222,8 @@ final class TornTail {
     }
 
     /**
-     * Returns true if a sector of the entry is all zeros. The entry is assumed to extend to the next valid entry, or
-     * else to its stated length or the end of the data, whichever is further.
+     * Returns true if a sector of the entry is all zeros. The entry is assumed to end at the next valid entry. If
+     * there is none, it ends at its stated length or at the end of the data, whichever is later.
      */
     private boolean lacksSector(int at, int next) {
         long end = next < limit ? next : Math.max(end(at), contentEnd());

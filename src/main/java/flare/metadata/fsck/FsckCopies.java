@@ -119,7 +119,7 @@ final class FsckCopies {
         nodes.forEach(node -> scans.add(new Copies(rows, family, node)));
     }
 
-    /** Reports and skips the chunks that sort before {@code until}, because their blobs have no row. */
+    /** Reports and skips chunks whose blob does not exist. Stops at {@code until}, the next existing blob. */
     private boolean reportChunksWithoutBlob(RowScan chunkRows, boolean more, @Nullable BlobId until) {
         boolean atRow = more;
         while (atRow && (until == null || Keys.chunkOf(chunkRows.key()).blob().compareTo(until) < 0)) {

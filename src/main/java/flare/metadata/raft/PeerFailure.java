@@ -25,10 +25,10 @@ final class PeerFailure {
     }
 
     void removed() {
-        report(new IllegalStateException(
-                "Peer " + peer + " was removed from the Raft group, so this process is stopping. If it has data nodes, "
-                        + "restart it with flare.roles = [data]. To rejoin under a new id, empty " + directory
-                        + " and start it " + MetaDirectory.JOIN_SETTINGS));
+        report(new IllegalStateException("Peer " + peer
+                + " was removed from the Raft group, so this process is stopping. If it has data nodes, "
+                + "restart it with flare.roles = [data]. To rejoin under a new id, delete the contents of " + directory
+                + " and start the process " + MetaDirectory.JOIN_SETTINGS));
     }
 
     void broken() {

@@ -301,7 +301,7 @@ public final class Copier {
     enum Settled {
         RECORDED,
         ABANDONED,
-        /** The row stays PENDING until the target responds. */
+        /** The record of the new copy stays PENDING until the target node responds. */
         PENDING
     }
 

@@ -49,7 +49,7 @@ public final class DocumentBody {
 
     /**
      * Reads the body without verifying checksums. Used for requests whose checksum headers describe the object instead
-     * of the body. Fails with ENTITY_TOO_LARGE.
+     * of the body. Fails with ENTITY_TOO_LARGE if the body exceeds the size limit.
      */
     CompletionStage<byte[]> readUnverified(AuthorizedRequest request) {
         return readAll(request).thenApply(ByteString::toArray);
