@@ -84,7 +84,7 @@ final class AdminConnection {
                 .orElseThrow(() -> new CommandFailedException(
                         ExitCode.FAILURE,
                         "Only the leader can handle this command, but contacting it would send the admin "
-                                + "token unencrypted. Run the command on the leader's machine, or add --admin "
+                                + "token unencrypted. Run the command on the leader's machine. To send it unencrypted anyway, add --admin "
                                 + raft.leaderUrl()));
         return leader.isReachable() ? leader : this;
     }

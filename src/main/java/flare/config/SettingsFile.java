@@ -128,7 +128,7 @@ public final class SettingsFile {
         return SUBSTITUTION.matcher(text).results().map(found -> found.group(1)).toList();
     }
 
-    /** Returns the intended setting for a path that is misspelled, lacks its block, or has a misspelled prefix. */
+    /** Guesses which setting was meant. The name may be misspelled, or its section or prefix may be wrong. */
     private static Optional<String> intendedSetting(String path, Set<String> settings) {
         int dot = path.indexOf('.');
         boolean prefixed =

@@ -135,7 +135,7 @@ class StatusCommandTest extends FlareCommandFixture {
                 .endsWith("add --admin http://192.0.2.1:8001\n");
 
         assertThat(run("reclaim", "--token", "secret")).isEqualTo(1);
-        assertThat(err.toString()).contains("or add --admin http://192.0.2.1:8001");
+        assertThat(err.toString()).contains("anyway, add --admin http://192.0.2.1:8001");
     }
 
     private static String space(boolean counted) {

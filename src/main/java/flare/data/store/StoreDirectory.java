@@ -170,7 +170,7 @@ final class StoreDirectory implements Closeable {
     }
 
     /**
-     * Durably enables packs and returns their checksum salt. Releases without pack support then reject the directory.
+     * Durably enables packs and returns their checksum salt. Older releases cannot open the directory afterwards.
      */
     synchronized UUID enablePacks() throws IOException {
         if (identity.salt().isEmpty()) {

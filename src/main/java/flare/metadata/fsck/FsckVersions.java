@@ -137,7 +137,7 @@ final class FsckVersions {
                 batch -> bucketBuilder(batch, bucket).setUploads(open));
         if (counted) {
             findings.compare(
-                    "bytes of objects of " + name,
+                    "total size of the objects in " + name,
                     bucket.getBytes(),
                     ofObjects,
                     batch -> bucketBuilder(batch, bucket).setBytes(ofObjects));

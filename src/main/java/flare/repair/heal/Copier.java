@@ -335,7 +335,7 @@ public final class Copier {
             metadata.submit(new Command.AbandonCopy(chunk, target, generation));
         } catch (FlareException e) {
             if (e.fault() != Fault.CONFLICT) {
-                LOG.debug("Cannot abandon the copy of chunk {} on node {}: {}", chunk, target, e.getMessage());
+                LOG.debug("Cannot cancel the pending copy of chunk {} on node {}: {}", chunk, target, e.getMessage());
                 return Settled.PENDING;
             }
             // The PENDING row no longer exists. The copy was already committed, but the response was lost.

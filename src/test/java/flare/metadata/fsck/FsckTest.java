@@ -111,7 +111,7 @@ class FsckTest {
                     blobKey,
                     blob.toBuilder().setReferredBytes(-1).build().toByteArray());
             assertThat(replica.fsck(1).first())
-                    .anyMatch(problem -> problem.startsWith("bytes of objects of bucket " + bucket.getName()))
+                    .anyMatch(problem -> problem.startsWith("total size of the objects in bucket " + bucket.getName()))
                     .anyMatch(problem -> problem.startsWith("bytes of open uploads of bucket " + bucket.getName()))
                     .anyMatch(problem -> problem.startsWith("referenced bytes of blob"))
                     .hasSize(3);
