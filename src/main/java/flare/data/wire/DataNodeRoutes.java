@@ -164,7 +164,7 @@ final class DataNodeRoutes extends AllDirectives {
             throw new NodeRequestException(NodeError.MALFORMED, "Only PUT requests may have a body");
         }
         return handler.apply(request, target)
-                .exceptionally(failure -> ErrorResponses.of(node.uuid(), request, failure));
+                .exceptionally(failure -> NodeErrorResponses.of(node.uuid(), request, failure));
     }
 
     private interface Handler extends BiFunction<HttpRequest, NodeTarget, CompletionStage<HttpResponse>> {}

@@ -191,7 +191,7 @@ public final class DataNodeServer {
                 .getDataBytes()
                 .to(Sink.ignore())
                 .run(system);
-        return ErrorResponses.of(node.uuid(), request, failure);
+        return NodeErrorResponses.of(node.uuid(), request, failure);
     }
 
     private static void rejectIfMarked(HttpRequest request, String header, NodeError error) {

@@ -19,11 +19,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Converts failures to the error responses of the data node API: a status, a header and a JSON body. */
-final class ErrorResponses {
+final class NodeErrorResponses {
 
-    private static final Logger LOG = LoggerFactory.getLogger(ErrorResponses.class);
+    private static final Logger LOG = LoggerFactory.getLogger(NodeErrorResponses.class);
 
-    private ErrorResponses() {}
+    private NodeErrorResponses() {}
 
     static HttpResponse of(UUID node, HttpRequest request, Throwable failure) {
         String method = request.method().name();
