@@ -124,7 +124,8 @@ class CorruptionTest {
             }
             Collection<Path> found = DiskCensus.quarantined(directory).values();
             foundFirst = rounds == 1 ? found.size() : foundFirst;
-            await().atMost(REPAIR_LIMIT).until(() -> {
+            // Each poll reads all quarantined copies, so frequent polls would slow down the repair.
+            await().atMost(REPAIR_LIMIT).pollInterval(Duration.ofMillis(500)).until(() -> {
                 madeAnew.putAll(flipped.repaired(directory));
                 return madeAnew.keySet().containsAll(found);
             });
