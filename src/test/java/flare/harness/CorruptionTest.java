@@ -63,6 +63,8 @@ class CorruptionTest {
                 flare.data-dir = "%s", flare.http.port = 0, flare.admin.port = 0, flare.raft.port = 0, flare.data.port = 0
                 flare.copies = 3, flare.chunk-size = 64KiB, flare.data.packs = false, flare.repair.interval = 100ms
                 flare.inline-limit = 0, flare.scrub.enabled = false
+                # A hedged read cancels the slower attempt, so the API node might not learn that its copy was corrupt.
+                flare.read-hedge-percent = 0
                 """.formatted(directory)));
         client = new ObjectClient(flare::objects);
         for (int i = 0; i < OBJECTS; i++) {
