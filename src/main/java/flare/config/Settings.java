@@ -36,7 +36,7 @@ public record Settings(
 
     /**
      * The minimum commit timeout, which is twice the timeout of one Raft proposal. With a shorter timeout, a write
-     * could take effect after the client was told that the write had failed.
+     * could take effect after the client has received an error for the write.
      */
     private static final Duration MIN_COMMIT_TIMEOUT = Duration.ofSeconds(6);
 

@@ -20,7 +20,7 @@ public final class LocalCluster {
 
     private static final Duration KILL_LIMIT = Duration.ofSeconds(20);
     private static final Duration OTHERS_LIMIT = Duration.ofSeconds(10);
-    /** How long to wait for a node to exit after its own shutdown timeout has elapsed. */
+    /** The time to wait for a node to exit after its own shutdown timeout has elapsed. */
     private static final Duration STOP_LIMIT = Duration.ofSeconds(60);
 
     private final ClusterDirectory directory;

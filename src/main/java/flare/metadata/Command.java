@@ -111,7 +111,7 @@ public sealed interface Command<R> {
      */
     record ResetTime(Instant clock) implements Command<Done> {
 
-        /** How far the log time may be ahead of the clocks before a reset is needed. A smaller gap closes by itself. */
+        /** The largest lead of the log time over the clocks that needs no reset, because it closes by itself. */
         public static final Duration TOLERANCE = Duration.ofMinutes(1);
     }
 

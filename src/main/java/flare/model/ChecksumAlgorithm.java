@@ -30,7 +30,7 @@ public enum ChecksumAlgorithm {
         return bytes;
     }
 
-    /** Returns true for a CRC. The CRC of an object can be computed from the CRCs of its parts. */
+    /** Returns true if this algorithm is a CRC. An object's CRC can be computed from the CRCs of its parts. */
     public boolean isCrc() {
         return this == CRC32 || this == CRC32C || this == CRC64NVME;
     }

@@ -103,7 +103,7 @@ public final class Repair {
      * @param configured the configured node addresses, plus the addresses of this process's own data nodes
      * @param withCurrentScheme converts a registered address to the URL scheme (HTTP or HTTPS) that is currently in use
      * @param identify requests the health and identity of the node at an address
-     * @param nodeMap the actor that is told which nodes must not receive new copies
+     * @param nodeMap the actor to notify of nodes that must not receive new copies
      */
     public record NodeSources(
             Supplier<List<URI>> configured,

@@ -30,7 +30,7 @@ public final class Coordinator extends AbstractBehavior<Coordinator.Command> {
         NOW
     }
 
-    /** How often leadership is checked. The check is cheap, and a short interval starts a new leader's workers soon. */
+    /** The interval between leadership checks. It is short so that a new leader starts its workers quickly. */
     private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
 
     /** Factories for the workers that run in every API process, and for those that run only on the Raft leader. */

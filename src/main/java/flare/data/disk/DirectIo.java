@@ -20,7 +20,7 @@ final class DirectIo {
 
     private volatile Support support = Support.UNKNOWN;
 
-    /** Whether direct I/O works. Only a write can tell, because some file systems accept O_DIRECT but fail writes. */
+    /** Support for direct I/O. Only a write reveals it, since some file systems accept O_DIRECT but fail writes. */
     private enum Support {
         UNKNOWN,
         SUPPORTED,

@@ -29,7 +29,7 @@ public final class Listener {
 
     private static final Logger LOG = LoggerFactory.getLogger(Listener.class);
 
-    /** How long to stop accepting after an accept error or at the connection limit. This avoids a busy loop. */
+    /** The pause in accepting after an accept error or at the connection limit. It avoids a busy loop. */
     private static final Duration ACCEPT_PAUSE = Duration.ofMillis(100);
 
     /** The maximum number of connections to accept in a row before serving the existing connections again. */

@@ -60,7 +60,7 @@ public final class Snapshots implements StateMachineStorage {
     private static final String TEMPORARY = "unfinished.";
     /** During a snapshot installation, Ratis renames the old directory with this suffix and a timestamp. */
     private static final String REPLACED = ".tmp";
-    /** How many bytes of older files each new snapshot verifies again. Successive snapshots check different files. */
+    /** The number of bytes in older files that each snapshot verifies again. Each one checks different files. */
     private static final long REREAD_BYTES = 64L << 20;
 
     private @Nullable Path root;

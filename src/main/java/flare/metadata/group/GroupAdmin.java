@@ -46,7 +46,7 @@ public final class GroupAdmin implements RaftPeers, Closeable {
     /** Timeout for a membership change request. A peer that is being added keeps catching up after the timeout. */
     private static final Duration CHANGE_TIMEOUT = Duration.ofSeconds(20);
 
-    /** How long to wait for a leader election or another membership change to finish. */
+    /** The time to wait for a leader election or another membership change to finish. */
     private static final Duration STEP_TIMEOUT = Duration.ofSeconds(30);
 
     private static final Duration PAUSE = Duration.ofMillis(100);

@@ -98,7 +98,7 @@ public record Membership(Identity identity, Member own, List<RaftPeer> initialPe
                 if (conf.isPresent() && conf.get().getPeersCount() > 0) {
                     Member own = members.own().withId(members.own().id() + "-" + randomSuffix());
                     List<RaftPeer> first = new ArrayList<>();
-                    // A sole voter that has just moved may not have recorded its new address yet.
+                    // If a sole voter's address has just changed, the new address may not be recorded yet.
                     conf.get()
                             .getPeersList()
                             .forEach(voter -> first.add(RaftPeer.newBuilder()

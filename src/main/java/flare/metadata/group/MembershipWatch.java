@@ -38,7 +38,7 @@ public final class MembershipWatch implements Closeable {
     private static final Logger LOG = LoggerFactory.getLogger(MembershipWatch.class);
     private static final Duration PERIOD = Duration.ofMillis(500);
     private static final int SILENT_PERIODS = 10;
-    /** How long to wait for a leader that can tell whether this peer was removed from the group. */
+    /** The time to wait for a leader that can tell whether this peer was removed from the group. */
     private static final Duration REMOVAL_CHECK_TIMEOUT = Duration.ofSeconds(5);
 
     private final Own own;

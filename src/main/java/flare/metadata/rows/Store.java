@@ -185,7 +185,7 @@ public final class Store implements AutoCloseable {
         }
     }
 
-    /** Converts a RocksDB error to an IOException, which is a {@link DamagedStateException} for corruption. */
+    /** Converts a RocksDB error to an IOException. Corruption becomes a {@link DamagedStateException}. */
     static IOException failure(String problem, RocksDBException cause) {
         String message = problem + ": " + cause.getMessage();
         boolean damaged = cause.getStatus() != null && cause.getStatus().getCode() == Status.Code.Corruption;

@@ -58,7 +58,7 @@ public final class OrphanSweep implements Worker {
     private static final class Visit {
         final Query.NodeUsage usage;
         Optional<ChunkId> after = Optional.empty();
-        /** How many more orphans are expected on this node because copies were freed while it was LOST. */
+        /** The number of further orphans expected on this node because copies were freed while it was LOST. */
         long expected;
         /** Number of consecutive timeouts. */
         int unanswered;
