@@ -2,7 +2,7 @@ package flare.data;
 
 import flare.chunk.BlockCrcs;
 import flare.model.ChunkId;
-import flare.model.ChunkRecord;
+import flare.model.layout.ChunkRecord;
 import flare.telemetry.SyncTimes;
 import java.net.URI;
 import java.util.List;

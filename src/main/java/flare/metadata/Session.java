@@ -1,7 +1,7 @@
 package flare.metadata;
 
 import flare.model.BlobId;
-import flare.model.ChunkRecord;
+import flare.model.layout.ChunkRecord;
 import java.util.List;
 
 /**

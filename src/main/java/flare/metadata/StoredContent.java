@@ -1,6 +1,6 @@
 package flare.metadata;
 
-import flare.model.ChunkRecord;
+import flare.model.layout.ChunkRecord;
 import java.util.List;
 
 /** The content of an opened object: either its bytes, or the extents that contain them. */

@@ -1,8 +1,8 @@
 package flare.placement;
 
 import flare.config.PlacementSettings.Strategy;
-import flare.model.ChunkRecord;
 import flare.model.NodeId;
+import flare.model.layout.ChunkRecord;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;

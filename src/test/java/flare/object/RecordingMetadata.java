@@ -7,7 +7,7 @@ import flare.metadata.Query;
 import flare.metadata.RaftStatus;
 import flare.metadata.Session;
 import flare.model.BlobId;
-import flare.model.ChunkRecord;
+import flare.model.layout.ChunkRecord;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

@@ -6,9 +6,9 @@ import flare.metadata.CopyStatus;
 import flare.metadata.Query;
 import flare.metadata.WorkerCursor;
 import flare.model.ChunkId;
-import flare.model.ChunkRecord;
 import flare.model.NodeId;
 import flare.model.NodeState;
+import flare.model.layout.ChunkRecord;
 import flare.repair.heal.Rebalance;
 import java.util.List;
 

@@ -4,7 +4,7 @@ import flare.metadata.Command.NewContent;
 import flare.metadata.Session;
 import flare.metadata.Unavailable;
 import flare.model.BlobId;
-import flare.model.ChunkRecord;
+import flare.model.layout.ChunkRecord;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -1,7 +1,7 @@
 package flare.object.read;
 
 import flare.model.ByteRange;
-import flare.model.ChunkRecord;
+import flare.model.layout.ChunkRecord;
 
 /** A byte range to read from one chunk, relative to the start of the chunk. */
 public record ChunkRange(ChunkRecord chunk, ByteRange wanted) {

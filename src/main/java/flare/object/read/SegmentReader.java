@@ -2,9 +2,9 @@ package flare.object.read;
 
 import flare.metadata.Extent;
 import flare.model.ByteRange;
-import flare.model.ChunkRecord;
 import flare.model.CiphertextSize;
 import flare.model.WrappedKey;
+import flare.model.layout.ChunkRecord;
 import flare.object.CustomerKey;
 import flare.object.common.KeyRing;
 import flare.object.common.ObjectEnvironment;

@@ -4,7 +4,7 @@ import flare.chunk.CrcCombiner;
 import flare.metadata.Command.NewContent;
 import flare.model.Checksum;
 import flare.model.ChecksumAlgorithm;
-import flare.model.ChunkRecord;
+import flare.model.layout.ChunkRecord;
 import java.util.zip.CRC32C;
 
 /** Computes the default checksum of an object, its CRC32C, from the chunks' CRCs without reading the data again. */

@@ -2,8 +2,8 @@ package flare.repair.check;
 
 import flare.config.RepairSettings;
 import flare.model.ChunkId;
-import flare.model.ChunkRecord;
 import flare.model.NodeId;
+import flare.model.layout.ChunkRecord;
 import flare.repair.copies.BadCopyHandler;
 import java.time.Duration;
 import java.util.HashSet;

@@ -2,10 +2,10 @@ package flare.repair.heal;
 
 import flare.metadata.Query.RepairItem;
 import flare.model.ChunkId;
-import flare.model.ChunkRecord;
 import flare.model.NodeId;
 import flare.model.NodeInfo;
 import flare.model.NodeState;
+import flare.model.layout.ChunkRecord;
 import flare.placement.RebalancePlan;
 import flare.repair.copies.CopyRemoval;
 import java.util.ArrayList;

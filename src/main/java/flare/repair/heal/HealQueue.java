@@ -4,7 +4,7 @@ import flare.config.RepairSettings;
 import flare.metadata.Query;
 import flare.metadata.Query.RepairItem;
 import flare.model.ChunkId;
-import flare.model.ChunkRecord;
+import flare.model.layout.ChunkRecord;
 import flare.worker.BlockingMetadata;
 import java.time.Duration;
 import java.util.ArrayList;

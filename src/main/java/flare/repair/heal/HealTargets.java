@@ -1,8 +1,8 @@
 package flare.repair.heal;
 
 import flare.metadata.Query.RepairItem;
-import flare.model.ChunkRecord;
 import flare.model.NodeId;
+import flare.model.layout.ChunkRecord;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.Optional;

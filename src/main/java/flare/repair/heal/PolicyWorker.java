@@ -5,7 +5,7 @@ import flare.metadata.Query;
 import flare.metadata.WorkerCursor;
 import flare.model.BlobId;
 import flare.model.ChunkId;
-import flare.model.ChunkRecord;
+import flare.model.layout.ChunkRecord;
 import flare.worker.BlockingMetadata;
 import flare.worker.Worker;
 import java.time.Duration;

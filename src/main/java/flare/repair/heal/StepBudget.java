@@ -1,7 +1,7 @@
 package flare.repair.heal;
 
 import flare.config.RepairSettings;
-import flare.model.ChunkRecord;
+import flare.model.layout.ChunkRecord;
 
 /**
  * Limits how much data one step moves. The limit is large enough to spread the cost of the Raft round trips over many

@@ -6,10 +6,10 @@ import flare.metadata.Command;
 import flare.metadata.Query;
 import flare.model.BlobId;
 import flare.model.ChunkId;
-import flare.model.ChunkRecord;
 import flare.model.NodeId;
 import flare.model.ObjectAttributes;
 import flare.model.WriteCondition;
+import flare.model.layout.ChunkRecord;
 import java.util.List;
 import java.util.Optional;
 

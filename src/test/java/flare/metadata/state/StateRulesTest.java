@@ -12,13 +12,13 @@ import flare.model.BlobId;
 import flare.model.BucketId;
 import flare.model.BucketName;
 import flare.model.ChunkId;
-import flare.model.ChunkRecord;
 import flare.model.Fault;
 import flare.model.FlareException;
 import flare.model.ObjectAttributes;
 import flare.model.ObjectInfo;
 import flare.model.ObjectKey;
 import flare.model.WriteCondition;
+import flare.model.layout.ChunkRecord;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

@@ -3,9 +3,9 @@ package flare.repair.copies;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import flare.metadata.Command;
-import flare.model.ChunkRecord;
 import flare.model.NodeId;
 import flare.model.NodeState;
+import flare.model.layout.ChunkRecord;
 import flare.repair.MemoryNode;
 import flare.repair.World;
 import java.util.List;
