@@ -37,12 +37,17 @@ public final class TransferAdmission {
     /** Large transfers must leave 1/16 of the heap budget free for small requests and for sending error responses. */
     private static final int CONNECTION_SHARE_DIVISOR = 16;
 
+    /** Parity buffers and reconstruction buffers may use a quarter of the heap budget. */
+    private static final int CODING_SHARE_DIVISOR = 4;
+
     private final MemoryBudget heap;
     private final MemoryBudget downloads;
+    private final MemoryBudget coding;
 
     public TransferAdmission(MemoryBudget heap, ByteSize downloadLimit) {
         this.heap = heap;
         this.downloads = heap.child(downloadLimit);
+        this.coding = heap.child(new ByteSize(heap.limit() / CODING_SHARE_DIVISOR));
     }
 
     /** Reserves memory for an upload, or throws SLOW_DOWN. An upload of unknown length counts as a large one. */
@@ -64,6 +69,21 @@ public final class TransferAdmission {
             throw heapExhausted();
         }
         return reservation;
+    }
+
+    /**
+     * Reserves memory for the erasure coding buffers of a transfer that is already admitted. Returns empty if the share
+     * for coding or the heap budget is exhausted. While no coding memory is reserved, any request within the share
+     * succeeds, so that transfers that fill the heap budget cannot all wait for each other.
+     */
+    public Optional<Reservation> tryReserveCoding(long bytes) {
+        boolean fitsHeap = heap.available() - bytes >= heap.limit() / CONNECTION_SHARE_DIVISOR;
+        return fitsHeap || coding.reserved() == 0 ? coding.tryReserve(bytes, 0) : Optional.empty();
+    }
+
+    /** Returns the SLOW_DOWN error for a transfer that cannot get memory from {@link #tryReserveCoding}. */
+    public FlareException codingExhausted() {
+        return exhausted("erasure-coded transfers", coding, "available for coding in the server's heap");
     }
 
     public boolean isHeapUnderPressure() {
