@@ -1,5 +1,7 @@
 package flare.harness;
 
+import static org.awaitility.Awaitility.await;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
@@ -54,6 +56,17 @@ final class Admin {
             }
         }
         throw new IOException("no node at port " + process.ports().data());
+    }
+
+    static void awaitUsableNodes(ServerProcess api, int count) {
+        await().atMost(Duration.ofMinutes(1))
+                .ignoreExceptionsInstanceOf(IOException.class)
+                .until(() -> usableNodes(api) == count);
+    }
+
+    private static long usableNodes(ServerProcess api) throws IOException {
+        List<JsonNode> flags = status(api).path("nodes").findValues("usable");
+        return flags.stream().filter(JsonNode::asBoolean).count();
     }
 
     /** Runs reclaim and waits for it to finish. */

@@ -73,9 +73,14 @@ class MemoryTest {
             slow.toTarget().throttle(MIB);
             ServerProcess api = topology.api(1);
             api.jvm("-Xmx512m").set("flare.etag", "fast").set("flare.data-nodes.2", slow.url());
+            // The uploads saturate a small machine, where late health probes would take nodes out of service.
+            api.set("flare.health.timeout", "30s");
             topology.start();
+            // The API node is ready with two data nodes, but the throttled one must take part from the start.
+            Admin.awaitUsableNodes(api, 3);
             AtomicLong moved = new AtomicLong();
             assertThat(all(COPIED_CLIENTS, i -> upload(api, i, OBJECT_BYTES, moved)))
+                    .as(api::logTail)
                     .isEmpty();
             long resident = api.peakResidentBytes();
             Results.of("F4 memory, 3 copies, one throttled")
