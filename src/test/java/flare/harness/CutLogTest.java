@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
  * an unanswered command with the same operation id. Each client write must therefore take effect once, which the
  * bucket's versions show, and a conditional create must not fail because of its own first attempt.
  */
-@Tag("long")
+@Tag("full")
 class CutLogTest {
 
     private static final int CLIENTS = 8;

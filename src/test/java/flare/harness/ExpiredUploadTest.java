@@ -16,7 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Suspends an API process for longer than the session timeout while an upload's chunks are durable but not committed.
  * The session must expire, the chunks must be reclaimed, and the upload must fail cleanly when the process resumes.
  */
-@Tag("long")
+@Tag("full")
 class ExpiredUploadTest {
 
     private static final int CHUNK_BYTES = 64 * 1024;

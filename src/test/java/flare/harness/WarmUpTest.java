@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Checks that the warm-up leaves no trace in the server's store, metrics or log, except for its own two log lines. */
-@Tag("long")
+@Tag("full")
 class WarmUpTest {
 
     private static final Pattern ENDED = Pattern.compile("Warm-up finished after \\d+ s and [1-9]\\d+ requests");

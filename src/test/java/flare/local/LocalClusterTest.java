@@ -227,7 +227,7 @@ class LocalClusterTest {
         }
     }
 
-    @Tag("long")
+    @Tag("full")
     @Test
     void survivesKillingOneApiNodeAndOneDataNode() throws Exception {
         int base = freeBase();
