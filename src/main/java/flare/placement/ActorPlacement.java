@@ -12,9 +12,10 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Scheduler;
 import org.apache.pekko.actor.typed.javadsl.AskPattern;
+import org.apache.pekko.japi.function.Function;
 
 /**
- * Implements {@link Placement} with one request to the {@link PlacementActor} per chunk. Each request costs only a few
+ * Implements {@link Placement} with one request to the {@link PlacementActor} per chunk or stripe. Each request costs only a few
  * microseconds.
  */
 public final class ActorPlacement implements Placement {
@@ -35,20 +36,31 @@ public final class ActorPlacement implements Placement {
 
     @Override
     public CompletionStage<List<NodeId>> place(ChunkId chunk, int copies, ExcludedNodes excluded) {
-        return AskPattern.<PlacementActor.Command, PlacementActor.Placed>ask(
-                        actor,
-                        replyTo -> new PlacementActor.Place(chunk, copies, excluded, replyTo),
-                        ASK_TIMEOUT,
-                        scheduler)
+        return this.<PlacementActor.Placed>ask(replyTo -> new PlacementActor.Place(chunk, copies, excluded, replyTo))
+                .thenApply(PlacementActor.Placed::nodes);
+    }
+
+    @Override
+    public CompletionStage<List<NodeId>> placeStripe(ChunkId first, int count, int zoneLimit, ExcludedNodes excluded) {
+        return this.<PlacementActor.Placed>ask(
+                        replyTo -> new PlacementActor.PlaceStripe(first, count, zoneLimit, excluded, replyTo))
+                .thenApply(PlacementActor.Placed::nodes);
+    }
+
+    @Override
+    public CompletionStage<Integer> stripeSlots(int zoneLimit) {
+        return ask(replyTo -> new PlacementActor.CountSlots(zoneLimit, replyTo));
+    }
+
+    private <R> CompletionStage<R> ask(Function<ActorRef<R>, PlacementActor.Command> request) {
+        return AskPattern.ask(actor, request, ASK_TIMEOUT, scheduler)
                 .handleAsync(
-                        (placed, failure) -> {
-                            if (placed == null) {
+                        (reply, failure) -> {
+                            if (reply == null) {
                                 throw new FlareException(
-                                        Fault.UNAVAILABLE,
-                                        "The placement actor did not respond for chunk " + chunk,
-                                        failure);
+                                        Fault.UNAVAILABLE, "The placement actor did not respond", failure);
                             }
-                            return placed.nodes();
+                            return reply;
                         },
                         dispatcher);
     }

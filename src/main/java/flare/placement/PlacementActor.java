@@ -14,7 +14,8 @@ import org.apache.pekko.actor.typed.javadsl.Receive;
 /**
  * Chooses the data nodes for each chunk. An upload asks once per chunk through {@link ActorPlacement}, and then streams
  * the bytes directly to those nodes. The actor owns the current candidates and the round-robin position, and delegates
- * the choice to {@link RoundRobin}, {@link LeastChosen} or {@link Rendezvous}. It replies with no nodes until it has
+ * the choice to {@link RoundRobin}, {@link LeastChosen} or {@link Rendezvous}, and for a stripe to
+ * {@link StripePlacer}. It replies with no nodes until it has
  * received the first candidates.
  */
 public final class PlacementActor extends AbstractBehavior<PlacementActor.Command> {
@@ -24,6 +25,13 @@ public final class PlacementActor extends AbstractBehavior<PlacementActor.Comman
     /** Asks for up to {@code copies} nodes; see {@link Placement#place}. */
     public record Place(ChunkId chunk, int copies, ExcludedNodes excluded, ActorRef<Placed> replyTo)
             implements Command {}
+
+    /** Asks for the nodes of a stripe; see {@link Placement#placeStripe}. */
+    public record PlaceStripe(ChunkId first, int count, int zoneLimit, ExcludedNodes excluded, ActorRef<Placed> replyTo)
+            implements Command {}
+
+    /** Asks for the widest possible stripe; see {@link Placement#stripeSlots}. */
+    public record CountSlots(int zoneLimit, ActorRef<Integer> replyTo) implements Command {}
 
     /** Replaces the set of nodes and their health. */
     public record CandidatesChanged(List<Candidate> candidates) implements Command {
@@ -38,6 +46,7 @@ public final class PlacementActor extends AbstractBehavior<PlacementActor.Comman
     public record Placed(List<NodeId> nodes) {}
 
     private final SlowNodeTracker slowNodes;
+    private final StripePlacer stripes = new StripePlacer();
     private PlacementMap map = new PlacementMap(List.of());
     private LeastChosen leastChosen = new LeastChosen(map);
     private Strategy strategy;
@@ -63,6 +72,8 @@ public final class PlacementActor extends AbstractBehavior<PlacementActor.Comman
     public Receive<Command> createReceive() {
         return newReceiveBuilder()
                 .onMessage(Place.class, this::place)
+                .onMessage(PlaceStripe.class, this::placeStripe)
+                .onMessage(CountSlots.class, this::countSlots)
                 .onMessage(CandidatesChanged.class, this::candidatesChanged)
                 .onMessage(StrategyChanged.class, this::strategyChanged)
                 .build();
@@ -81,6 +92,17 @@ public final class PlacementActor extends AbstractBehavior<PlacementActor.Comman
         return this;
     }
 
+    private Behavior<Command> placeStripe(PlaceStripe place) {
+        PlacementRequest request = new PlacementRequest(place.count(), place.excluded(), slowNodes::shouldSkip);
+        place.replyTo().tell(new Placed(stripes.place(strategy, place.first(), place.zoneLimit(), request)));
+        return this;
+    }
+
+    private Behavior<Command> countSlots(CountSlots count) {
+        count.replyTo().tell(stripes.slots(count.zoneLimit()));
+        return this;
+    }
+
     /**
      * Returns true if round-robin would distribute copies evenly. It would not if any node is slow, because the next
      * node in the rotation would receive the slow node's share as well as its own.
@@ -93,6 +115,7 @@ public final class PlacementActor extends AbstractBehavior<PlacementActor.Comman
     private Behavior<Command> candidatesChanged(CandidatesChanged changed) {
         map = new PlacementMap(changed.candidates());
         leastChosen = leastChosen.withMap(map);
+        stripes.setMap(map);
         return this;
     }
 

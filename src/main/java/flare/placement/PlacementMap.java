@@ -52,6 +52,10 @@ final class PlacementMap {
         return usable;
     }
 
+    int zones() {
+        return zones;
+    }
+
     int zoneOfUsable(int position) {
         return usableZones[position];
     }

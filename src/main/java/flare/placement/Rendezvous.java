@@ -28,13 +28,35 @@ final class Rendezvous {
      * Returns -weight / ln(u) for a uniform u in (0, 1), so that a node wins in proportion to its weight.
      */
     static double score(ChunkId chunk, Candidate candidate) {
+        // Use StrictMath, whose results are identical on every machine, because all API nodes must agree.
+        return -candidate.weight() / StrictMath.log(uniform(chunk, candidate));
+    }
+
+    /**
+     * Chooses the nodes of a stripe by Pareto sampling (Rosen, 1997), which scores each node by the odds of its share.
+     * {@link #score} is proportional only for the first pick, so a wide stripe would overfill the small nodes.
+     */
+    static List<NodeId> chooseStripe(ChunkId first, StripeShares shares, PlacementMap map) {
+        double[] preference = new double[map.usable().size()];
+        for (int i = 0; i < preference.length; i++) {
+            preference[i] =
+                    odds(shares.of(i)) * odds(uniform(first, map.usable().get(i)));
+        }
+        return shares.choose(preference);
+    }
+
+    static long hash(ChunkId chunk) {
         long hash = mix(chunk.blob().session());
         hash = mix(hash ^ chunk.blob().counter());
-        hash = mix(hash ^ chunk.ordinal());
-        hash = mix(hash ^ candidate.node().value());
-        double uniform = ((hash >>> 11) + 0.5) * UNIT;
-        // Use StrictMath, whose results are identical on every machine, because all API nodes must agree.
-        return -candidate.weight() / StrictMath.log(uniform);
+        return mix(hash ^ chunk.ordinal());
+    }
+
+    private static double uniform(ChunkId chunk, Candidate candidate) {
+        return ((mix(hash(chunk) ^ candidate.node().value()) >>> 11) + 0.5) * UNIT;
+    }
+
+    private static double odds(double probability) {
+        return probability / Math.max(1 - probability, StripeShares.EPSILON);
     }
 
     /** The SplitMix64 finalizer, including its increment so that 0 does not map to 0. */

@@ -30,6 +30,7 @@ import flare.object.ObjectService.PutRequest;
 import flare.object.common.ObjectEnvironment;
 import flare.object.service.StreamingObjectService;
 import flare.placement.ExcludedNodes;
+import flare.placement.FakePlacement;
 import flare.placement.Placement;
 import flare.placement.SlowNodeTracker;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
@@ -84,7 +85,7 @@ public final class ObjectFixture implements AutoCloseable {
     public final ObjectService service;
     public final ObjectEnvironment environment;
     /** By default, rotates through all usable nodes and ignores zones. */
-    volatile Placement placement = this::placeRoundRobin;
+    volatile Placement placement = (FakePlacement) this::placeRoundRobin;
 
     private final AtomicInteger turn = new AtomicInteger();
 
@@ -153,7 +154,7 @@ public final class ObjectFixture implements AutoCloseable {
                 Duration.ofSeconds(1), Duration.ofSeconds(10), Duration.ofSeconds(60), new ByteSize(1024));
         this.environment = new ObjectEnvironment(
                 metadata,
-                (chunk, count, barred) -> placement.place(chunk, count, barred),
+                new CurrentPlacement(),
                 new Nodes(),
                 unresponsive::contains,
                 slowReadNodes,
@@ -199,6 +200,25 @@ public final class ObjectFixture implements AutoCloseable {
         order.removeIf(barred::contains);
         order.removeAll(unusable);
         return CompletableFuture.completedFuture(List.copyOf(order.subList(0, Math.min(copies, order.size()))));
+    }
+
+    /** Delegates to {@link #placement}, which a test may replace at any time. */
+    private final class CurrentPlacement implements Placement {
+        @Override
+        public CompletionStage<List<NodeId>> place(ChunkId chunk, int copies, ExcludedNodes excluded) {
+            return placement.place(chunk, copies, excluded);
+        }
+
+        @Override
+        public CompletionStage<List<NodeId>> placeStripe(
+                ChunkId first, int count, int zoneLimit, ExcludedNodes excluded) {
+            return placement.placeStripe(first, count, zoneLimit, excluded);
+        }
+
+        @Override
+        public CompletionStage<Integer> stripeSlots(int zoneLimit) {
+            return placement.stripeSlots(zoneLimit);
+        }
     }
 
     private final class Nodes implements DataNodes {

@@ -17,6 +17,7 @@ import flare.model.ObjectAttributes;
 import flare.model.ObjectKey;
 import flare.model.WriteCondition;
 import flare.model.layout.ChunkRecord;
+import flare.placement.FakePlacement;
 import flare.placement.Placement;
 import flare.repair.check.DiskFsck;
 import flare.repair.check.DiskRepair;
@@ -125,7 +126,7 @@ public final class World {
 
     /** Returns a placement that picks the running nodes with the lowest ids. */
     public Placement placement() {
-        return (chunk, copies, barred) -> CompletableFuture.completedStage(nodes.stream()
+        return (FakePlacement) (chunk, copies, barred) -> CompletableFuture.completedStage(nodes.stream()
                 .filter(node -> node.up)
                 .map(node -> new NodeId(node.number))
                 .filter(id -> !barred.contains(id))

@@ -6,6 +6,7 @@ import flare.metadata.Command;
 import flare.model.NodeId;
 import flare.model.NodeState;
 import flare.model.layout.ChunkRecord;
+import flare.placement.FakePlacement;
 import flare.repair.MemoryNode;
 import flare.repair.World;
 import java.util.List;
@@ -23,8 +24,8 @@ class BadCopyHandlerTest {
         world.put("key", 1, 2, 1, 2);
         List<ChunkRecord> read = world.records();
         world.blockingMetadata.submit(new Command.SetNodeState(new NodeId(2), NodeState.DRAINING));
-        World.untilIdle(world.heal(
-                world.metadata, (chunk, copies, barred) -> CompletableFuture.completedStage(List.of(new NodeId(3)))));
+        World.untilIdle(world.heal(world.metadata, (FakePlacement)
+                (chunk, copies, barred) -> CompletableFuture.completedStage(List.of(new NodeId(3)))));
         world.metadata.renew();
         world.metadata.renew();
         World.untilIdle(world.reclaim(world.metadata));

@@ -9,6 +9,7 @@ import flare.model.NodeId;
 import flare.model.NodeState;
 import flare.model.layout.ChunkRecord;
 import flare.placement.Candidate;
+import flare.placement.FakePlacement;
 import flare.placement.Placement;
 import flare.placement.PlacementActor;
 import flare.placement.SlowNodeTracker;
@@ -144,7 +145,7 @@ class EvacuationTest {
                 .map(node -> new Candidate(node.id(), node.zone(), 1, node.state() == NodeState.ACTIVE))
                 .toList();
         actor.run(new PlacementActor.CandidatesChanged(candidates));
-        return (chunk, copies, barred) -> {
+        return (FakePlacement) (chunk, copies, barred) -> {
             TestInbox<PlacementActor.Placed> inbox = TestInbox.create();
             actor.run(new PlacementActor.Place(chunk, copies, barred, inbox.getRef()));
             return CompletableFuture.completedStage(inbox.receiveMessage().nodes());

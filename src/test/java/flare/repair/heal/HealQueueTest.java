@@ -11,6 +11,7 @@ import flare.metadata.Session;
 import flare.model.ChunkId;
 import flare.model.NodeId;
 import flare.model.layout.ChunkRecord;
+import flare.placement.FakePlacement;
 import flare.repair.World;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -32,10 +33,11 @@ class HealQueueTest {
         }
     });
     private final List<ChunkId> placed = new ArrayList<>();
-    private final HealWorker heal = world.heal(new Watched(world.metadata), (chunk, copies, excluded) -> {
-        placed.add(chunk);
-        return world.placement().place(chunk, copies, excluded);
-    });
+    private final HealWorker heal =
+            world.heal(new Watched(world.metadata), (FakePlacement) (chunk, copies, excluded) -> {
+                placed.add(chunk);
+                return world.placement().place(chunk, copies, excluded);
+            });
 
     private void elapse(Duration time) {
         world.nowNanos += time.toNanos();

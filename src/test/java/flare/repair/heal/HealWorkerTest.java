@@ -10,6 +10,7 @@ import flare.model.NodeId;
 import flare.model.NodeState;
 import flare.model.layout.ChunkRecord;
 import flare.placement.ExcludedNodes;
+import flare.placement.FakePlacement;
 import flare.repair.MemoryNode;
 import flare.repair.World;
 import java.time.Duration;
@@ -305,8 +306,7 @@ class HealWorkerTest {
         world.put("key", 5, 2, 1, 2);
         world.blockingMetadata.submit(new Command.SetNodeState(new NodeId(1), NodeState.DRAINING));
         world.node(4).up = false;
-        HealWorker draining = world.heal(
-                world.metadata,
+        HealWorker draining = world.heal(world.metadata, (FakePlacement)
                 (chunk, copies, barred) -> world.placement().place(chunk, copies, with(barred, new NodeId(1))));
         for (int i = 0; i < 20; i++) {
             draining.step();
@@ -322,7 +322,7 @@ class HealWorkerTest {
         world.put("key", 5, 2, 1, 2);
         world.blockingMetadata.submit(new Command.SetNodeState(new NodeId(1), NodeState.DRAINING));
         List<ChunkId> asked = new ArrayList<>();
-        HealWorker blocked = world.heal(world.metadata, (chunk, copies, barred) -> {
+        HealWorker blocked = world.heal(world.metadata, (FakePlacement) (chunk, copies, barred) -> {
             asked.add(chunk);
             world.nowNanos += Duration.ofMinutes(1).toNanos();
             return CompletableFuture.completedStage(List.of());
