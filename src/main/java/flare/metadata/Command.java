@@ -30,6 +30,7 @@ import flare.model.VersionLock.Retention;
 import flare.model.WrappedKey;
 import flare.model.WriteCondition;
 import flare.model.layout.ChunkRecord;
+import flare.model.layout.CodingPolicy;
 import flare.model.lifecycle.LifecycleRules;
 import flare.model.user.AccessCredentials;
 import flare.model.user.PolicyName;
@@ -120,6 +121,17 @@ public sealed interface Command<R> {
      * CONFLICT if more copies are requested than there are ACTIVE nodes.
      */
     record SetClusterSettings(Optional<Integer> copies, Optional<String> strategy) implements Command<ClusterState> {}
+
+    /**
+     * Sets the erasure coding policy for new writes. Raises the number of copies to one more than the number of parity
+     * shards, so that small objects survive the same failures. Fails with CONFLICT if the nodes that are neither
+     * REMOVED nor DRAINING cannot hold a stripe.
+     *
+     * @param term the term of a coordinator that stores an automatic scheme, or empty for any other change. With a
+     *     term, the command fails with CONFLICT unless the current policy is automatic and has the same failure domain,
+     *     so that it cannot undo an operator's concurrent change.
+     */
+    record SetCoding(CodingPolicy policy, OptionalLong term) implements Command<ClusterState> {}
 
     // ---- buckets and objects ----------------------------------------------------------------------------------------
 
@@ -503,10 +515,20 @@ public sealed interface Command<R> {
         /** Content that is stored directly in the Raft log and the metadata. */
         record Inline(byte[] bytes) implements NewContent {}
 
-        /** A newly written blob with its chunks in order. Each chunk is already durable on its nodes. */
+        /**
+         * A newly written blob with its chunks in order. Each chunk is already durable on its nodes.
+         *
+         * <p>An erasure coded blob wants one copy, and its chunks are whole stripes, including parity. A missing shard
+         * has no nodes. Each stripe must have its {@link flare.model.layout.Coding#requiredSpares} (invariant E2), and
+         * no two of its shards may share a node (invariant E3).
+         */
         record Blob(BlobId id, int wantedCopies, List<ChunkRecord> chunks) implements NewContent {
             public Blob {
                 chunks = List.copyOf(chunks);
+            }
+
+            public boolean isCoded() {
+                return chunks.stream().anyMatch(chunk -> chunk.shard().isPresent());
             }
         }
 
@@ -591,10 +613,14 @@ public sealed interface Command<R> {
     /**
      * Creates a PENDING row for a copy that the target node is about to fetch. Returns the row's log index, which
      * becomes the copy's generation. Fails with CONFLICT if the chunk no longer exists or the copy is already recorded.
+     * For a shard, also fails with CONFLICT if the target holds or is fetching another shard of the stripe (invariant E3).
      */
     record PlanCopy(ChunkId chunk, NodeId target, long term) implements Command<Long> {}
 
-    /** Adds a new copy to the chunk's record and removes its PENDING row, once the copy is durable and verified. */
+    /**
+     * Adds a new copy to the chunk's record and removes its PENDING row, once the copy is durable and verified. Fails
+     * with CONFLICT if the target has adopted another shard of the same stripe in the meantime (invariant E3).
+     */
     record CommitCopy(ChunkId chunk, NodeId target, long pendingIndex) implements Command<Done> {}
 
     /** Turns a PENDING row into a FREED row after the transfer of the copy failed or was canceled. */
@@ -622,6 +648,24 @@ public sealed interface Command<R> {
         }
     }
 
+    /**
+     * Removes a corrupt or vanished shard from a node, even if that is the shard's last location. The shard is then
+     * missing and is queued for repair. It can be rebuilt on the same node after its FREED row has been cleared.
+     *
+     * @param verified other shards of the stripe that were just verified. The command fails with CONFLICT unless as
+     *     many of them as the stripe has data shards are still at these locations (invariant E6).
+     * @param checkedAt as in {@link DropCopy}
+     */
+    record DropShard(ChunkId chunk, NodeId node, List<ShardLocation> verified, long checkedAt)
+            implements Command<Done> {
+        public DropShard {
+            verified = List.copyOf(verified);
+        }
+    }
+
+    /** A shard on a node. {@code ordinal} is that of the shard's chunk id, not its position in the stripe. */
+    record ShardLocation(int ordinal, NodeId node) {}
+
     // ---- background workers -----------------------------------------------------------------------------------------
 
     /** Saves a worker's progress, replacing its previous cursor. */
@@ -640,7 +684,8 @@ public sealed interface Command<R> {
 
     /**
      * Applies the cluster's configured number of copies to the blobs of these chunks, and queues chunks with too few or
-     * too many copies for repair. Skips unreferenced blobs. Returns the number of chunks affected.
+     * too many copies for repair. Skips unreferenced and erasure coded blobs. Returns the number of chunks
+     * affected.
      */
     record AlignChunks(List<ChunkId> chunks, long term) implements Command<Long> {
         public AlignChunks {

@@ -14,12 +14,15 @@ import java.util.stream.Collectors;
  * <p>Level 1 is the format of release 0.1.0. Level 2 adds {@link Command.DrainNode}, {@link Command.RetireCopy},
  * {@link Command.DropCopy#checkedAt} and the record of sessions ended by a restore. Level 3 adds object lock and
  * quotas. Level 4 adds encryption, lifecycle rules and packs. Level 5 adds blocking of SSE-C, lifecycle rules that are
- * stored without normalization, and {@link Command.ResetTime}.
+ * stored without normalization, and {@link Command.ResetTime}. Level 6 adds erasure coding.
  */
 public final class FeatureLevel {
 
     /** The highest level that this release can read and write. */
-    public static final int SUPPORTED = 5;
+    public static final int SUPPORTED = 6;
+
+    /** The level that erasure coding requires. */
+    public static final int ERASURE_CODING = 6;
 
     private FeatureLevel() {}
 

@@ -20,6 +20,8 @@ import flare.model.UploadRef;
 import flare.model.VersionId;
 import flare.model.WrappedKey;
 import flare.model.layout.ChunkRecord;
+import flare.model.layout.Coding;
+import flare.model.layout.Stripe;
 import flare.model.lifecycle.LifecycleDays;
 import flare.model.lifecycle.LifecycleRules;
 import flare.model.user.UserInfo;
@@ -62,6 +64,9 @@ public sealed interface Query<R> {
 
     /** Returns row counts for metrics and reports, without scanning. */
     record GetCounts() implements Query<Counts> {}
+
+    /** Returns the totals of the erasure coded blobs that are in use, without scanning. */
+    record GetStripeCounts() implements Query<StripeCounts> {}
 
     /** Returns a worker's saved cursor and its start and pause state. */
     record GetWorker(String worker) implements Query<WorkerState> {}
@@ -179,7 +184,8 @@ public sealed interface Query<R> {
 
     /**
      * Lists a blob's chunks in order. If the blob is no longer referenced, each chunk lists the nodes that hold its
-     * FREED copies, because a read in flight may still use them (I13).
+     * FREED copies, because a read in flight may still use them (I13). The page of an erasure coded blob is extended
+     * at both ends to whole stripes, so it can start before {@code fromOrdinal} and exceed the limit.
      */
     record ListChunks(BlobId blob, int fromOrdinal, int limit) implements Query<List<ChunkRecord>> {}
 
@@ -243,6 +249,9 @@ public sealed interface Query<R> {
      * Lists chunks that have too few or too many copies, starting with the chunks that have the fewest. The result
      * includes chunks of unreferenced blobs that have not been freed yet, because skipping them could require a scan of
      * millions of rows. Their wanted number of copies is 0.
+     *
+     * <p>A shard wants one copy, so it is listed if it is missing or has several locations. A location on a LOST node
+     * counts as a copy here, for shards as for replicas, because evacuation replaces those copies.
      */
     record ListRepairs(Optional<RepairItem> after, int limit) implements Query<List<RepairItem>> {}
 
@@ -251,7 +260,13 @@ public sealed interface Query<R> {
      */
     record ExplainCopies(NodeId node, List<ChunkId> chunks) implements Query<List<CopyStatus>> {}
 
-    /** Lists all chunk records in id order, for scrub and fsck. */
+    /** Returns the stripe of a shard, or empty if the chunk is not a shard or its blob is no longer referenced. */
+    record GetStripe(ChunkId shard) implements Query<Optional<Stripe>> {}
+
+    /**
+     * Lists all chunk records in id order, for scrub and fsck. The page is extended at both ends to whole stripes, so it
+     * can exceed the limit, and it repeats the start of a stripe if {@code after} is not that stripe's last shard.
+     */
     record ScanChunks(Optional<ChunkId> after, int limit) implements Query<List<ChunkRecord>> {}
 
     // ---- results ----------------------------------------------------------------------------------------------------
@@ -404,8 +419,41 @@ public sealed interface Query<R> {
 
     record PendingCopy(NodeId node, ChunkId chunk, long index) {}
 
-    /** A chunk in the repair queue and its wanted number of copies, which is 0 if the chunk is no longer in use. */
-    record RepairItem(ChunkRecord chunk, int wanted) {}
+    /**
+     * A chunk in the repair queue.
+     *
+     * @param wanted the wanted number of copies, or 0 if the chunk is no longer in use
+     * @param rank the number of node failures that can destroy the chunk or its stripe. The lowest rank is listed first.
+     */
+    record RepairItem(ChunkRecord chunk, int wanted, int rank) {
+
+        /** Creates the item of a replicated chunk, whose rank is its number of copies. */
+        public RepairItem(ChunkRecord chunk, int wanted) {
+            this(chunk, wanted, chunk.nodes().size());
+        }
+    }
+
+    /**
+     * The totals of erasure coded blobs. The maps omit entries whose total is 0.
+     *
+     * @param bytesByScheme the size of the blobs, without parity
+     * @param missingShards the number of shards without a location
+     * @param stripesByTolerance the number of stripes by the number of nodes that they can lose, which is negative if
+     *     too few shards are left. It follows the recorded locations, including those on LOST or unreachable nodes.
+     */
+    record StripeCounts(
+            Map<Coding, Long> bytesByScheme,
+            long parityBytes,
+            long missingShards,
+            Map<Integer, Long> stripesByTolerance) {
+
+        public static final StripeCounts NONE = new StripeCounts(Map.of(), 0, 0, Map.of());
+
+        public StripeCounts {
+            bytesByScheme = Map.copyOf(bytesByScheme);
+            stripesByTolerance = Map.copyOf(stripesByTolerance);
+        }
+    }
 
     record Counts(long objects, long blobs, long chunks, long deadBlobs, long freed, long pending, long repairs) {}
 

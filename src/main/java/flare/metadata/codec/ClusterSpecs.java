@@ -4,14 +4,18 @@ import flare.config.ObjectSettings;
 import flare.config.PlacementSettings.Strategy;
 import flare.metadata.ClusterSettings;
 import flare.metadata.Command;
+import flare.metadata.FeatureLevel;
 import flare.metadata.codec.CommandSpec.Trait;
 import flare.metadata.wire.InitClusterOrder;
 import flare.metadata.wire.Operation;
 import flare.metadata.wire.Operation.CommandCase;
 import flare.metadata.wire.SetClusterSettingsOrder;
+import flare.metadata.wire.SetCodingOrder;
+import flare.model.layout.CodingPolicy;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 
 /** The {@link CommandSpec}s (encoding and validation) of the cluster-wide commands. */
 final class ClusterSpecs {
@@ -25,6 +29,7 @@ final class ClusterSpecs {
                                     .setSettings(ValueCodec.encode(init.settings())),
                             from -> read(from.getInitCluster()))
                     .checked(init -> settings(init.settings()))
+                    .since(init -> init.settings().coding().equals(CodingPolicy.OFF) ? 1 : FeatureLevel.ERASURE_CODING)
                     .with(Trait.WITHOUT_SESSION),
             CommandSpec.of(
                             Command.RaiseFeatureLevel.class,
@@ -46,7 +51,13 @@ final class ClusterSpecs {
                             CommandCase.SET_CLUSTER_SETTINGS,
                             ClusterSpecs::write,
                             from -> read(from.getSetClusterSettings()))
-                    .checked(ClusterSpecs::check));
+                    .checked(ClusterSpecs::check),
+            CommandSpec.of(
+                            Command.SetCoding.class,
+                            CommandCase.SET_CODING,
+                            ClusterSpecs::write,
+                            from -> read(from.getSetCoding()))
+                    .since(FeatureLevel.ERASURE_CODING));
 
     private ClusterSpecs() {}
 
@@ -80,6 +91,17 @@ final class ClusterSpecs {
         set.strategy()
                 .ifPresent(spelled ->
                         CommandCheck.require(Strategy.spelled(spelled).isPresent(), "placement strategy", spelled));
+    }
+
+    private static void write(Command.SetCoding set, Operation.Builder to) {
+        SetCodingOrder.Builder message = to.getSetCodingBuilder().setPolicy(CodingCodec.encode(set.policy()));
+        set.term().ifPresent(message::setTerm);
+    }
+
+    private static Command.SetCoding read(SetCodingOrder set) throws MalformedEntryException {
+        return new Command.SetCoding(
+                Field.of("policy", () -> CodingCodec.decode(set.getPolicy())),
+                set.hasTerm() ? OptionalLong.of(set.getTerm()) : OptionalLong.empty());
     }
 
     private static void copies(int copies) {

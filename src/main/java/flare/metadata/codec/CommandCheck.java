@@ -6,14 +6,19 @@ import flare.model.ChunkId;
 import flare.model.CiphertextSize;
 import flare.model.Fault;
 import flare.model.FlareException;
+import flare.model.NodeId;
 import flare.model.ObjectAttributes;
 import flare.model.ObjectExtras;
 import flare.model.WriteCondition;
 import flare.model.layout.ChunkRecord;
+import flare.model.layout.Coding;
+import flare.model.layout.Shard;
+import flare.model.layout.Stripe;
 import java.nio.charset.StandardCharsets;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * Stateless validation of values that several commands share. It runs before a command is proposed, to keep invalid
@@ -111,22 +116,60 @@ public final class CommandCheck {
             long sum = blob(blob);
             require(!blob.chunks().isEmpty(), "number of chunks", 0);
             require(sum == size, "size for chunks that total " + sum + " bytes", size);
-            blob.chunks().forEach(CommandCheck::requireCopies);
+            if (blob.isCoded()) {
+                stripes(blob);
+            } else {
+                blob.chunks().forEach(CommandCheck::requireCopies);
+            }
         }
+    }
+
+    private static void stripes(Command.NewContent.Blob blob) {
+        require(blob.wantedCopies() == 1, "number of copies of an erasure coded blob", blob.wantedCopies());
+        List<Optional<Coding>> schemes = blob.chunks().stream()
+                .map(chunk -> chunk.shard().map(Shard::coding))
+                .distinct()
+                .toList();
+        require(schemes.size() == 1, "number of coding schemes in blob " + blob.id(), schemes.size());
+        try {
+            Stripe.allOf(blob.chunks()).forEach(CommandCheck::stripe);
+        } catch (IllegalArgumentException e) {
+            throw new FlareException(
+                    Fault.INVALID_ARGUMENT, "Invalid stripes in blob " + blob.id() + ": " + e.getMessage());
+        }
+    }
+
+    /** Checks that a new stripe has enough shards (invariant E2), each on a node of its own (invariant E3). */
+    private static void stripe(Stripe stripe) {
+        List<List<NodeId>> locations = stripe.shards().stream()
+                .map(ChunkRecord::nodes)
+                .filter(nodes -> !nodes.isEmpty())
+                .toList();
+        require(
+                locations.stream().allMatch(nodes -> nodes.size() == 1)
+                        && stripe.nodes().size() == locations.size(),
+                "nodes of stripe " + stripe.id() + ", which needs one separate node for each shard",
+                locations);
+        int required = stripe.dataShards() + stripe.coding().requiredSpares();
+        require(
+                locations.size() >= required,
+                "number of stored shards of stripe " + stripe.id() + ", which needs " + required,
+                locations.size());
     }
 
     private static void requireCopies(ChunkRecord chunk) {
         require(!chunk.nodes().isEmpty(), "number of copies of chunk " + chunk.id(), 0);
     }
 
-    /** Checks a blob and returns the total length of its chunks. */
+    /** Checks a blob and returns the total length of its chunks, without parity. */
     private static long blob(Command.NewContent.Blob blob) {
         require(blob.wantedCopies() >= 1 && blob.wantedCopies() <= MAX_COPIES, "number of copies", blob.wantedCopies());
         long sum = 0;
         for (int i = 0; i < blob.chunks().size(); i++) {
             ChunkRecord chunk = blob.chunks().get(i);
             require(chunk.id().equals(new ChunkId(blob.id(), i)), "chunk " + i + " of blob " + blob.id(), chunk.id());
-            sum += checkedLength(chunk);
+            long length = checkedLength(chunk);
+            sum += chunk.isParity() ? 0 : length;
         }
         return sum;
     }

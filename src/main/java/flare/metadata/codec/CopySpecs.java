@@ -1,12 +1,14 @@
 package flare.metadata.codec;
 
 import flare.metadata.Command;
+import flare.metadata.FeatureLevel;
 import flare.metadata.codec.CommandSpec.Trait;
 import flare.metadata.wire.AdoptCopiesOrder;
 import flare.metadata.wire.AlignChunksOrder;
 import flare.metadata.wire.ChunkIdValue;
 import flare.metadata.wire.ClearFreedOrder;
 import flare.metadata.wire.CopyOrder;
+import flare.metadata.wire.DropShardOrder;
 import flare.metadata.wire.FreeBlobOrder;
 import flare.metadata.wire.FreeOrphansOrder;
 import flare.metadata.wire.Operation;
@@ -92,6 +94,14 @@ final class CopySpecs {
                             from -> read(from.getRetireCopy()))
                     .since(2)
                     .withFallback(retire -> new Command.DropCopy(retire.chunk(), retire.node(), OptionalLong.empty())),
+            CommandSpec.of(
+                            Command.DropShard.class,
+                            CommandCase.DROP_SHARD,
+                            CopySpecs::write,
+                            from -> read(from.getDropShard()))
+                    .checked(drop ->
+                            CommandCheck.rows("verified shards", drop.verified().size()))
+                    .since(FeatureLevel.ERASURE_CODING),
             CommandSpec.of(
                             Command.AlignChunks.class,
                             CommandCase.ALIGN_CHUNKS,
@@ -182,6 +192,27 @@ final class CopySpecs {
                 Field.node(retire.getNode()),
                 ValueCodec.nodes(retire.getOthersList()),
                 retire.getTerm());
+    }
+
+    private static void write(Command.DropShard drop, Operation.Builder to) {
+        DropShardOrder.Builder message = to.getDropShardBuilder()
+                .setChunk(ValueCodec.encode(drop.chunk()))
+                .setNode(drop.node().value())
+                .setCheckedAt(drop.checkedAt());
+        drop.verified()
+                .forEach(shard -> message.addVerifiedBuilder()
+                        .setOrdinal(shard.ordinal())
+                        .setNode(shard.node().value()));
+    }
+
+    private static Command.DropShard read(DropShardOrder drop) throws MalformedEntryException {
+        List<Command.ShardLocation> verified = Field.of(
+                "verified",
+                () -> drop.getVerifiedList().stream()
+                        .map(shard -> new Command.ShardLocation(shard.getOrdinal(), new NodeId(shard.getNode())))
+                        .toList());
+        return new Command.DropShard(
+                ValueCodec.decode(drop.getChunk()), Field.node(drop.getNode()), verified, drop.getCheckedAt());
     }
 
     private static Command.AlignChunks read(AlignChunksOrder align) throws MalformedEntryException {

@@ -33,7 +33,7 @@ final class ObjectSpecs {
                             ObjectSpecs::write,
                             from -> read(from.getPutObject()))
                     .checked(ObjectSpecs::check)
-                    .since(put -> level(put.extras()))
+                    .since(put -> Math.max(level(put.extras()), ContentCodec.level(put.content())))
                     .with(Trait.GROWS),
             CommandSpec.of(
                             Command.CopyObject.class,

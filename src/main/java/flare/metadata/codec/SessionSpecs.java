@@ -25,6 +25,10 @@ final class SessionSpecs {
                             CommandCase.RENEW_SESSION,
                             SessionSpecs::write,
                             from -> read(from.getRenewSession()))
+                    .since(renew -> renew.abandoned().stream()
+                            .mapToInt(ContentCodec::level)
+                            .max()
+                            .orElse(1))
                     .checked(SessionSpecs::check)
                     .with(Trait.KEEPS_SESSION),
             CommandSpec.of(

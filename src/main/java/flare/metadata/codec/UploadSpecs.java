@@ -43,9 +43,11 @@ final class UploadSpecs {
                             UploadSpecs::write,
                             from -> read(from.getPutPart()))
                     .checked(UploadSpecs::check)
-                    .since(put -> put.content() instanceof Command.NewContent.Encrypted
-                            ? 4
-                            : ObjectSpecs.level(put.checksum()))
+                    .since(put -> Math.max(
+                            ContentCodec.level(put.content()),
+                            put.content() instanceof Command.NewContent.Encrypted
+                                    ? 4
+                                    : ObjectSpecs.level(put.checksum())))
                     .with(Trait.GROWS),
             CommandSpec.of(
                             Command.CopyPart.class,

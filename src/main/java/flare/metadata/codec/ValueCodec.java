@@ -41,6 +41,7 @@ import flare.model.VersionId;
 import flare.model.VersionLock;
 import flare.model.VersionMark;
 import flare.model.layout.ChunkRecord;
+import flare.model.layout.CodingPolicy;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -97,6 +98,7 @@ public final class ValueCodec {
                     .setLength(chunk.length())
                     .setCrc32C(chunk.crc32c());
             chunk.nodes().forEach(node -> value.addNodes(node.value()));
+            chunk.shard().ifPresent(shard -> value.setShard(CodingCodec.encode(shard)));
         }
         return encoded.build();
     }
@@ -109,7 +111,8 @@ public final class ValueCodec {
                     new ChunkId(id, chunk.getOrdinal()),
                     chunk.getLength(),
                     chunk.getCrc32C(),
-                    nodes(chunk.getNodesList())));
+                    nodes(chunk.getNodesList()),
+                    chunk.hasShard() ? Optional.of(CodingCodec.decode(chunk.getShard())) : Optional.empty()));
         }
         return new Command.NewContent.Blob(id, blob.getWantedCopies(), chunks);
     }
@@ -149,16 +152,22 @@ public final class ValueCodec {
     }
 
     static SettingsValue encode(ClusterSettings settings) {
-        return SettingsValue.newBuilder()
+        SettingsValue.Builder encoded = SettingsValue.newBuilder()
                 .setWantedCopies(settings.wantedCopies())
                 .setChunkBytes(settings.chunkBytes())
-                .setPlacementStrategy(settings.placementStrategy())
-                .build();
+                .setPlacementStrategy(settings.placementStrategy());
+        if (!settings.coding().equals(CodingPolicy.OFF)) {
+            encoded.setCoding(CodingCodec.encode(settings.coding()));
+        }
+        return encoded.build();
     }
 
     static ClusterSettings decode(SettingsValue settings) {
         return new ClusterSettings(
-                settings.getWantedCopies(), settings.getChunkBytes(), settings.getPlacementStrategy());
+                settings.getWantedCopies(),
+                settings.getChunkBytes(),
+                settings.getPlacementStrategy(),
+                settings.hasCoding() ? CodingCodec.decode(settings.getCoding()) : CodingPolicy.OFF);
     }
 
     public static ClusterValue encode(ClusterState cluster) {

@@ -228,10 +228,15 @@ public final class Keys {
         return chunk(ByteBuffer.wrap(row, 4, CHUNK_BYTES));
     }
 
-    public static byte[] repair(int copies, ChunkId chunk) {
-        return put(ByteBuffer.allocate(4 + CHUNK_BYTES).putInt(copies), chunk.blob())
+    /** Returns a key of the repair queue. See {@link flare.metadata.Query.RepairItem#rank}. */
+    public static byte[] repair(int rank, ChunkId chunk) {
+        return put(ByteBuffer.allocate(4 + CHUNK_BYTES).putInt(rank), chunk.blob())
                 .putInt(chunk.ordinal())
                 .array();
+    }
+
+    public static int rankOfRepair(byte[] row) {
+        return ByteBuffer.wrap(row).getInt();
     }
 
     public static byte[] result(long session, long sequence) {

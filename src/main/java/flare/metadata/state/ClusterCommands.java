@@ -80,7 +80,8 @@ final class ClusterCommands {
         ClusterSettings changed = new ClusterSettings(
                 set.copies().orElse(old.wantedCopies()),
                 old.chunkBytes(),
-                set.strategy().orElse(old.placementStrategy()));
+                set.strategy().orElse(old.placementStrategy()),
+                old.coding());
         if (changed.wantedCopies() != old.wantedCopies()) {
             long active = countActiveNodes();
             ApplyContext.require(
@@ -96,6 +97,18 @@ final class ClusterCommands {
         ClusterState after = new ClusterState(cluster.clusterId(), cluster.featureLevel(), cluster.epoch(), changed);
         batch.put(Family.META, Keys.CLUSTER, ValueCodec.encode(after));
         return after;
+    }
+
+    /** Rejects the command below the feature level of erasure coding, which older peers cannot read (invariant E12). */
+    ClusterState requireCodingLevel() {
+        ClusterState cluster = cluster();
+        if (cluster == null || cluster.featureLevel() < FeatureLevel.ERASURE_CODING) {
+            throw new FlareException(
+                    Fault.CONFLICT,
+                    "Erasure coding needs feature level " + FeatureLevel.ERASURE_CODING
+                            + ", but the cluster is at level " + (cluster == null ? 1 : cluster.featureLevel()));
+        }
+        return cluster;
     }
 
     private long countActiveNodes() {

@@ -3,6 +3,7 @@ package flare.metadata.state;
 import flare.metadata.ClusterState;
 import flare.metadata.Command;
 import flare.metadata.CopyStatus;
+import flare.metadata.codec.CodingCodec;
 import flare.metadata.codec.ValueCodec;
 import flare.metadata.rows.EntryBatch;
 import flare.metadata.rows.Family;
@@ -11,7 +12,6 @@ import flare.metadata.wire.BlobRow;
 import flare.metadata.wire.ChunkRow;
 import flare.metadata.wire.CopyRow;
 import flare.metadata.wire.DeadRow;
-import flare.metadata.wire.RepairRow;
 import flare.metadata.wire.UsageRow;
 import flare.model.BlobId;
 import flare.model.ChunkId;
@@ -24,7 +24,7 @@ import java.util.List;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
-/** Applies commands that add and remove the copies of chunks (invariant I12), and maintains the repair queue. */
+/** Applies commands that add and remove the copies of chunks (invariant I12). */
 final class CopyCommands {
 
     static final HandlerTable<CopyCommands> HANDLERS = new HandlerTable<CopyCommands>()
@@ -37,16 +37,21 @@ final class CopyCommands {
             .on(Command.AbandonCopy.class, CopyCommands::abandon)
             .on(Command.DropCopy.class, CopyCommands::drop)
             .on(Command.RetireCopy.class, CopyCommands::retire)
+            .on(Command.DropShard.class, CopyCommands::dropShard)
             .on(Command.AlignChunks.class, CopyCommands::align);
 
     private final ApplyContext entry;
     private final EntryBatch batch;
     private final ClusterCommands cluster;
+    private final RepairQueue repairs;
+    private final StripeRules stripes;
 
     CopyCommands(ApplyContext entry, ClusterCommands cluster) {
         this.entry = entry;
         this.batch = entry.batch();
         this.cluster = cluster;
+        this.repairs = new RepairQueue(batch);
+        this.stripes = new StripeRules(batch);
     }
 
     boolean freeBlob(Command.FreeBlob free) {
@@ -62,9 +67,16 @@ final class CopyCommands {
             return false;
         }
         int from = EntryBatch.parse(Family.DEAD, row, DeadRow.parser()).getNextOrdinal();
-        int to = (int) Math.min((long) from + free.limit(), blob.getChunks());
+        // Free whole stripes, because the missing shards of a partly freed stripe would stay in the repair queue.
+        int width = blob.hasCoding() ? CodingCodec.decode(blob.getCoding()).width() : 1;
+        int limit = (free.limit() + width - 1) / width * width;
+        int to = (int) Math.min((long) from + limit, blob.getChunks());
         for (int ordinal = from; ordinal < to; ordinal++) {
-            freeLocations(new ChunkId(free.blob(), ordinal), blob.getWantedCopies());
+            ChunkId id = new ChunkId(free.blob(), ordinal);
+            if (blob.hasCoding() && ordinal % width == 0) {
+                stripes.dequeue(id, blob);
+            }
+            freeLocations(id, blob.getWantedCopies());
         }
         if (to < blob.getChunks()) {
             batch.put(Family.DEAD, key, DeadRow.newBuilder().setNextOrdinal(to).build());
@@ -81,7 +93,9 @@ final class CopyCommands {
             changeUsage(node, -1, -chunk.getLength());
             putFreed(node, id, entry.index(), chunk.getLength());
         }
-        requeue(id, chunk.getNodesCount(), 0, wanted);
+        if (!chunk.hasShard()) {
+            repairs.requeue(id, chunk.getNodesCount(), 0, wanted);
+        }
         batch.put(
                 Family.CHUNK,
                 Keys.chunk(id),
@@ -122,8 +136,8 @@ final class CopyCommands {
                     && id.ordinal() < blob.getChunks()
                     && CopyRecords.status(batch, batch.session(id.blob().session()), adopt.node(), id)
                             == CopyStatus.ORPHAN) {
-                addLocation(id, adopt.node(), blob.getWantedCopies());
                 changeTraces(id.blob(), blob, 1);
+                addLocation(id, adopt.node(), blob.getWantedCopies());
                 adopted++;
             }
         }
@@ -136,13 +150,22 @@ final class CopyCommands {
     private void addLocation(ChunkId id, NodeId node, int wanted) {
         ChunkRow chunk = chunk(id);
         changeUsage(node, 1, chunk.getLength());
-        requeue(id, chunk.getNodesCount(), chunk.getNodesCount() + 1, wanted);
         ChunkRow.Builder updated = chunk.toBuilder().addNodes(node.value());
         ClusterState state = cluster.cluster();
         if (state != null && state.featureLevel() >= 2) {
             updated.setCopiedAt(entry.index());
         }
-        batch.put(Family.CHUNK, Keys.chunk(id), updated.build());
+        update(id, chunk, updated.build(), wanted);
+    }
+
+    /** Stores the new locations of a chunk that is in use, and updates the repair queue. */
+    private void update(ChunkId id, ChunkRow before, ChunkRow after, int wanted) {
+        if (after.hasShard()) {
+            stripes.update(id, after);
+        } else {
+            repairs.requeue(id, before.getNodesCount(), after.getNodesCount(), wanted);
+            batch.put(Family.CHUNK, Keys.chunk(id), after);
+        }
     }
 
     /** Lowers the estimated number of untracked copies on a node that was LOST, after some were recorded or freed. */
@@ -227,6 +250,9 @@ final class CopyCommands {
                 status == null,
                 Fault.CONFLICT,
                 () -> "The copy of chunk " + plan.chunk() + " on node " + plan.target() + " is already " + status);
+        if (blob.hasCoding()) {
+            stripes.requireSeparateNode(plan.chunk(), blob, plan.target());
+        }
         batch.put(
                 Family.PENDING,
                 Keys.copy(plan.target(), plan.chunk()),
@@ -238,10 +264,13 @@ final class CopyCommands {
 
     Command.Done commit(Command.CommitCopy commit) {
         byte[] key = pending(commit.target(), commit.chunk(), commit.pendingIndex());
-        int wanted = liveBlob(commit.chunk()).getWantedCopies();
+        BlobRow blob = liveBlob(commit.chunk());
+        if (blob.hasCoding()) {
+            stripes.requireSeparateNode(commit.chunk(), blob, commit.target());
+        }
         batch.delete(Family.PENDING, key);
         countPending(commit.target(), -1);
-        addLocation(commit.chunk(), commit.target(), wanted);
+        addLocation(commit.chunk(), commit.target(), blob.getWantedCopies());
         return new Command.Done();
     }
 
@@ -259,23 +288,25 @@ final class CopyCommands {
     }
 
     Command.Done drop(Command.DropCopy drop) {
-        return drop(drop.chunk(), drop.node(), List.of(), drop.checkedAt());
+        requireOtherCopies(drop.chunk(), drop.node(), List.of());
+        return removeLocation(drop.chunk(), drop.node(), drop.checkedAt());
     }
 
     Command.Done retire(Command.RetireCopy retire) {
         entry.requireTerm(retire.term());
-        return drop(retire.chunk(), retire.node(), retire.others(), OptionalLong.empty());
+        requireOtherCopies(retire.chunk(), retire.node(), retire.others());
+        return removeLocation(retire.chunk(), retire.node(), OptionalLong.empty());
     }
 
-    /** Drops the node's copy, provided that the copies on {@code others} still exist. */
-    private Command.Done drop(ChunkId id, NodeId node, List<NodeId> others, OptionalLong checkedAt) {
-        int wanted = liveBlob(id).getWantedCopies();
-        ChunkRow chunk = chunk(id);
-        List<Integer> remaining = new ArrayList<>(chunk.getNodesList());
-        ApplyContext.require(
-                remaining.remove((Integer) node.value()),
-                Fault.CONFLICT,
-                () -> "Chunk " + id + " has no copy on node " + node);
+    Command.Done dropShard(Command.DropShard drop) {
+        stripes.requireRebuildable(drop, liveBlob(drop.chunk()));
+        return removeLocation(drop.chunk(), drop.node(), OptionalLong.of(drop.checkedAt()));
+    }
+
+    /** Requires that the node's copy is not the last one, and that the copies on {@code others} still exist. */
+    private void requireOtherCopies(ChunkId id, NodeId node, List<NodeId> others) {
+        liveBlob(id);
+        List<Integer> remaining = without(id, chunk(id), node);
         ApplyContext.require(
                 !remaining.isEmpty(),
                 Fault.CONFLICT,
@@ -287,18 +318,30 @@ final class CopyCommands {
                     () -> "The copy of chunk " + id + " on node " + node + " is needed because the copy on node "
                             + other + " no longer exists");
         }
+    }
+
+    private Command.Done removeLocation(ChunkId id, NodeId node, OptionalLong checkedAt) {
+        int wanted = liveBlob(id).getWantedCopies();
+        ChunkRow chunk = chunk(id);
+        List<Integer> remaining = without(id, chunk, node);
         ApplyContext.require(
                 checkedAt.isEmpty() || chunk.getCopiedAt() <= checkedAt.getAsLong(),
                 Fault.CONFLICT,
                 () -> "Chunk " + id + " received a new copy after the copy on node " + node + " was checked");
         changeUsage(node, -1, -chunk.getLength());
         putFreed(node, id, entry.index(), chunk.getLength());
-        requeue(id, chunk.getNodesCount(), remaining.size(), wanted);
-        batch.put(
-                Family.CHUNK,
-                Keys.chunk(id),
-                chunk.toBuilder().clearNodes().addAllNodes(remaining).build());
+        update(id, chunk, chunk.toBuilder().clearNodes().addAllNodes(remaining).build(), wanted);
         return new Command.Done();
+    }
+
+    /** Returns the chunk's other locations. Fails with CONFLICT if the node has no copy. */
+    private static List<Integer> without(ChunkId id, ChunkRow chunk, NodeId node) {
+        List<Integer> remaining = new ArrayList<>(chunk.getNodesList());
+        ApplyContext.require(
+                remaining.remove((Integer) node.value()),
+                Fault.CONFLICT,
+                () -> "Chunk " + id + " has no copy on node " + node);
+        return remaining;
     }
 
     long align(Command.AlignChunks align) {
@@ -308,7 +351,11 @@ final class CopyCommands {
         for (ChunkId id : align.chunks()) {
             BlobRow blob = blob(id.blob());
             int wanted = state == null ? 0 : state.settings().wantedCopies();
-            if (state != null && blob != null && blob.getReferences() > 0 && blob.getWantedCopies() != wanted) {
+            if (state != null
+                    && blob != null
+                    && blob.getReferences() > 0
+                    && !blob.hasCoding()
+                    && blob.getWantedCopies() != wanted) {
                 align(id.blob(), blob, wanted);
                 changed += blob.getChunks();
             }
@@ -321,8 +368,8 @@ final class CopyCommands {
         for (int ordinal = 0; ordinal < blob.getChunks(); ordinal++) {
             ChunkId chunk = new ChunkId(id, ordinal);
             int copies = chunk(chunk).getNodesCount();
-            requeue(chunk, copies, 0, blob.getWantedCopies());
-            requeue(chunk, 0, copies, wanted);
+            repairs.requeue(chunk, copies, 0, blob.getWantedCopies());
+            repairs.requeue(chunk, 0, copies, wanted);
         }
         batch.put(
                 Family.BLOB,
@@ -389,20 +436,5 @@ final class CopyCommands {
     void changeUsage(NodeId node, int copies, long bytes) {
         UsageRow.Builder usage = batch.usage(node);
         usage.setCopies(usage.getCopies() + copies).setBytes(usage.getBytes() + bytes);
-    }
-
-    /** Updates the repair queue. A chunk is queued if it has too few or too many copies, unless it has none. */
-    void requeue(ChunkId chunk, int before, int after, int wanted) {
-        if (before > 0 && before != wanted) {
-            batch.delete(Family.REPAIR, Keys.repair(before, chunk));
-            batch.counters().setRepairs(batch.counters().getRepairs() - 1);
-        }
-        if (after > 0 && after != wanted) {
-            batch.put(
-                    Family.REPAIR,
-                    Keys.repair(after, chunk),
-                    RepairRow.newBuilder().setWantedCopies(wanted).build());
-            batch.counters().setRepairs(batch.counters().getRepairs() + 1);
-        }
     }
 }

@@ -3,12 +3,14 @@ package flare.metadata.state;
 import flare.metadata.Command;
 import flare.metadata.CopyStatus;
 import flare.metadata.Query;
+import flare.metadata.codec.CodingCodec;
 import flare.metadata.codec.ValueCodec;
 import flare.metadata.rows.EntryBatch;
 import flare.metadata.rows.Family;
 import flare.metadata.rows.Keys;
 import flare.metadata.rows.RowReader;
 import flare.metadata.rows.RowScan;
+import flare.metadata.rows.StripeRows;
 import flare.metadata.wire.BlobRow;
 import flare.metadata.wire.ChunkRow;
 import flare.metadata.wire.CopyRow;
@@ -20,12 +22,14 @@ import flare.model.Fault;
 import flare.model.FlareException;
 import flare.model.NodeId;
 import flare.model.layout.ChunkRecord;
+import flare.model.layout.Stripe;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BiFunction;
 
 /** Runs queries about chunks and their copies on one snapshot. The cost of each is proportional to its result. */
 final class CopyQueries {
@@ -33,6 +37,7 @@ final class CopyQueries {
     static final HandlerTable<CopyQueries> HANDLERS = new HandlerTable<CopyQueries>()
             .onQuery(Query.ListChunks.class, CopyQueries::readableChunks)
             .onQuery(Query.ScanChunks.class, CopyQueries::scan)
+            .onQuery(Query.GetStripe.class, CopyQueries::stripe)
             .onQuery(Query.ListDeadBlobs.class, (queries, query) -> queries.dead(query.limit()))
             .onQuery(Query.ListFreed.class, CopyQueries::freed)
             .onQuery(Query.FindFreed.class, CopyQueries::findFreed)
@@ -53,49 +58,65 @@ final class CopyQueries {
     }
 
     List<ChunkRecord> chunks(BlobId blob, int fromOrdinal, int limit) {
-        return chunks(Keys.chunk(blob, fromOrdinal), Keys.prefixEnd(Keys.blob(blob)), limit);
+        return page(Keys.chunk(blob, fromOrdinal), Keys.prefixEnd(Keys.blob(blob)), limit, CopyQueries::readable);
+    }
+
+    private List<ChunkRecord> readableChunks(Query.ListChunks list) {
+        checkLimit(list.limit());
+        return chunks(list.blob(), list.fromOrdinal(), list.limit());
     }
 
     /**
-     * Lists chunks, including the FREED copies that a pinned read may still use. A read of a large object fetches its
-     * chunks page by page, and the blob may be deleted in the meantime.
+     * Returns a chunk's record, including the FREED copies that a pinned read may still use. A read of a large object
+     * fetches its chunks page by page, and the blob may be deleted in the meantime.
      */
-    private List<ChunkRecord> readableChunks(Query.ListChunks list) {
-        checkLimit(list.limit());
-        List<ChunkRecord> chunks = new ArrayList<>();
-        try (RowScan scan = rows.scan(
-                Family.CHUNK, Keys.chunk(list.blob(), list.fromOrdinal()), Keys.prefixEnd(Keys.blob(list.blob())))) {
-            while (chunks.size() < list.limit() && scan.next()) {
-                ChunkRow row = chunk(scan.value());
-                List<Integer> nodes = row.getNodesCount() == 0 ? row.getFreedNodesList() : row.getNodesList();
-                chunks.add(new ChunkRecord(
-                        Keys.chunkOf(scan.key()), row.getLength(), row.getCrc32C(), ValueCodec.nodes(nodes)));
-            }
-        }
-        return chunks;
+    private static ChunkRecord readable(ChunkId id, ChunkRow row) {
+        ChunkRecord chunk = StripeRows.record(id, row);
+        return row.getNodesCount() == 0 ? chunk.withNodes(ValueCodec.nodes(row.getFreedNodesList())) : chunk;
     }
 
     private List<ChunkRecord> scan(Query.ScanChunks scan) {
         checkLimit(scan.limit());
-        return chunks(scan.after().map(Keys::chunk).map(Keys::after).orElse(Keys.FIRST), Keys.LAST, scan.limit());
+        byte[] from = scan.after().map(Keys::chunk).map(Keys::after).orElse(Keys.FIRST);
+        return page(from, Keys.LAST, scan.limit(), StripeRows::record);
     }
 
-    private List<ChunkRecord> chunks(byte[] from, byte[] to, int limit) {
+    /** Reads up to {@code limit} chunks, and then extends the page at both ends to whole stripes. */
+    private List<ChunkRecord> page(
+            byte[] from, byte[] to, int limit, BiFunction<ChunkId, ChunkRow, ChunkRecord> decode) {
         List<ChunkRecord> chunks = new ArrayList<>();
         try (RowScan scan = rows.scan(Family.CHUNK, from, to)) {
-            while (chunks.size() < limit && scan.next()) {
-                chunks.add(record(Keys.chunkOf(scan.key()), chunk(scan.value())));
+            while ((chunks.size() < limit || StripeRows.continuesAfter(chunks.get(chunks.size() - 1))) && scan.next()) {
+                chunks.add(decode.apply(Keys.chunkOf(scan.key()), chunk(scan.value())));
+            }
+        }
+        if (!chunks.isEmpty() && chunks.get(0).shard().isPresent()) {
+            ChunkId first = chunks.get(0).id();
+            int start = chunks.get(0).shard().orElseThrow().coding().firstOrdinal(first.ordinal());
+            for (int ordinal = first.ordinal() - 1; ordinal >= start; ordinal--) {
+                ChunkId id = new ChunkId(first.blob(), ordinal);
+                byte[] row = rows.get(Family.CHUNK, Keys.chunk(id));
+                if (row != null) {
+                    chunks.add(0, decode.apply(id, chunk(row)));
+                }
             }
         }
         return chunks;
     }
 
-    private static ChunkRow chunk(byte[] row) {
-        return EntryBatch.parse(Family.CHUNK, row, ChunkRow.parser());
+    private Optional<Stripe> stripe(Query.GetStripe get) {
+        BlobRow blob = rows.read(Family.BLOB, Keys.blob(get.shard().blob()), BlobRow.parser());
+        if (blob == null
+                || !blob.hasCoding()
+                || blob.getReferences() == 0
+                || get.shard().ordinal() >= blob.getChunks()) {
+            return Optional.empty();
+        }
+        return Optional.of(StripeRows.read(rows, get.shard(), CodingCodec.decode(blob.getCoding())));
     }
 
-    static ChunkRecord record(ChunkId id, ChunkRow row) {
-        return new ChunkRecord(id, row.getLength(), row.getCrc32C(), ValueCodec.nodes(row.getNodesList()));
+    private static ChunkRow chunk(byte[] row) {
+        return EntryBatch.parse(Family.CHUNK, row, ChunkRow.parser());
     }
 
     private List<BlobId> dead(int limit) {
@@ -151,8 +172,7 @@ final class CopyQueries {
     private List<Query.RepairItem> repairs(Query.ListRepairs list) {
         checkLimit(list.limit());
         byte[] from = list.after()
-                .map(Query.RepairItem::chunk)
-                .map(chunk -> Keys.after(Keys.repair(chunk.nodes().size(), chunk.id())))
+                .map(item -> Keys.after(Keys.repair(item.rank(), item.chunk().id())))
                 .orElse(Keys.FIRST);
         List<Query.RepairItem> repairs = new ArrayList<>();
         try (RowScan scan = rows.scan(Family.REPAIR, from, Keys.LAST)) {
@@ -165,7 +185,8 @@ final class CopyQueries {
                             ? EntryBatch.parse(Family.REPAIR, scan.value(), RepairRow.parser())
                                     .getWantedCopies()
                             : 0;
-                    repairs.add(new Query.RepairItem(record(id, chunk(row)), wanted));
+                    repairs.add(new Query.RepairItem(
+                            StripeRows.record(id, chunk(row)), wanted, Keys.rankOfRepair(scan.key())));
                 }
             }
         }

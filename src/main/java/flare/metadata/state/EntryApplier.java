@@ -16,6 +16,9 @@ final class EntryApplier {
 
     static final HandlerTable<EntryApplier> HANDLERS = new HandlerTable<EntryApplier>()
             .onAll(ClusterCommands.HANDLERS, applier -> applier.cluster)
+            .onAll(
+                    CodingCommands.HANDLERS,
+                    applier -> new CodingCommands(applier.entry, applier.cluster, applier.workers))
             .onAll(SessionCommands.HANDLERS, applier -> applier.sessions)
             .onAll(CopyCommands.HANDLERS, applier -> applier.copies)
             .onAll(BucketCommands.HANDLERS, applier -> applier.buckets)

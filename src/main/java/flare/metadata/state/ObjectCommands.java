@@ -2,6 +2,7 @@ package flare.metadata.state;
 
 import com.google.protobuf.ByteString;
 import flare.metadata.Command;
+import flare.metadata.codec.CodingCodec;
 import flare.metadata.codec.KeyCodec;
 import flare.metadata.codec.ValueCodec;
 import flare.metadata.rows.EntryBatch;
@@ -263,6 +264,9 @@ final class ObjectCommands {
     }
 
     private void checkNewBlob(Command.NewContent.Blob blob) {
+        if (blob.isCoded()) {
+            cluster.requireCodingLevel();
+        }
         sessions.checkNewBlob(blob.id());
         ApplyContext.require(
                 batch.get(Family.BLOB, Keys.blob(blob.id())) == null,
@@ -283,28 +287,36 @@ final class ObjectCommands {
     }
 
     private void create(Command.NewContent.Blob blob, long size, long referredBytes) {
-        cluster.onBlobCreated(blob.wantedCopies());
         long traces = 0;
         for (ChunkRecord chunk : blob.chunks()) {
             ChunkRow.Builder row =
                     ChunkRow.newBuilder().setLength(chunk.length()).setCrc32C(chunk.crc32c());
+            chunk.shard().ifPresent(shard -> row.setShard(CodingCodec.encode(shard)));
             for (NodeId node : chunk.nodes()) {
                 row.addNodes(node.value());
                 copies.changeUsage(node, 1, chunk.length());
             }
             traces += chunk.nodes().size();
             batch.put(Family.CHUNK, Keys.chunk(chunk.id()), row.build());
-            copies.requeue(chunk.id(), 0, chunk.nodes().size(), blob.wantedCopies());
         }
-        byte[] key = Keys.blob(blob.id());
-        BlobRow created = BlobRow.newBuilder()
+        BlobRow.Builder blobRow = BlobRow.newBuilder()
                 .setSize(size)
                 .setWantedCopies(blob.wantedCopies())
                 .setReferences(1)
                 .setChunks(blob.chunks().size())
                 .setTraces(traces)
-                .setReferredBytes(referredBytes)
-                .build();
+                .setReferredBytes(referredBytes);
+        if (blob.isCoded()) {
+            new StripeRules(batch).create(blob.chunks(), blobRow);
+        } else {
+            cluster.onBlobCreated(blob.wantedCopies());
+            RepairQueue repairs = new RepairQueue(batch);
+            blob.chunks()
+                    .forEach(chunk ->
+                            repairs.requeue(chunk.id(), 0, chunk.nodes().size(), blob.wantedCopies()));
+        }
+        byte[] key = Keys.blob(blob.id());
+        BlobRow created = blobRow.build();
         batch.put(Family.BLOB, key, created);
         batch.space().blob(key, null, created);
         batch.counters()

@@ -4,6 +4,7 @@ import flare.metadata.rows.EntryBatch;
 import flare.metadata.rows.Family;
 import flare.metadata.rows.Keys;
 import flare.metadata.rows.StoredBytes;
+import flare.metadata.rows.StripeTally;
 import flare.metadata.wire.BlobRow;
 import flare.metadata.wire.DeadRow;
 import flare.metadata.wire.ExtentsRow;
@@ -82,10 +83,13 @@ final class References {
         }
         long references = blob.getReferences() + change;
         byte[] key = Keys.blob(id);
-        BlobRow changed = blob.toBuilder()
-                .setReferences(references)
-                .setReferredBytes(blob.getReferredBytes() + bytes)
-                .build();
+        BlobRow.Builder row =
+                blob.toBuilder().setReferences(references).setReferredBytes(blob.getReferredBytes() + bytes);
+        if (references == 0 && blob.hasStripes()) {
+            StripeTally.addTo(batch.counters(), blob.getStripes(), -1);
+            row.clearStripes();
+        }
+        BlobRow changed = row.build();
         batch.put(Family.BLOB, key, changed);
         batch.space().blob(key, blob, changed);
         if (references == 0) {

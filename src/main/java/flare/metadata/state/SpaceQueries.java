@@ -8,6 +8,7 @@ import flare.metadata.rows.Keys;
 import flare.metadata.rows.RowReader;
 import flare.metadata.rows.RowScan;
 import flare.metadata.rows.SpaceTally;
+import flare.metadata.rows.StripeTally;
 import flare.metadata.wire.BucketRow;
 import flare.metadata.wire.CountersRow;
 import flare.metadata.wire.UsageRow;
@@ -23,6 +24,10 @@ final class SpaceQueries {
 
     static final HandlerTable<SpaceQueries> HANDLERS = new HandlerTable<SpaceQueries>()
             .onQuery(Query.GetSpace.class, (queries, query) -> queries.space())
+            .onQuery(
+                    Query.GetStripeCounts.class,
+                    (queries, query) ->
+                            StripeTally.of(queries.counters.getStripes()).toCounts())
             .onQuery(Query.ListBucketSpace.class, SpaceQueries::buckets);
 
     private final RowReader rows;

@@ -12,6 +12,7 @@ import flare.metadata.rows.Family;
 import flare.metadata.rows.Keys;
 import flare.metadata.rows.RowReader;
 import flare.metadata.rows.RowScan;
+import flare.metadata.rows.StripeRows;
 import flare.metadata.wire.BucketRow;
 import flare.metadata.wire.ChunkRow;
 import flare.metadata.wire.ClusterValue;
@@ -205,7 +206,7 @@ final class StateQueries {
             throw new IllegalStateException("Chunk " + first + " has no row, although an object refers to it");
         }
         if (rows.read(Family.CHUNK, Keys.chunk(blob, 1), ChunkRow.parser()) == null) {
-            return List.of(CopyQueries.record(first, row));
+            return List.of(StripeRows.record(first, row));
         }
         return copies.chunks(blob, 0, FIRST_CHUNKS);
     }

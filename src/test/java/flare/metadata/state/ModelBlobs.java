@@ -24,6 +24,10 @@ final class ModelBlobs {
         final List<ChunkRecord> chunks = new ArrayList<>();
         final Map<ChunkId, ChunkRecord> beforeFreed = new HashMap<>();
         final Map<ChunkId, Long> copiedAt = new HashMap<>();
+
+        boolean isCoded() {
+            return chunks.get(0).shard().isPresent();
+        }
     }
 
     final TreeMap<BlobId, Blob> all = new TreeMap<>();
@@ -66,8 +70,6 @@ final class ModelBlobs {
     }
 
     void setNodes(ChunkRecord chunk, List<NodeId> nodes) {
-        get(chunk.id().blob())
-                .chunks
-                .set(chunk.id().ordinal(), new ChunkRecord(chunk.id(), chunk.length(), chunk.crc32c(), nodes));
+        get(chunk.id().blob()).chunks.set(chunk.id().ordinal(), chunk.withNodes(nodes));
     }
 }

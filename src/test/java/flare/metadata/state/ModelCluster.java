@@ -6,7 +6,13 @@ import flare.metadata.Command;
 import flare.model.BucketName;
 import flare.model.Fault;
 import flare.model.FlareException;
+import flare.model.NodeInfo;
 import flare.model.NodeState;
+import flare.model.layout.Coding;
+import flare.model.layout.CodingPolicy;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** The model's cluster: its identity, settings and feature level. */
@@ -62,8 +68,48 @@ final class ModelCluster {
                 cluster.clusterId(),
                 cluster.featureLevel(),
                 cluster.epoch(),
-                new ClusterSettings(copies, old.chunkBytes(), strategy));
+                new ClusterSettings(copies, old.chunkBytes(), strategy, old.coding()));
         return state;
+    }
+
+    ClusterState setCoding(Command.SetCoding set, ModelNodes nodes) {
+        requireCodingLevel();
+        ClusterState cluster = initialized();
+        ClusterSettings old = cluster.settings();
+        CodingPolicy policy = set.policy();
+        if (set.term().isPresent()) {
+            ModelEntry.require(
+                    old.coding().auto() && old.coding().domain() == policy.domain(), Fault.CONFLICT, "changed");
+        }
+        int copies = old.wantedCopies();
+        if (policy.scheme().isPresent()) {
+            Coding scheme = policy.scheme().get();
+            List<String> zones = new ArrayList<>();
+            for (NodeInfo node : nodes.all.values()) {
+                boolean leaving = node.state() == NodeState.REMOVED || node.state() == NodeState.DRAINING;
+                if (!leaving && Collections.frequency(zones, node.zone()) < policy.zoneLimit(scheme)) {
+                    zones.add(node.zone());
+                }
+            }
+            ModelEntry.require(zones.size() >= scheme.width(), Fault.CONFLICT, "too few nodes");
+            if (copies <= scheme.parity()) {
+                copies = scheme.parity() + 1;
+                workers.copiesChanged();
+            }
+        }
+        if (policy.domain() != old.coding().domain()) {
+            workers.nodesChanged();
+        }
+        state = new ClusterState(
+                cluster.clusterId(),
+                cluster.featureLevel(),
+                cluster.epoch(),
+                new ClusterSettings(copies, old.chunkBytes(), old.placementStrategy(), policy));
+        return state;
+    }
+
+    void requireCodingLevel() {
+        ModelEntry.require(initialized().featureLevel() >= 6, Fault.CONFLICT, "feature level");
     }
 
     private ClusterState initialized() {

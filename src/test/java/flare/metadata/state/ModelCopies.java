@@ -10,12 +10,14 @@ import flare.model.NodeId;
 import flare.model.NodeInfo;
 import flare.model.NodeState;
 import flare.model.layout.ChunkRecord;
+import flare.model.layout.Stripe;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /** The model's PENDING, located and FREED copies of chunks. */
 final class ModelCopies {
@@ -52,6 +54,9 @@ final class ModelCopies {
 
     /** Records the initial copies of a new blob. */
     void create(Command.NewContent.Blob content, long size) {
+        if (content.isCoded()) {
+            cluster.requireCodingLevel();
+        }
         ModelEntry.require(sessions.checkNewBlob(content.id()), Fault.UNAVAILABLE, "blob below the mark");
         ModelEntry.require(!blobs.all.containsKey(content.id()), Fault.CONFLICT, "blob exists");
         for (Copy copy : copies(content.chunks())) {
@@ -63,7 +68,9 @@ final class ModelCopies {
         blob.wanted = content.wantedCopies();
         blob.count = 1;
         blob.chunks.addAll(content.chunks());
-        cluster.onBlobCreated(blob.wanted);
+        if (!blob.isCoded()) {
+            cluster.onBlobCreated(blob.wanted);
+        }
         blobs.all.put(content.id(), blob);
     }
 
@@ -99,14 +106,17 @@ final class ModelCopies {
             return false;
         }
         ModelEntry.require(blob.count == 0, Fault.CONFLICT, "in use");
-        List<ChunkRecord> left =
-                blob.chunks.stream().filter(chunk -> !chunk.nodes().isEmpty()).toList();
-        for (ChunkRecord chunk : left.subList(0, Math.min(free.limit(), left.size()))) {
+        List<ChunkRecord> left = blob.chunks.stream()
+                .filter(chunk -> !blob.beforeFreed.containsKey(chunk.id()))
+                .toList();
+        List<ChunkRecord> page = ModelStripes.wholeStripes(
+                left.stream(), left.stream().limit(free.limit()).toList());
+        for (ChunkRecord chunk : page) {
             blobs.setNodes(chunk, List.of());
             blob.beforeFreed.put(chunk.id(), chunk);
             copies(List.of(chunk)).forEach(copy -> putFreed(copy, entry.index()));
         }
-        return left.size() > free.limit();
+        return left.size() > page.size();
     }
 
     List<Command.FreedCopy> freeOrphans(Command.FreeOrphans orphans) {
@@ -179,6 +189,7 @@ final class ModelCopies {
         ModelEntry.require(target.state() == NodeState.ACTIVE, Fault.CONFLICT, "takes no copies");
         ModelEntry.require(!chunk.nodes().contains(plan.target()), Fault.CONFLICT, "located");
         ModelEntry.require(!pending.containsKey(copy) && !freed.containsKey(copy), Fault.CONFLICT, "in transition");
+        requireSeparateNode(copy);
         pending.put(copy, entry.index());
         return entry.index();
     }
@@ -187,6 +198,7 @@ final class ModelCopies {
         Copy copy = new Copy(commit.target(), commit.chunk());
         isPending(copy, commit.pendingIndex());
         ChunkRecord chunk = blobs.live(commit.chunk());
+        requireSeparateNode(copy);
         pending.remove(copy);
         locate(chunk, commit.target());
         return new Command.Done();
@@ -198,6 +210,19 @@ final class ModelCopies {
         pending.remove(copy);
         putFreed(copy, Math.max(entry.index(), abandon.pendingIndex() + 1));
         return new Command.Done();
+    }
+
+    private Stream<ChunkRecord> otherShards(ChunkId shard) {
+        return ModelStripes.of(blobs, shard).stream()
+                .flatMap(stripe -> stripe.shards().stream())
+                .filter(other -> !other.id().equals(shard));
+    }
+
+    private void requireSeparateNode(Copy copy) {
+        boolean shared = otherShards(copy.chunk)
+                .map(other -> new Copy(copy.node, other.id()))
+                .anyMatch(other -> located(other) || pending.containsKey(other));
+        ModelEntry.require(!shared, Fault.CONFLICT, "two shards on one node");
     }
 
     private void isPending(Copy copy, long index) {
@@ -216,12 +241,30 @@ final class ModelCopies {
 
     /** Drops a copy, provided that the copies on {@code others} still exist. */
     Command.Done drop(Copy copy, List<NodeId> others, OptionalLong checkedAt) {
+        List<NodeId> holders = blobs.live(copy.chunk).nodes();
+        ModelEntry.require(holders.size() > 1, Fault.CONFLICT, "the last copy");
+        ModelEntry.require(
+                holders.containsAll(others) && !others.contains(copy.node), Fault.CONFLICT, "another one is gone");
+        return remove(copy, checkedAt);
+    }
+
+    Command.Done dropShard(Command.DropShard drop) {
+        int needed =
+                ModelStripes.of(blobs, drop.chunk()).map(Stripe::dataShards).orElse(Integer.MAX_VALUE);
+        long verified = otherShards(drop.chunk())
+                .filter(other -> drop.verified().stream()
+                        .anyMatch(at -> at.ordinal() == other.id().ordinal()
+                                && other.nodes().contains(at.node())))
+                .count();
+        ModelEntry.require(verified >= needed, Fault.CONFLICT, "too few verified shards");
+        return remove(new Copy(drop.node(), drop.chunk()), OptionalLong.of(drop.checkedAt()));
+    }
+
+    private Command.Done remove(Copy copy, OptionalLong checkedAt) {
         ChunkRecord chunk = blobs.live(copy.chunk);
         List<NodeId> left =
                 chunk.nodes().stream().filter(node -> !node.equals(copy.node)).toList();
         ModelEntry.require(chunk.nodes().contains(copy.node), Fault.CONFLICT, "no copy there");
-        ModelEntry.require(chunk.nodes().size() > 1, Fault.CONFLICT, "the last copy");
-        ModelEntry.require(left.containsAll(others), Fault.CONFLICT, "another one is gone");
         long copiedAt = blobs.get(copy.chunk.blob()).copiedAt.getOrDefault(copy.chunk, 0L);
         ModelEntry.require(copiedAt <= checkedAt.orElse(Long.MAX_VALUE), Fault.CONFLICT, "given a copy since");
         blobs.setNodes(chunk, left);
@@ -237,6 +280,7 @@ final class ModelCopies {
             if (cluster.state != null
                     && blob != null
                     && blob.count > 0
+                    && !blob.isCoded()
                     && blob.wanted != cluster.state.settings().wantedCopies()) {
                 blob.wanted = cluster.state.settings().wantedCopies();
                 changed += blob.chunks.size();

@@ -25,7 +25,7 @@ final class ModelQueries {
 
     private static final int FIRST_CHUNKS = 64;
     private static final Comparator<Query.RepairItem> FEWEST_COPIES_FIRST = Comparator.comparingInt(
-                    (Query.RepairItem item) -> item.chunk().nodes().size())
+                    Query.RepairItem::rank)
             .thenComparing(item -> item.chunk().id());
 
     private final ModelState state;
@@ -141,9 +141,7 @@ final class ModelQueries {
             ModelBlobs.Blob blob = state.blobs.all.get(list.blob());
             return blob == null
                     ? List.of()
-                    : blob.chunks.stream()
-                            .skip(list.fromOrdinal())
-                            .limit(list.limit())
+                    : page(blob, list.fromOrdinal(), list.limit()).stream()
                             .map(chunk -> blob.beforeFreed.getOrDefault(chunk.id(), chunk))
                             .toList();
         } else if (query instanceof Query.ListDeadBlobs list) {
@@ -178,7 +176,7 @@ final class ModelQueries {
                     .toList();
         } else if (query instanceof Query.ListRepairs list) {
             return repairQueue()
-                    .map(item -> blob(item).count > 0 ? item : new Query.RepairItem(item.chunk(), 0))
+                    .map(item -> blob(item).count > 0 ? item : new Query.RepairItem(item.chunk(), 0, item.rank()))
                     .filter(item -> list.after().isEmpty()
                             || FEWEST_COPIES_FIRST.compare(item, list.after().get()) > 0)
                     .sorted(FEWEST_COPIES_FIRST)
@@ -189,11 +187,23 @@ final class ModelQueries {
                     .map(chunk -> state.copies.reportedStatus(new ModelCopies.Copy(explain.node(), chunk)))
                     .toList();
         } else if (query instanceof Query.ScanChunks scan) {
-            return chunks().filter(chunk -> isAfter(scan.after(), chunk.id()))
-                    .limit(scan.limit())
-                    .toList();
+            return ModelStripes.wholeStripes(
+                    chunks(),
+                    chunks().filter(chunk -> isAfter(scan.after(), chunk.id()))
+                            .limit(scan.limit())
+                            .toList());
+        } else if (query instanceof Query.GetStripe get) {
+            return ModelStripes.of(state.blobs, get.shard()).filter(stripe -> state.blobs.isLive(get.shard()));
+        } else if (query instanceof Query.GetStripeCounts) {
+            return ModelStripes.counts(state.blobs);
         }
         throw new AssertionError(query);
+    }
+
+    private static List<ChunkRecord> page(ModelBlobs.Blob blob, int fromOrdinal, int limit) {
+        return ModelStripes.wholeStripes(
+                blob.chunks.stream(),
+                blob.chunks.stream().skip(fromOrdinal).limit(limit).toList());
     }
 
     private static boolean isAfter(Optional<ChunkId> after, ChunkId chunk) {
@@ -237,10 +247,12 @@ final class ModelQueries {
     /** Includes the chunks of dead blobs, which only leave the repair queue when they are freed. */
     private Stream<Query.RepairItem> repairQueue() {
         return state.blobs.all.values().stream()
-                .flatMap(blob -> blob.chunks.stream()
-                        .filter(chunk ->
-                                !chunk.nodes().isEmpty() && chunk.nodes().size() != blob.wanted)
-                        .map(chunk -> new Query.RepairItem(chunk, blob.wanted)));
+                .flatMap(blob -> blob.isCoded()
+                        ? ModelStripes.repairs(blob)
+                        : blob.chunks.stream()
+                                .filter(chunk -> !chunk.nodes().isEmpty()
+                                        && chunk.nodes().size() != blob.wanted)
+                                .map(chunk -> new Query.RepairItem(chunk, blob.wanted)));
     }
 
     private Query.Sessions sessions() {
@@ -318,7 +330,6 @@ final class ModelQueries {
         if (blob == null) {
             throw new AssertionError(content);
         }
-        return new StoredContent.Extents(
-                content.extents(), blob.chunks.stream().limit(FIRST_CHUNKS).toList());
+        return new StoredContent.Extents(content.extents(), page(blob, 0, FIRST_CHUNKS));
     }
 }

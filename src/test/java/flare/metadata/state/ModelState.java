@@ -168,6 +168,9 @@ public final class ModelState implements ReplicatedState {
             return new Command.Done();
         } else if (command instanceof Command.SetClusterSettings set) {
             return cluster.set(set, nodes);
+        } else if (command instanceof Command.SetCoding set) {
+            set.term().ifPresent(entry::requireTerm);
+            return cluster.setCoding(set, nodes);
         } else if (command instanceof Command.AddNode add) {
             return nodes.add(add);
         } else if (command instanceof Command.UpdateNode update) {
@@ -230,6 +233,8 @@ public final class ModelState implements ReplicatedState {
             return copies.drop(new Copy(retire.node(), retire.chunk()), retire.others(), OptionalLong.empty());
         } else if (command instanceof Command.DropCopy drop) {
             return copies.drop(new Copy(drop.node(), drop.chunk()), List.of(), drop.checkedAt());
+        } else if (command instanceof Command.DropShard drop) {
+            return copies.dropShard(drop);
         } else if (command instanceof Command.AlignChunks align) {
             return copies.align(align);
         }
