@@ -3,6 +3,7 @@ package flare.placement;
 import flare.config.PlacementSettings.Strategy;
 import flare.model.NodeId;
 import flare.model.layout.ChunkRecord;
+import flare.model.layout.Stripe;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -12,12 +13,16 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.function.ToIntFunction;
 
 /**
  * Decides which copies to move in a rebalance. With {@code consistent-hash}, each chunk belongs on the nodes that the
  * hash selects. With {@code round-robin}, copies move from fuller to emptier nodes, relative to each node's weighted
  * share. Two copies of a chunk in the same zone are also moved apart if usage stays balanced. The plan proposes at most
  * one move per chunk, and a later pass makes further moves.
+ *
+ * <p>The shards of a stripe are planned together, with at most one move per stripe. Shards that share a node or exceed
+ * the zone limit are separated first, regardless of usage. No other move may break these limits (invariant E4).
  *
  * <p>The plan does no I/O. It updates node usage with each move, so each snapshot of the nodes needs a new plan. A
  * rebalance terminates because every {@code round-robin} move either spreads a chunk over more zones, or reduces the
@@ -91,7 +96,7 @@ public final class RebalancePlan {
                 .map(node -> "node " + node + " is not accepting copies");
     }
 
-    /** Returns the chunk's next move. Empty if no move is needed or a copy is on a node outside the plan. */
+    /** Returns a replicated chunk's next move. Empty if none is needed or a copy is on a node outside the plan. */
     public Optional<Move> move(ChunkRecord chunk) {
         if (!nodes.keySet().containsAll(chunk.nodes())) {
             return Optional.empty();
@@ -100,11 +105,52 @@ public final class RebalancePlan {
             case CONSISTENT_HASH -> moveToTarget(chunk);
             case ROUND_ROBIN -> moveToBalance(chunk);
         };
-        move.ifPresent(taken -> {
-            bytes.merge(taken.from(), -chunk.length(), Long::sum);
-            bytes.merge(taken.to(), chunk.length(), Long::sum);
-        });
+        move.ifPresent(this::updateUsage);
         return move;
+    }
+
+    /**
+     * Returns the stripe's next move, or empty if none is needed. While healing has work to do on the stripe, its
+     * shards move only to be separated. A stripe in which a shard has an excess copy is not moved at all.
+     */
+    public Optional<Move> move(Stripe stripe, int zoneLimit) {
+        if (hasExcessCopy(stripe)) {
+            return Optional.empty();
+        }
+        List<ChunkRecord> movable = stripe.shards().stream()
+                .filter(shard -> shard.nodes().stream().anyMatch(nodes::containsKey))
+                .toList();
+        boolean complete = movable.size() == stripe.shards().size();
+        StripeSpread spread = spread(stripe, zoneLimit);
+        Predicate<Move> wanted = switch (strategy) {
+            case CONSISTENT_HASH -> {
+                StripeShares shares = new StripeShares(targets, stripe.shards().size(), zoneLimit, ExcludedNodes.NONE);
+                List<NodeId> targetNodes = Rendezvous.chooseStripe(stripe.id(), shares, targets);
+                yield move -> !targetNodes.contains(move.from()) && targetNodes.contains(move.to());
+            }
+            case ROUND_ROBIN -> this::improvesBalance;
+        };
+        ToIntFunction<Move> zoneGain = move -> spread.zoneGain(move.from(), move.to());
+        Optional<Move> next = movable.stream()
+                .flatMap(shard -> nodes.keySet().stream()
+                        .map(to -> new Move(shard, shard.nodes().get(0), to)))
+                .filter(move -> !spread.holdsAny(move.to()) && isUsable(move.to()))
+                .filter(move -> spread.holdsSeveral(move.from())
+                        || zoneGain.applyAsInt(move) > 0
+                        || (complete && zoneGain.applyAsInt(move) == 0 && wanted.test(move)))
+                .max(Comparator.<Move, Boolean>comparing(move -> spread.holdsSeveral(move.from()))
+                        .thenComparingInt(zoneGain)
+                        .thenComparing(wanted::test)
+                        .thenComparingDouble(this::usageDifference)
+                        .thenComparing(Move::to, Comparator.reverseOrder())
+                        .thenComparing(Move::from, Comparator.reverseOrder()));
+        next.ifPresent(this::updateUsage);
+        return next;
+    }
+
+    /** Returns true if the stripe may need to be separated, but healing must first drop an excess copy of a shard. */
+    public boolean awaitsHealing(Stripe stripe, int zoneLimit) {
+        return hasExcessCopy(stripe) && !spread(stripe, zoneLimit).isWithinLimits();
     }
 
     /**
@@ -133,6 +179,24 @@ public final class RebalancePlan {
                 .orElseThrow();
         bytes.merge(surplusCopy, -chunk.length(), Long::sum);
         return surplusCopy;
+    }
+
+    private static boolean hasExcessCopy(Stripe stripe) {
+        return stripe.shards().stream().anyMatch(shard -> shard.nodes().size() > 1);
+    }
+
+    /** Counts only the shards on nodes of this plan, because healing will move the other shards. */
+    private StripeSpread spread(Stripe stripe, int zoneLimit) {
+        List<NodeId> locations = stripe.shards().stream()
+                .flatMap(shard -> shard.nodes().stream())
+                .filter(nodes::containsKey)
+                .toList();
+        return new StripeSpread(locations, this::zone, zoneLimit);
+    }
+
+    private void updateUsage(Move move) {
+        bytes.merge(move.from(), -move.chunk().length(), Long::sum);
+        bytes.merge(move.to(), move.chunk().length(), Long::sum);
     }
 
     private Optional<Move> moveToTarget(ChunkRecord chunk) {

@@ -32,6 +32,8 @@ class PlacementActorTest {
         TestInbox<PlacementActor.Placed> inbox = TestInbox.create();
         List<PlacementActor.Command> one = List.of(
                 new PlacementActor.Place(chunk(0), 1, ExcludedNodes.NONE, inbox.getRef()),
+                new PlacementActor.PlaceStripe(chunk(0), 3, 1, ExcludedNodes.NONE, inbox.getRef()),
+                new PlacementActor.CountSlots(1, TestInbox.<Integer>create().getRef()),
                 new PlacementActor.CandidatesChanged(List.of()),
                 new PlacementActor.StrategyChanged(Strategy.ROUND_ROBIN));
         assertThat(one.stream().map(Object::getClass))
@@ -42,6 +44,18 @@ class PlacementActorTest {
     @Test
     void returnsNoNodesBeforeAnyAreKnown() {
         assertThat(place(chunk(0), 2)).isEmpty();
+    }
+
+    @Test
+    void placesStripesOnTheCurrentCandidates() {
+        know(usable(1, "a"), usable(2, "a"), usable(3, "b"), unusable(4, "c"));
+        TestInbox<Integer> slots = TestInbox.create();
+        actor.run(new PlacementActor.CountSlots(1, slots.getRef()));
+        slots.expectMessage(2);
+        TestInbox<PlacementActor.Placed> placed = TestInbox.create();
+        ExcludedNodes holder = new ExcludedNodes(Set.of(new NodeId(1)), Set.of());
+        actor.run(new PlacementActor.PlaceStripe(chunk(0), 3, 1, holder, placed.getRef()));
+        placed.expectMessage(new PlacementActor.Placed(ids(3)));
     }
 
     @Test

@@ -2,6 +2,7 @@ package flare.repair.heal;
 
 import flare.config.PlacementSettings.Strategy;
 import flare.config.RepairSettings;
+import flare.metadata.ClusterState;
 import flare.metadata.Command;
 import flare.metadata.Query;
 import flare.metadata.WorkerCursor;
@@ -11,6 +12,8 @@ import flare.model.NodeId;
 import flare.model.NodeInfo;
 import flare.model.NodeState;
 import flare.model.layout.ChunkRecord;
+import flare.model.layout.CodingPolicy;
+import flare.model.layout.Stripe;
 import flare.placement.RebalancePlan;
 import flare.placement.RebalancePlan.Move;
 import flare.repair.copies.CopyRemoval;
@@ -102,7 +105,8 @@ public final class RebalanceWorker implements Worker {
     @Override
     public Step step() {
         Query.WorkerState stored = metadata.read(new Query.GetWorker(name()));
-        Optional<Strategy> strategy = Rebalance.strategy(metadata.read(new Query.GetCluster()));
+        Optional<ClusterState> cluster = metadata.read(new Query.GetCluster());
+        Optional<Strategy> strategy = Rebalance.strategy(cluster);
         List<Query.NodeUsage> usages = metadata.read(new Query.ListNodes());
         if (strategy.isEmpty()) {
             return idle("");
@@ -146,7 +150,8 @@ public final class RebalanceWorker implements Worker {
             blocked = "node " + leaving.get(0).node().id() + " still has copies that cannot be moved now";
         }
         RebalancePlan plan = Rebalance.plan(strategy.get(), usages, usableNodes::contains);
-        long bytes = backoff.timed(() -> walk(plan, usages));
+        CodingPolicy coding = cluster.orElseThrow().settings().coding();
+        long bytes = backoff.timed(() -> walk(plan, coding, usages));
         return atEnd ? endWalk(plan, bytes) : new Step.Busy(bytes);
     }
 
@@ -188,18 +193,28 @@ public final class RebalanceWorker implements Worker {
     }
 
     /** Scans one page and returns the bytes moved. */
-    private long walk(RebalancePlan plan, List<Query.NodeUsage> usages) {
+    private long walk(RebalancePlan plan, CodingPolicy coding, List<Query.NodeUsage> usages) {
         atEnd = false;
         List<ChunkRecord> page = metadata.read(new Query.ScanChunks(after, settings.batch()));
         left = plan.surplusCopies(
                 usages.stream().mapToLong(Query.NodeUsage::copies).sum());
         List<Move> moves = new ArrayList<>();
         StepBudget budget = new StepBudget(settings);
+        // Plan each stripe at its last shard, so that the scan position is never inside a stripe.
+        Map<ChunkId, Stripe> stripesByLastShard = new HashMap<>();
+        Stripe.allOf(page)
+                .forEach(stripe -> stripesByLastShard.put(
+                        stripe.shards().get(stripe.shards().size() - 1).id(), stripe));
         for (ChunkRecord chunk : page) {
+            Stripe stripe = stripesByLastShard.get(chunk.id());
+            if (stripe == null && chunk.shard().isPresent()) {
+                continue;
+            }
             after = Optional.of(chunk.id());
-            plan.move(chunk).ifPresent(move -> {
+            Optional<Move> next = stripe == null ? plan.move(chunk) : planStripe(plan, stripe, coding);
+            next.ifPresent(move -> {
                 moves.add(move);
-                budget.add(chunk);
+                budget.add(move.chunk());
             });
             if (budget.isFull()) {
                 // Leave the rest of the page to the next step, so that the rate limit applies.
@@ -208,6 +223,14 @@ public final class RebalanceWorker implements Worker {
         }
         atEnd = page.size() < settings.batch();
         return move(moves, usages);
+    }
+
+    private Optional<Move> planStripe(RebalancePlan plan, Stripe stripe, CodingPolicy coding) {
+        int zoneLimit = coding.zoneLimit(stripe.coding());
+        if (plan.awaitsHealing(stripe, zoneLimit)) {
+            blocked = "waiting until healing drops an excess copy in the stripe at chunk " + stripe.id();
+        }
+        return plan.move(stripe, zoneLimit);
     }
 
     private Step endWalk(RebalancePlan plan, long bytes) {
