@@ -25,6 +25,9 @@ import flare.model.ObjectAttributes;
 import flare.model.ObjectInfo;
 import flare.model.ObjectKey;
 import flare.model.WriteCondition;
+import flare.model.layout.Coding;
+import flare.model.layout.CodingPolicy;
+import flare.model.layout.FailureDomain;
 import flare.object.ObjectService.ObjectRead;
 import flare.object.ObjectService.PutRequest;
 import flare.object.common.ObjectEnvironment;
@@ -43,6 +46,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -52,6 +56,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.stream.SystemMaterializer;
 import org.apache.pekko.stream.javadsl.Sink;
@@ -87,6 +92,10 @@ public final class ObjectFixture implements AutoCloseable {
     /** By default, rotates through all usable nodes and ignores zones. */
     volatile Placement placement = (FakePlacement) this::placeRoundRobin;
 
+    /** The time that is added to the service's clock, so that a test can make a timeout expire without waiting. */
+    final AtomicLong skippedNanos = new AtomicLong();
+
+    private volatile ClusterSettings cluster;
     private final AtomicInteger turn = new AtomicInteger();
 
     static {
@@ -105,11 +114,19 @@ public final class ObjectFixture implements AutoCloseable {
         return settings(Etag.MD5, chunks, SHORT_LAG_TIME);
     }
 
+    static ObjectSettings withWriteQuorum(int writeQuorum) {
+        return settings(Etag.MD5, 1, Duration.ofMinutes(1), writeQuorum);
+    }
+
     private static ObjectSettings settings(Etag etag, int readAhead, Duration lagTime) {
+        return settings(etag, readAhead, lagTime, 0);
+    }
+
+    private static ObjectSettings settings(Etag etag, int readAhead, Duration lagTime, int writeQuorum) {
         return new ObjectSettings(
                 new ByteSize(CHUNK_BYTES),
                 1,
-                0,
+                writeQuorum,
                 new ByteSize(4096),
                 etag,
                 ByteSize.mebibytes(64),
@@ -144,7 +161,7 @@ public final class ObjectFixture implements AutoCloseable {
 
     ObjectFixture(ActorSystem system, int nodeCount, int copies, ObjectSettings settings, int chunkBytes) {
         this.system = system;
-        ClusterSettings cluster = new ClusterSettings(copies, chunkBytes, "round-robin");
+        this.cluster = new ClusterSettings(copies, chunkBytes, "round-robin");
         this.metadata =
                 new RecordingMetadata(new InMemoryMetadata(cluster, System::currentTimeMillis).withNodes(nodeCount));
         for (int number = 1; number <= nodeCount; number++) {
@@ -165,9 +182,22 @@ public final class ObjectFixture implements AutoCloseable {
                 () -> cluster,
                 new EncryptionSource(keyFile(), Optional.empty(), List.of(), EncryptionKeys.Peers.NONE),
                 meters,
-                System::nanoTime,
+                () -> System.nanoTime() + skippedNanos.get(),
                 SystemMaterializer.get(system).materializer());
         this.service = new StreamingObjectService(environment);
+    }
+
+    /** Turns on erasure coding for later uploads. */
+    public ObjectFixture withCoding(Coding scheme) {
+        CodingPolicy policy = new CodingPolicy(Optional.of(scheme), false, FailureDomain.DISK);
+        return withCluster(await(metadata.submit(new Command.SetCoding(policy, OptionalLong.empty())))
+                .settings());
+    }
+
+    /** Replaces the cluster settings that later uploads see, without changing the metadata. */
+    ObjectFixture withCluster(ClusterSettings settings) {
+        cluster = settings;
+        return this;
     }
 
     private static Path keyFile() {
