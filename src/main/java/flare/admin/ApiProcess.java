@@ -19,7 +19,7 @@ public record ApiProcess(
     }
 
     public SettingsAdministration settings() {
-        return new SettingsAdministration(reader);
+        return new SettingsAdministration(reader, nodes);
     }
 
     public MetadataAdministration metadata() {

@@ -3,6 +3,7 @@ package flare.admin;
 import flare.admin.json.NodeHealth;
 import flare.admin.json.NodeStatus;
 import flare.metadata.ClusterSettings;
+import flare.metadata.ClusterState;
 import flare.metadata.Command;
 import flare.metadata.CommitLimit;
 import flare.metadata.Metadata;
@@ -12,7 +13,10 @@ import flare.model.FlareException;
 import flare.model.NodeId;
 import flare.model.NodeInfo;
 import flare.model.NodeState;
+import flare.model.layout.Coding;
+import flare.model.layout.CodingPolicy;
 import flare.object.Quorum;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -23,6 +27,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -46,16 +51,25 @@ public final class ClusterNodes {
         this.writeQuorum = writeQuorum;
     }
 
-    private record Recorded(List<Query.NodeUsage> nodes, int wantedCopies) {}
+    private record Recorded(
+            List<Query.NodeUsage> nodes, int wantedCopies, CodingPolicy coding, Set<Coding> storedSchemes) {
+
+        Optional<Coding> widestStoredScheme() {
+            return storedSchemes.stream().max(Comparator.comparingInt(Coding::width));
+        }
+    }
 
     private CompletableFuture<Recorded> readRecords() {
-        return reader.read(new Query.ListNodes())
-                .thenCombine(
-                        reader.read(new Query.GetCluster()),
-                        (nodes, cluster) -> new Recorded(
-                                nodes,
-                                cluster.map(state -> state.settings().wantedCopies())
-                                        .orElse(1)));
+        CompletableFuture<List<Query.NodeUsage>> nodes = reader.read(new Query.ListNodes());
+        CompletableFuture<Optional<ClusterSettings>> settings =
+                reader.read(new Query.GetCluster()).thenApply(cluster -> cluster.map(ClusterState::settings));
+        CompletableFuture<Query.StripeCounts> stripes = reader.read(new Query.GetStripeCounts());
+        return CompletableFuture.allOf(nodes, settings, stripes)
+                .thenApply(done -> new Recorded(
+                        nodes.join(),
+                        settings.join().map(ClusterSettings::wantedCopies).orElse(1),
+                        settings.join().map(ClusterSettings::coding).orElse(CodingPolicy.OFF),
+                        stripes.join().bytesByScheme().keySet()));
     }
 
     CompletableFuture<List<NodeStatus>> list() {
@@ -115,6 +129,7 @@ public final class ClusterNodes {
                 rejectIfReadable(usage);
             } else if (usage.node().id().equals(id) && state == NodeState.DRAINING) {
                 rejectIfNeededForWrites(usage.node(), recorded.wantedCopies());
+                rejectIfNeededForStripes(usage.node(), recorded);
             } else if (usage.node().id().equals(id) && state == NodeState.REMOVED) {
                 rejectIfRepairWouldStop(recorded.nodes(), usage.node());
             }
@@ -176,14 +191,60 @@ public final class ClusterNodes {
         }
     }
 
+    /** Rejects a drain of a readable node if the other active nodes could not hold a full stripe. */
+    private void rejectIfNeededForStripes(NodeInfo node, Recorded recorded) {
+        NodeHealth found = healthByNode().get(node.id());
+        Optional<Coding> scheme = recorded.coding().scheme();
+        if (scheme.isEmpty() || node.state() != NodeState.ACTIVE || found == null || !found.readable()) {
+            return;
+        }
+        List<String> zones = active(recorded)
+                .filter(other -> !other.id().equals(node.id()))
+                .map(NodeInfo::zone)
+                .toList();
+        int slots = recorded.coding().slots(scheme.get(), zones);
+        if (slots < scheme.get().width()) {
+            throw new FlareException(
+                    Fault.CONFLICT,
+                    "Cannot drain node " + node.id() + ": a stripe of coding " + scheme.get() + " has "
+                            + scheme.get().width() + " shards, and the other active nodes can hold only " + slots
+                            + ". Add a node first, set a narrower scheme, or use --force");
+        }
+    }
+
+    private static Stream<NodeInfo> active(Recorded recorded) {
+        return recorded.nodes().stream().map(Query.NodeUsage::node).filter(node -> node.state() == NodeState.ACTIVE);
+    }
+
     private static @Nullable String drainBlocker(Query.NodeUsage usage, Recorded recorded) {
-        long active = recorded.nodes().stream()
-                .filter(other -> other.node().state() == NodeState.ACTIVE)
-                .count();
-        return usage.node().state() == NodeState.DRAINING && usage.copies() > 0 && active < recorded.wantedCopies()
-                ? "the drain cannot finish: it needs " + recorded.wantedCopies()
-                        + " active nodes, one per copy, but the cluster has " + active + ". Add a node"
-                : null;
+        if (usage.node().state() != NodeState.DRAINING || usage.copies() == 0) {
+            return null;
+        }
+        long active = active(recorded).count();
+        if (active < recorded.wantedCopies()) {
+            return "the drain cannot finish: it needs " + recorded.wantedCopies()
+                    + " active nodes, one per copy, but the cluster has " + active + ". Add a node";
+        }
+        return recorded.widestStoredScheme()
+                .filter(scheme -> active < scheme.width())
+                .map(scheme -> "the drain cannot move the shards of full " + scheme + " stripes: they need "
+                        + scheme.width() + " active nodes, one per shard, but the cluster has " + active
+                        + ". Add a node")
+                .orElse(null);
+    }
+
+    /**
+     * Returns true if the node's recorded copies can be relied on. An active node that responds but is not usable for
+     * another reason than being full is still recovering, or may have been restored from an older image.
+     */
+    private static boolean isReadable(NodeInfo node, @Nullable NodeHealth health) {
+        return health != null
+                && health.readable()
+                && switch (node.state()) {
+                    case ACTIVE -> health.usable() || health.reason().equals("full");
+                    case DRAINING -> true;
+                    case LOST, REMOVED -> false;
+                };
     }
 
     private Map<NodeId, NodeHealth> healthByNode() {
@@ -202,6 +263,7 @@ public final class ClusterNodes {
                 usage.node().weight(),
                 usage.node().state().name().toLowerCase(Locale.ROOT),
                 usable,
+                isReadable(usage.node(), health),
                 usable ? null : reason,
                 stuck,
                 health == null || health.lags().isEmpty() ? null : health.lags(),

@@ -4,6 +4,7 @@ import flare.admin.doctor.SingleVoterRisk;
 import flare.admin.json.CertificateStatus;
 import flare.admin.json.NodeStatus;
 import flare.admin.json.Status;
+import flare.admin.json.StripeStatus;
 import flare.metadata.ClusterState;
 import flare.metadata.Command;
 import flare.metadata.Metadata;
@@ -14,11 +15,13 @@ import flare.telemetry.BuildInfo;
 import java.net.URI;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Computes an API process's readiness and status from the metadata and the health probes of the data nodes. */
@@ -28,12 +31,13 @@ public final class ClusterStatus implements ProcessStatus {
     private final Metadata metadata;
     private final MetadataReader reader;
     private final ClusterNodes dataNodes;
+    private final SurvivalReader survivalReader;
     private final BackgroundWork work;
     private final KeyAdministration keys;
     private final Supplier<Optional<CertificateStatus>> certificate;
     private final Supplier<List<String>> localReasons;
 
-    /** @param localReasons the reasons why the data nodes in this process are not ready */
+    /** @param localReasons the reasons why other parts of this process, such as its data nodes, are not ready */
     public ClusterStatus(
             MetadataReader reader,
             ClusterNodes dataNodes,
@@ -44,6 +48,7 @@ public final class ClusterStatus implements ProcessStatus {
         this.metadata = reader.metadata();
         this.reader = reader;
         this.dataNodes = dataNodes;
+        this.survivalReader = new SurvivalReader(reader);
         this.work = work;
         this.keys = keys;
         this.certificate = certificate;
@@ -81,18 +86,25 @@ public final class ClusterStatus implements ProcessStatus {
         CompletableFuture<Query.Sessions> sessions = reader.read(new Query.ListSessions());
         CompletableFuture<Query.Counts> counts = reader.read(new Query.GetCounts());
         CompletableFuture<Query.Space> space = reader.read(new Query.GetSpace());
-        return CompletableFuture.allOf(cluster, nodes, sessions, counts, space)
+        CompletableFuture<Query.StripeCounts> stripes = reader.read(new Query.GetStripeCounts());
+        CompletableFuture<Survival> survival = survivalReader.read(cluster, nodes, stripes);
+        return CompletableFuture.allOf(cluster, nodes, sessions, counts, space, stripes, survival)
                 .handle((done, failure) -> failure == null
-                        ? status(cluster.join(), nodes.join(), sessions.join(), counts.join(), space.join())
+                        ? status(
+                                cluster.join(),
+                                nodes.join(),
+                                sessions.join(),
+                                new Stored(counts.join(), space.join(), stripes.join(), survival.join()))
                         : withoutMetadata(describeReadFailure(failure)));
     }
 
+    private record Stored(Query.Counts counts, Query.Space space, Query.StripeCounts stripes, Survival survival) {}
+
     private Status status(
-            Optional<ClusterState> cluster,
-            List<NodeStatus> nodes,
-            Query.Sessions sessions,
-            Query.Counts counts,
-            Query.Space space) {
+            Optional<ClusterState> cluster, List<NodeStatus> nodes, Query.Sessions sessions, Stored stored) {
+        Query.Counts counts = stored.counts();
+        boolean coded = !stored.stripes().bytesByScheme().isEmpty()
+                || cluster.flatMap(state -> state.settings().coding().scheme()).isPresent();
         int copies = cluster.map(state -> state.settings().wantedCopies()).orElse(1);
         return new Status(
                 BuildInfo.version(),
@@ -108,26 +120,36 @@ public final class ClusterStatus implements ProcessStatus {
                         counts.freed(),
                         counts.pending(),
                         counts.repairs() + copiesOnLost(nodes)),
-                SpaceSums.of(space, nodes, copies),
+                SpaceSums.of(stored.space(), nodes, cluster),
+                SurvivalSummary.toJson(stored.survival()),
+                stripes(stored.stripes()),
                 work.workers(),
                 certificate.get().orElse(null),
                 cluster.isPresent() ? null : NOT_INITIALIZED,
                 notReadyReasons(clusterProblem(cluster)),
-                warnings(copies, nodes));
+                warnings(copies, coded, nodes));
+    }
+
+    private static StripeStatus stripes(Query.StripeCounts counts) {
+        return new StripeStatus(
+                counts.bytesByScheme().entrySet().stream()
+                        .collect(Collectors.toMap(scheme -> scheme.getKey().toString(), Map.Entry::getValue)),
+                counts.parityBytes(),
+                counts.missingShards());
     }
 
     /** Returns warnings about risks of data loss and about partial outages. */
-    private List<String> warnings(int copies, List<NodeStatus> nodes) {
+    private List<String> warnings(int copies, boolean coded, List<NodeStatus> nodes) {
         List<URI> urls = nodes.stream()
                 .filter(node -> !node.wasRemoved())
                 .map(node -> URI.create(node.url()))
                 .toList();
         Optional<String> singleVoter = SingleVoterRisk.risk(
-                        metadata.status().voters().size(), copies, urls)
+                        metadata.status().voters().size(), copies, coded, urls)
                 .map(risk -> risk + ". " + SingleVoterRisk.REMEDY);
         Optional<String> shortage = metadata.shortage()
                 .map(reason -> "this process rejects new data, but still serves reads and deletes: " + reason);
-        Optional<String> diskLoss = DiskLossRisk.warning(copies, nodes);
+        Optional<String> diskLoss = DiskLossRisk.warning(copies, coded, nodes);
         return Stream.of(singleVoter.stream(), shortage.stream(), keys.warnings().stream(), diskLoss.stream())
                 .flatMap(Function.identity())
                 .toList();

@@ -18,7 +18,7 @@ public final class DiskLossRisk {
     }
 
     /** Returns a warning if only one copy is configured, or if all copies are known to be on the same disk. */
-    static Optional<String> warning(int wantedCopies, List<NodeStatus> nodes) {
+    static Optional<String> warning(int wantedCopies, boolean coded, List<NodeStatus> nodes) {
         List<NodeStatus> present = nodes.stream()
                 .filter(node -> node.state().equals("active") || node.state().equals("draining"))
                 .toList();
@@ -27,10 +27,12 @@ public final class DiskLossRisk {
         }
         if (present.stream().skip(1).allMatch(node -> node.sharesDiskWith(present.get(0)))) {
             String copies = wantedCopies == 1 ? "one copy" : "all " + wantedCopies + " copies are";
-            return Optional.of(copies + " on one disk: if this disk fails, the data is lost." + ADVICE);
+            return Optional.of((coded ? "all shards and copies are" : copies)
+                    + " on one disk: if this disk fails, the data is lost." + ADVICE);
         }
         return wantedCopies == 1
-                ? Optional.of("one copy only: if a disk fails, the data on it is lost." + ADVICE)
+                ? Optional.of((coded ? "one copy only of small objects" : "one copy only")
+                        + ": if a disk fails, the data on it is lost." + ADVICE)
                 : Optional.empty();
     }
 }

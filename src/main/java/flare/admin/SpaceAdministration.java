@@ -3,6 +3,7 @@ package flare.admin;
 import flare.admin.json.BucketQuota;
 import flare.admin.json.NodeStatus;
 import flare.admin.json.SpaceStatus;
+import flare.metadata.ClusterState;
 import flare.metadata.Command;
 import flare.metadata.Command.FreedCopy;
 import flare.metadata.CommitLimit;
@@ -49,17 +50,15 @@ public final class SpaceAdministration {
     public CompletionStage<SpaceStatus> report(Query.ListBucketSpace list) {
         CompletableFuture<List<NodeStatus>> nodes = dataNodes.list();
         CompletableFuture<Query.BucketSpacePage> buckets = metadata.read(list);
-        CompletableFuture<Integer> copies = metadata.read(new Query.GetCluster())
-                .thenApply(cluster ->
-                        cluster.map(state -> state.settings().wantedCopies()).orElse(1));
+        CompletableFuture<Optional<ClusterState>> cluster = metadata.read(new Query.GetCluster());
         CompletableFuture<Query.Space> space = metadata.read(new Query.GetSpace());
         CompletableFuture<Boolean> restored =
                 metadata.read(new Query.GetWorker(WorkerCursor.RECLAIM)).thenApply(Query.WorkerState::paused);
         CompletableFuture<List<String>> waiting =
                 restored.thenCompose(kept -> space.thenCompose(all -> pendingReasons(all, kept, nodes)));
-        return CompletableFuture.allOf(buckets, copies, nodes, waiting)
+        return CompletableFuture.allOf(buckets, cluster, nodes, waiting)
                 .thenApply(done -> new SpaceStatus(
-                        SpaceSums.of(space.join(), nodes.join(), copies.join()),
+                        SpaceSums.of(space.join(), nodes.join(), cluster.join()),
                         nodes(nodes.join(), space.join()),
                         buckets.join().buckets().stream()
                                 .map(SpaceAdministration::bucket)

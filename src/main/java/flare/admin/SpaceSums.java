@@ -2,15 +2,27 @@ package flare.admin;
 
 import flare.admin.json.NodeStatus;
 import flare.admin.json.SpaceTotals;
+import flare.metadata.ClusterState;
 import flare.metadata.Query;
+import flare.model.layout.Coding;
+import flare.model.layout.CodingPolicy;
+import flare.model.layout.StripeCapacity;
 import java.util.List;
+import java.util.Optional;
+import java.util.function.ToLongFunction;
 
 /** Sums the space of all nodes into the cluster's totals. */
 final class SpaceSums {
 
     private SpaceSums() {}
 
-    static SpaceTotals of(Query.Space space, List<NodeStatus> nodes, int copies) {
+    static SpaceTotals of(Query.Space space, List<NodeStatus> nodes, Optional<ClusterState> cluster) {
+        return cluster.map(ClusterState::settings)
+                .map(settings -> of(space, nodes, settings.wantedCopies(), settings.coding()))
+                .orElseGet(() -> of(space, nodes, 1, CodingPolicy.OFF));
+    }
+
+    static SpaceTotals of(Query.Space space, List<NodeStatus> nodes, int copies, CodingPolicy coding) {
         List<NodeStatus> present = nodes.stream()
                 .filter(node -> node.state().equals("active") || node.state().equals("draining"))
                 .toList();
@@ -46,7 +58,29 @@ final class SpaceSums {
                                 .count()),
                 new SpaceTotals.Capacity(
                         copies,
-                        active.usableBytes(copies, volume -> volume.totalBytes() - volume.reserveBytes()),
-                        usable.usableBytes(copies, volume -> Math.max(0, volume.freeBytes() - volume.reserveBytes()))));
+                        usableBytes(active, copies, coding, volume -> volume.totalBytes() - volume.reserveBytes()),
+                        usableBytes(
+                                usable,
+                                copies,
+                                coding,
+                                volume -> Math.max(0, volume.freeBytes() - volume.reserveBytes())),
+                        coding.scheme().map(Coding::toString).orElse(null)));
+    }
+
+    /** Follows the write path: if the disks cannot hold a full stripe, stripes get narrower, and then become copies. */
+    private static long usableBytes(
+            Volumes volumes, int copies, CodingPolicy coding, ToLongFunction<Volumes.Volume> capacity) {
+        if (coding.scheme().isPresent()) {
+            Coding full = coding.scheme().get();
+            List<StripeCapacity.Disk> disks = volumes.disks(capacity);
+            for (int data = full.data(); data >= Coding.MIN_DATA; data--) {
+                Coding scheme = new Coding(data, full.parity());
+                long bytes = StripeCapacity.usableBytes(disks, scheme, coding.zoneLimit(scheme));
+                if (bytes > 0) {
+                    return bytes;
+                }
+            }
+        }
+        return volumes.usableBytes(copies, capacity);
     }
 }

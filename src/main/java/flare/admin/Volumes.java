@@ -1,24 +1,30 @@
 package flare.admin;
 
 import flare.admin.json.NodeStatus;
+import flare.model.layout.StripeCapacity;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.ToLongFunction;
+import java.util.stream.Stream;
 
 /** The disks of the data nodes. A shared disk counts once, and nodes that have not reported yet are omitted. */
 final class Volumes {
 
-    /** @param nodes the number of data nodes on this disk */
-    record Volume(long totalBytes, long freeBytes, long reserveBytes, int nodes) {
+    /** @param zones the zone of each data node on this disk */
+    record Volume(long totalBytes, long freeBytes, long reserveBytes, List<String> zones) {
+
+        int nodes() {
+            return zones.size();
+        }
 
         private Volume merge(Volume other) {
             return new Volume(
                     Math.max(totalBytes, other.totalBytes),
                     Math.min(freeBytes, other.freeBytes),
                     Math.max(reserveBytes, other.reserveBytes),
-                    nodes + other.nodes);
+                    Stream.concat(zones.stream(), other.zones.stream()).toList());
         }
     }
 
@@ -34,7 +40,8 @@ final class Volumes {
             if (node.totalBytes() >= 0) {
                 String volumeId = node.volume();
                 String name = volumeId == null || volumeId.isEmpty() ? "node " + node.id() : volumeId;
-                Volume volume = new Volume(node.totalBytes(), node.freeBytes(), Math.max(0, node.reserveBytes()), 1);
+                Volume volume = new Volume(
+                        node.totalBytes(), node.freeBytes(), Math.max(0, node.reserveBytes()), List.of(node.zone()));
                 volumes.merge(name, volume, Volume::merge);
             }
         }
@@ -61,6 +68,15 @@ final class Volumes {
             }
         }
         return fits;
+    }
+
+    /** Returns one disk per data node. The nodes on a shared disk split its capacity equally. */
+    List<StripeCapacity.Disk> disks(ToLongFunction<Volume> capacity) {
+        return all.stream()
+                .flatMap(volume -> volume.zones().stream()
+                        .map(zone -> new StripeCapacity.Disk(
+                                zone, Math.max(0, capacity.applyAsLong(volume)) / volume.nodes())))
+                .toList();
     }
 
     private boolean canStore(long bytes, int copies, ToLongFunction<Volume> capacity) {

@@ -4,6 +4,7 @@ import flare.admin.json.Status;
 import java.io.PrintWriter;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -20,6 +21,7 @@ import picocli.CommandLine.Parameters;
         footer = {
             "  flare settings show",
             "  flare settings set copies=3                   Also applies to existing data",
+            "  flare settings set coding=4+2                 Erasure coding for new objects",
             "  flare settings set strategy=consistent-hash   Triggers a rebalance",
             "  flare settings set feature-level=2            Finish an upgrade; no rollback"
         })
@@ -35,15 +37,15 @@ final class SettingsCommand extends CommandGroup {
     @Command(
             name = "set",
             mixinStandardHelpOptions = true,
-            description =
-                    "Change cluster-wide settings. Existing data is adjusted in the background; see 'flare status'.")
+            description = "Change cluster-wide settings. Existing data is adjusted in the background, but it is not "
+                    + "converted to another coding scheme; see 'flare status'.")
     void set(
             @Mixin AdminConnection server,
             @Parameters(
                             paramLabel = "NAME=VALUE",
                             arity = "1..*",
-                            description = "copies=NUMBER, strategy=round-robin, strategy=consistent-hash or "
-                                    + "feature-level=NUMBER.")
+                            description = "copies=NUMBER, coding=off|auto|DATA+PARITY, failure-domain=disk|zone, "
+                                    + "strategy=round-robin|consistent-hash or " + "feature-level=NUMBER.")
                     Map<String, String> changes) {
         String query = changes.entrySet().stream()
                 .map(change -> Text.encoded(change.getKey()) + "=" + Text.encoded(change.getValue()))
@@ -57,8 +59,20 @@ final class SettingsCommand extends CommandGroup {
                 List.of("SETTING", "VALUE"),
                 List.of(
                         List.of("copies", Integer.toString(cluster.wantedCopies())),
+                        List.of("coding", coding(cluster)),
+                        List.of("failure domain", Objects.requireNonNullElse(cluster.failureDomain(), "disk")),
                         List.of("strategy", cluster.placementStrategy()),
                         List.of("chunk size", Text.bytes(cluster.chunkBytes())),
                         List.of("feature level", Integer.toString(cluster.featureLevel()))));
+    }
+
+    /** Describes the coding setting, including the scheme that {@code auto} has chosen. */
+    static String coding(Status.Cluster cluster) {
+        if (!"auto".equals(cluster.coding())) {
+            return Objects.requireNonNullElse(cluster.coding(), "off");
+        }
+        return cluster.codingScheme() == null
+                ? "auto (too few data nodes or zones for a scheme, so objects are stored as copies)"
+                : cluster.codingScheme() + " (auto)";
     }
 }

@@ -119,8 +119,10 @@ final class SpaceCommand implements Runnable {
                 + ", including " + Text.bytes(raw.reserveBytes()) + " reserved"
                 + (raw.unheardNodes() == 0 ? "" : "; no report yet from " + Text.count(raw.unheardNodes(), "node")));
         out.println("usable    " + Text.bytes(totals.room().freeBytes()) + " available of "
-                + Text.bytes(totals.room().totalBytes()) + ", with copies="
-                + totals.room().copies());
+                + Text.bytes(totals.room().totalBytes()) + ", with "
+                + (totals.room().codingScheme() == null
+                        ? "copies=" + totals.room().copies()
+                        : "coding=" + totals.room().codingScheme()));
     }
 
     private static String bytesOrUnknown(long bytes) {

@@ -104,6 +104,7 @@ final class StatusCommand implements Callable<Integer> {
         if (status.space() != null) {
             out.println("space     " + SpaceCommand.line(status.space()));
         }
+        ProtectionLines.print(status, out);
         if (status.certificate() != null) {
             out.println("https     " + certificate(status.certificate()));
         }

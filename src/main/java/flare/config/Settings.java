@@ -13,6 +13,7 @@ import java.time.Duration;
 public record Settings(
         NodeSettings node,
         ObjectSettings object,
+        CodingSettings coding,
         HttpSettings http,
         S3Settings s3,
         AdminSettings admin,
@@ -94,6 +95,7 @@ public record Settings(
         return new Settings(
                 block.node,
                 block.object,
+                block.coding,
                 block.http,
                 block.s3,
                 block.admin,
@@ -116,7 +118,8 @@ public record Settings(
     /** Omits {@link #config}, which contains all system properties and may contain secrets. */
     @Override
     public String toString() {
-        return "Settings[" + node + ", " + object + ", " + http + ", " + admin + ", " + raft + ", " + session + ", "
+        return "Settings[" + node + ", " + object + ", " + coding + ", " + http + ", " + admin + ", " + raft + ", "
+                + session + ", "
                 + data + ", " + placement + ", " + health + ", " + repair + ", " + scrub + ", " + lifecycle + ", " + log
                 + "]";
     }
@@ -132,6 +135,7 @@ public record Settings(
     record Block(
             @Inlined NodeSettings node,
             @Inlined ObjectSettings object,
+            @Inlined CodingSettings coding,
             HttpSettings http,
             S3Settings s3,
             AdminSettings admin,

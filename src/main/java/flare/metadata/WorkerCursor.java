@@ -18,8 +18,14 @@ public record WorkerCursor(String position, Map<String, Long> numbers) {
     /** The name of the worker that is restarted when the wanted number of copies changes. */
     public static final String POLICY = "policy";
 
+    /** The value in the cursor of {@link #POLICY} that holds the start number of its last completed scan. */
+    public static final String POLICY_COMPLETED = "walked";
+
     /** The name of the worker that deletes data from disks. A restore pauses it. */
     public static final String RECLAIM = "reclaim";
+
+    /** The name of a flag that is paused while a new cluster has not applied its configured coding scheme yet. */
+    public static final String INITIAL_CODING = "initial-coding";
 
     /** Explains to operators why a restore paused the reclaim worker. The text is appended to other messages. */
     public static final String RESTORED =

@@ -12,12 +12,17 @@ import java.util.Locale;
 public record Machine(String host) {
 
     public static Machine of(URI url) {
-        String host = url.getHost();
-        boolean loopback = host == null
-                || host.equals("localhost")
-                || host.startsWith("127.")
-                || host.equals("[::1]")
-                || host.equals("::1");
+        return ofHost(url.getHost() == null ? "" : url.getHost());
+    }
+
+    /** Returns the machine of an address in the form {@code host:port}. */
+    public static Machine ofAddress(String address) {
+        return ofHost(address.replaceFirst(":[0-9]+$", ""));
+    }
+
+    private static Machine ofHost(String host) {
+        boolean loopback =
+                host.equals("localhost") || host.startsWith("127.") || host.equals("[::1]") || host.equals("::1");
         return new Machine(loopback ? "" : host.toLowerCase(Locale.ROOT));
     }
 

@@ -180,6 +180,7 @@ final class ApiRole {
                 telemetry,
                 Materializer.matFromSystem(system.classicSystem()));
         int bound = bind(port, telemetry, heap);
+        InitialCoding coding = new InitialCoding(settings, metadata, nodes, repair);
         ApiProcess admin = admin(
                 metadata,
                 nodes::health,
@@ -188,7 +189,9 @@ final class ApiRole {
                 new S3Documents(LocalClient.forOperator(system, port)),
                 new KeyAdministration(objects.keys(), secret.secret()),
                 objects.locator(),
-                local.disks()::packsNotReady);
+                () -> Stream.concat(local.disks().packsNotReady().stream(), coding.notReadyReason().stream())
+                        .toList());
+        coding.start(system, admin.settings(), shutdown);
         Doctor doctor = DoctorFactory.ofCluster(
                 system,
                 settings,

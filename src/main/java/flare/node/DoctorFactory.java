@@ -4,6 +4,7 @@ import flare.admin.ProcessStatus;
 import flare.admin.doctor.ApiClocksCheck;
 import flare.admin.doctor.Check;
 import flare.admin.doctor.CheckedDirectory;
+import flare.admin.doctor.CodingCheck;
 import flare.admin.doctor.DataNodeReport;
 import flare.admin.doctor.DiskCheck;
 import flare.admin.doctor.Doctor;
@@ -21,10 +22,13 @@ import flare.config.Settings;
 import flare.data.DataNode;
 import flare.data.DataNodeException;
 import flare.data.DataNodes;
+import flare.metadata.ClusterSettings;
+import flare.metadata.ClusterState;
 import flare.metadata.Metadata;
 import flare.metadata.Query;
 import flare.model.Fault;
 import flare.model.FlareException;
+import flare.model.layout.Coding;
 import flare.object.EncryptionKeys;
 import java.nio.file.Path;
 import java.time.Clock;
@@ -89,16 +93,21 @@ final class DoctorFactory {
                         .toList(),
                 settings.object().writeQuorum(),
                 Clock.systemUTC()));
+        checks.add(new CodingCheck(services.metadata(), services.nodeMap()::nodes));
         checks.add(new EncryptionKeyCheck(services.keys()));
         checks.add(new ApiClocksCheck(services.metadata(), Clock.systemUTC()));
         checks.add(new WeightsCheck(
                 () -> services.metadata()
                         .read(new Query.GetCluster())
-                        .thenApply(
-                                cluster -> cluster.map(state -> state.settings().wantedCopies())
-                                        .orElse(1)),
+                        .thenApply(cluster -> cluster.map(ClusterState::settings)
+                                .map(DoctorFactory::nodesPerWrite)
+                                .orElse(1)),
                 services.nodeMap()::nodes));
         return new Doctor(checks, CHECK_TIMEOUT);
+    }
+
+    private static int nodesPerWrite(ClusterSettings settings) {
+        return settings.coding().scheme().map(Coding::width).orElse(settings.wantedCopies());
     }
 
     private static List<Check> localChecks(

@@ -10,7 +10,11 @@ import flare.metadata.FeatureLevel;
 import flare.metadata.Metadata;
 import flare.metadata.MeteredMetadata;
 import flare.metadata.Query;
+import flare.metadata.WorkerCursor;
 import flare.metadata.peer.RaftMetadata;
+import flare.model.Fault;
+import flare.model.FlareException;
+import flare.model.layout.CodingChoice;
 import flare.telemetry.Metrics;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -21,6 +25,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -34,6 +39,7 @@ final class OpenedMetadata {
     private static final Logger LOG = LoggerFactory.getLogger(OpenedMetadata.class);
     private static final Duration START_LIMIT = Duration.ofSeconds(60);
     private static final Duration LOG_INTERVAL = Duration.ofSeconds(30);
+    private static final Duration RETRY_PAUSE = Duration.ofMillis(100);
 
     private final ActorSystem<?> system;
     private final Settings settings;
@@ -164,30 +170,66 @@ final class OpenedMetadata {
      * other hosts may take an hour to return, and a process that had given up would need a manual restart.
      */
     private ClusterState initialize() {
+        CodingChoice coding = settings.coding().choice();
+        // Start with the number of copies that the scheme will require, so that no early write has too few.
         ClusterSettings seed = new ClusterSettings(
-                settings.object().copies(),
+                Math.max(
+                        settings.object().copies(),
+                        coding.scheme().map(scheme -> scheme.parity() + 1).orElse(1)),
                 settings.object().chunkSize().toInt(),
                 settings.placement().strategy().spelling());
         step = "is waiting for a Raft leader, which requires a majority of the peers "
                 + settings.raft().peers();
-        UUID proposed = UUID.randomUUID();
-        CompletionStage<ClusterState> cluster = metadata().submit(new Command.InitCluster(proposed, seed));
-        while (!Await.done("Initializing the cluster", cluster, LOG_INTERVAL)) {
-            LOG.warn("Still starting: this process {}", step);
+        if (!coding.isOff()) {
+            markInitialCoding();
         }
-        ClusterState state = Await.started("Initializing the cluster", cluster, START_LIMIT);
+        UUID proposed = UUID.randomUUID();
+        ClusterState state = await(metadata().submit(new Command.InitCluster(proposed, seed)));
         createdCluster = state.clusterId().equals(proposed);
         int copies = state.settings().wantedCopies();
-        if (seed.wantedCopies() > copies) {
+        if (settings.object().copies() > copies) {
             LOG.warn(
                     "Ignoring flare.copies = {}, which applies only when a cluster is created. This cluster"
                             + " uses copies={}. To change the number of copies for new and existing objects, run "
                             + "'flare settings set copies={}'.",
-                    seed.wantedCopies(),
+                    settings.object().copies(),
                     copies,
-                    seed.wantedCopies());
+                    settings.object().copies());
         }
         step = "is opening its ports";
         return state;
+    }
+
+    /** Marks a cluster that does not exist yet as waiting for its coding scheme. See {@link InitialCoding}. */
+    private void markInitialCoding() {
+        long warnAtNanos = System.nanoTime() + LOG_INTERVAL.toNanos();
+        // Unlike the command that creates the cluster, these requests fail until there is a leader and a session.
+        while (!await(tryMarkInitialCoding())) {
+            if (System.nanoTime() - warnAtNanos > 0) {
+                LOG.warn("Still starting: this process {}", step);
+                warnAtNanos = System.nanoTime() + LOG_INTERVAL.toNanos();
+            }
+            Await.pause(RETRY_PAUSE);
+        }
+    }
+
+    private CompletionStage<Boolean> tryMarkInitialCoding() {
+        Command<Command.Done> mark = new Command.ControlWorker(WorkerCursor.INITIAL_CODING, Command.WorkerAction.PAUSE);
+        return metadata()
+                .read(new Query.GetCluster())
+                .thenCompose(cluster -> cluster.isPresent()
+                        ? CompletableFuture.completedStage(true)
+                        : metadata().submit(mark).thenApply(done -> true))
+                .exceptionallyCompose(failure -> FlareException.unwrap(failure) instanceof FlareException error
+                                && error.fault() == Fault.UNAVAILABLE
+                        ? CompletableFuture.completedStage(false)
+                        : CompletableFuture.failedStage(failure));
+    }
+
+    private <R> R await(CompletionStage<R> result) {
+        while (!Await.done("Initializing the cluster", result, LOG_INTERVAL)) {
+            LOG.warn("Still starting: this process {}", step);
+        }
+        return Await.started("Initializing the cluster", result, START_LIMIT);
     }
 }

@@ -27,12 +27,12 @@ class DiskLossRiskTest {
         List<NodeStatus> parsed =
                 Arrays.stream(nodes.split(" ")).map(DiskLossRiskTest::node).toList();
 
-        assertThat(DiskLossRisk.warning(copies, parsed).orElse("none:")).startsWith(expected + ":");
+        assertThat(DiskLossRisk.warning(copies, false, parsed).orElse("none:")).startsWith(expected + ":");
     }
 
     private static NodeStatus node(String text) {
         String[] parts = text.split(":", -1);
         return new NodeStatus(
-                1, "u", "http://a", "", 1, parts[0], true, null, null, null, 0, 0, 10, 100, 0, 0, parts[1]);
+                1, "u", "http://a", "", 1, parts[0], true, true, null, null, null, 0, 0, 10, 100, 0, 0, parts[1]);
     }
 }

@@ -5,7 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import flare.admin.json.NodeStatus;
 import flare.admin.json.SpaceTotals;
 import flare.metadata.Query;
+import flare.model.layout.Coding;
+import flare.model.layout.CodingPolicy;
+import flare.model.layout.FailureDomain;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -21,6 +25,7 @@ class SpaceSumsTest {
                 1,
                 state,
                 usable,
+                usable,
                 usable ? null : "away",
                 null,
                 null,
@@ -34,7 +39,8 @@ class SpaceSumsTest {
     }
 
     private static SpaceTotals of(int copies, NodeStatus... nodes) {
-        return SpaceSums.of(new Query.Space(true, 1, 2, 3, 4, 5, 6, List.of()), List.of(nodes), copies);
+        return SpaceSums.of(
+                new Query.Space(true, 1, 2, 3, 4, 5, 6, List.of()), List.of(nodes), copies, CodingPolicy.OFF);
     }
 
     private static NodeStatus disk(int id, long room) {
@@ -51,6 +57,28 @@ class SpaceSumsTest {
                 .isEqualTo(60);
         assertThat(of(3, disk(1, 40), disk(2, 40)).room().freeBytes()).isZero();
         assertThat(of(1).room().totalBytes()).isZero();
+    }
+
+    @Test
+    void capacityFollowsTheCodingScheme() {
+        CodingPolicy policy = new CodingPolicy(Optional.of(new Coding(4, 2)), false, FailureDomain.DISK);
+        Query.Space space = new Query.Space(true, 1, 2, 3, 4, 5, 6, List.of());
+        List<NodeStatus> six =
+                IntStream.rangeClosed(1, 6).mapToObj(id -> disk(id, 90)).toList();
+        List<NodeStatus> shared = IntStream.rangeClosed(1, 6)
+                .mapToObj(id -> node(id, "active", true, 95, 95, "v"))
+                .toList();
+
+        assertThat(SpaceSums.of(space, six, 3, policy).room()).isEqualTo(new SpaceTotals.Capacity(3, 360, 360, "4+2"));
+        assertThat(SpaceSums.of(space, shared, 3, policy).room().freeBytes())
+                .as("one disk")
+                .isEqualTo(60);
+        assertThat(SpaceSums.of(space, six.subList(0, 5), 3, policy).room().freeBytes())
+                .as("narrowed to 3+2")
+                .isEqualTo(270);
+        assertThat(SpaceSums.of(space, six.subList(0, 3), 3, policy).room().freeBytes())
+                .as("three copies")
+                .isEqualTo(90);
     }
 
     /** Compares with a reference that puts each byte's copies on the disks with the most free space. */
@@ -85,9 +113,9 @@ class SpaceSumsTest {
         assertThat(shared.raw().totalBytes()).isEqualTo(100);
         assertThat(shared.raw().freeBytes()).isEqualTo(45);
         assertThat(shared.raw().trashBytes()).isEqualTo(4);
-        assertThat(shared.room()).isEqualTo(new SpaceTotals.Capacity(2, 47, 20));
+        assertThat(shared.room()).isEqualTo(new SpaceTotals.Capacity(2, 47, 20, null));
         SpaceTotals unknown = of(2, node(1, "active", true, 45, 100, ""), node(2, "active", true, 45, 100, ""));
-        assertThat(unknown.room()).isEqualTo(new SpaceTotals.Capacity(2, 95, 40));
+        assertThat(unknown.room()).isEqualTo(new SpaceTotals.Capacity(2, 95, 40, null));
     }
 
     @Test
@@ -100,7 +128,7 @@ class SpaceSumsTest {
                 node(4, "lost", false, 45, 45, "v4"),
                 node(5, "active", false, -1, -1, ""));
         assertThat(totals.raw()).isEqualTo(new SpaceTotals.Raw(135, 135, 15, 40, 0, 0, 8, 1));
-        assertThat(totals.room()).isEqualTo(new SpaceTotals.Capacity(1, 80, 40));
+        assertThat(totals.room()).isEqualTo(new SpaceTotals.Capacity(1, 80, 40, null));
         assertThat(totals.stored().bytes()).isEqualTo(6);
     }
 }

@@ -109,7 +109,9 @@ public final class RaftCheck implements Check {
                 .filter(node -> node.state() != NodeState.REMOVED)
                 .map(NodeInfo::url)
                 .toList();
-        Optional<String> risk = SingleVoterRisk.risk(voters, copies, urls);
+        boolean coded =
+                cluster.flatMap(state -> state.settings().coding().scheme()).isPresent();
+        Optional<String> risk = SingleVoterRisk.risk(voters, copies, coded, urls);
         if (risk.isPresent()) {
             return Finding.warn(NAME, "voters", risk.get(), SingleVoterRisk.REMEDY);
         }

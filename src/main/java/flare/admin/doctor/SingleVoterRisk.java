@@ -22,15 +22,20 @@ public final class SingleVoterRisk {
      * runs on one machine and stores only one copy of each chunk.
      *
      * @param voters the number of voters, or 0 if unknown
+     * @param coded true if the cluster uses erasure coding
      * @param nodes the addresses of the data nodes
      */
-    public static Optional<String> risk(int voters, int wantedCopies, List<URI> nodes) {
+    public static Optional<String> risk(int voters, int wantedCopies, boolean coded, List<URI> nodes) {
         if (voters != 1) {
             return Optional.empty();
         }
         List<URI> remote =
                 nodes.stream().filter(node -> !Machine.of(node).isLoopback()).toList();
         String prefix = "the metadata has a single voter, although ";
+        if (coded) {
+            return Optional.of(
+                    "the metadata has a single voter, and erasure coding does not protect it: if the voter's disk fails, all objects are lost");
+        }
         if (wantedCopies > 1) {
             return Optional.of(prefix + wantedCopies
                     + " copies of each chunk are kept: if the voter's disk fails, all objects are lost");

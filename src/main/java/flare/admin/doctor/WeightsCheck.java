@@ -26,7 +26,7 @@ public final class WeightsCheck implements Check {
     private final Supplier<CompletionStage<Integer>> copies;
     private final Supplier<List<NodeView>> nodes;
 
-    /** @param copies supplies the wanted number of copies per chunk */
+    /** @param copies supplies the number of copies per chunk, or of shards per stripe with erasure coding */
     public WeightsCheck(Supplier<CompletionStage<Integer>> copies, Supplier<List<NodeView>> nodes) {
         this.copies = copies;
         this.nodes = nodes;
@@ -97,8 +97,8 @@ public final class WeightsCheck implements Check {
                 "its disk will fill up first: for each byte that it must store, it has only " + percent
                         + " % as much capacity as the other nodes have on average",
                 holdsAll
-                        ? "This node stores a copy of everything because the number of nodes does not"
-                                + " exceed the number of copies. Add a node or give this node a larger disk"
+                        ? "This node stores a copy or shard of everything because the number of nodes does not"
+                                + " exceed the number of copies or shards. Add a node or give this node a larger disk"
                         : "Run 'flare node set " + id + " --weight " + weight.toPlainString()
                                 + "'. A simple rule is to use each node's disk size in TB as its weight");
     }

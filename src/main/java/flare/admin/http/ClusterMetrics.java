@@ -3,6 +3,8 @@ package flare.admin.http;
 import flare.admin.json.NodeStatus;
 import flare.admin.json.SpaceTotals;
 import flare.admin.json.Status;
+import flare.admin.json.StripeStatus;
+import flare.admin.json.Survives;
 import flare.metadata.Query;
 import flare.telemetry.Metrics;
 import io.micrometer.core.instrument.MultiGauge;
@@ -58,6 +60,7 @@ final class ClusterMetrics {
                 "Number of chunks with too few or too many copies, plus the number of copies on lost nodes",
                 Status.Counts::repairs);
         space();
+        protection();
         bucketBytes = rows("flare.bucket.bytes", "Bytes in the bucket, including noncurrent versions and open uploads");
         bucketObjects = rows("flare.bucket.objects", "Objects in the bucket");
         gauge(
@@ -91,14 +94,48 @@ final class ClusterMetrics {
         raw("flare.space.raw.free.bytes", "Free bytes of the data nodes' disks", SpaceTotals.Raw::freeBytes);
         gauge(
                 "flare.space.usable.free.bytes",
-                "Bytes that users can still store, after accounting for replication",
+                "Bytes that users can still store, after accounting for copies or parity",
                 Status::space,
                 space -> space.room().freeBytes());
         gauge(
                 "flare.space.usable.total.bytes",
-                "Total usable capacity in bytes, after accounting for replication",
+                "Total usable capacity in bytes, after accounting for copies or parity",
                 Status::space,
                 space -> space.room().totalBytes());
+    }
+
+    private void protection() {
+        gauge(
+                "flare.survives.disks",
+                "Further disk failures that the store survives",
+                Status::survives,
+                Survives::disks);
+        gauge(
+                "flare.survives.machines",
+                "Further machine failures that the store survives",
+                Status::survives,
+                Survives::machines);
+        gauge(
+                "flare.survives.data.disks",
+                "Further disk failures that the data on the data nodes survives, ignoring the metadata",
+                Status::survives,
+                survives -> survives.dataDisks() == null ? Double.NaN : survives.dataDisks());
+        gauge(
+                "flare.survives.metadata.disks",
+                "Further disk failures that the metadata survives",
+                Status::survives,
+                Survives::metadataDisks);
+        gauge(
+                "flare.coding.data.bytes",
+                "Logical size of the data stored with erasure coding",
+                Status::stripes,
+                StripeStatus::bytes);
+        gauge("flare.coding.parity.bytes", "Bytes of parity shards", Status::stripes, StripeStatus::parityBytes);
+        gauge(
+                "flare.coding.missing.shards",
+                "Shards that are on no node and must be rebuilt",
+                Status::stripes,
+                StripeStatus::missingShards);
     }
 
     private void stored(String kind, ToDoubleFunction<SpaceTotals.Stored> value) {

@@ -1,17 +1,21 @@
 package flare.admin.http;
 
+import flare.admin.CodingChange;
 import flare.admin.SettingsAdministration;
 import flare.admin.json.Status;
 import flare.metadata.Command;
 import flare.model.Fault;
 import flare.model.FlareException;
+import flare.model.layout.CodingChoice;
+import flare.model.layout.FailureDomain;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.http.javadsl.model.HttpMethod;
 import org.apache.pekko.http.javadsl.model.HttpMethods;
 import org.apache.pekko.http.javadsl.server.Route;
 
-/** The cluster-wide settings: number of copies, placement strategy and feature level. */
+/** The cluster-wide settings: number of copies, erasure coding, placement strategy and feature level. */
 final class SettingsRoutes extends AdminRoutes {
     private final SettingsAdministration settings;
 
@@ -26,7 +30,8 @@ final class SettingsRoutes extends AdminRoutes {
 
     private Route showOrChange(HttpMethod method) {
         return method.equals(HttpMethods.POST)
-                ? withQuery(query -> json(change(query.allowOnly("copies", "strategy", "feature-level"))))
+                ? withQuery(query -> json(
+                        change(query.allowOnly("copies", "coding", "failure-domain", "strategy", "feature-level"))))
                 : getOrHead(() -> json(settings.get()));
     }
 
@@ -34,9 +39,22 @@ final class SettingsRoutes extends AdminRoutes {
         Optional<Integer> level = query.parse("feature-level", Integer::valueOf, "an integer");
         Optional<Integer> copies = query.parse("copies", Integer::valueOf, "an integer");
         Optional<String> strategy = query.get("strategy");
+        // An unescaped plus sign in a query is decoded as a space.
+        Optional<CodingChoice> coding =
+                query.parse("coding", text -> CodingChoice.parse(text.replace(' ', '+')), CodingChoice.ALLOWED);
+        Optional<FailureDomain> domain = query.parse("failure-domain", SettingsRoutes::parseDomain, "disk or zone");
+        if (coding.isPresent() || domain.isPresent()) {
+            if (level.isPresent() || copies.isPresent() || strategy.isPresent()) {
+                throw new FlareException(
+                        Fault.INVALID_ARGUMENT,
+                        "The settings coding and failure-domain cannot be combined with other settings; change them separately");
+            }
+            return settings.changeCoding(new CodingChange(coding, domain));
+        }
         if (copies.isEmpty() && strategy.isEmpty()) {
             return settings.raiseFeatureLevel(level.orElseThrow(() -> new FlareException(
-                    Fault.INVALID_ARGUMENT, "Nothing to change: specify copies, strategy or feature-level")));
+                    Fault.INVALID_ARGUMENT,
+                    "Nothing to change: specify copies, coding, failure-domain, strategy or feature-level")));
         }
         if (level.isPresent()) {
             throw new FlareException(
@@ -44,5 +62,9 @@ final class SettingsRoutes extends AdminRoutes {
                     "Setting feature-level completes an upgrade and cannot be combined with other settings");
         }
         return settings.change(new Command.SetClusterSettings(copies, strategy));
+    }
+
+    private static FailureDomain parseDomain(String text) {
+        return FailureDomain.valueOf(text.toUpperCase(Locale.ROOT));
     }
 }

@@ -8,6 +8,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param state active, draining, lost or removed
  * @param usable whether this process would place new copies on the node
+ * @param readable whether the node's copies can be relied on: it responds, its disk works, and it is not lost
  * @param reason the reason why the node is not usable, or null
  * @param stuck the reason why a drain cannot finish, with the remedy, or null
  * @param lags the kinds of transfers for which this process avoids the node because it is slow, or null
@@ -25,6 +26,7 @@ public record NodeStatus(
         double weight,
         String state,
         boolean usable,
+        boolean readable,
         @Nullable String reason,
         @Nullable String stuck,
         @Nullable String lags,

@@ -1,12 +1,14 @@
 package flare.admin.json;
 
+import org.jspecify.annotations.Nullable;
+
 /**
  * The space of the whole cluster, in bytes.
  *
  * @param counted false while the stored data is being counted after an upgrade; {@code stored} is then all zero
  * @param stored the logical size of the data
  * @param raw the usage of the data nodes' disks
- * @param room the usable capacity, after accounting for copies
+ * @param room the usable capacity, after accounting for copies or parity
  */
 public record SpaceTotals(boolean counted, Stored stored, Raw raw, Capacity room) {
 
@@ -53,6 +55,11 @@ public record SpaceTotals(boolean counted, Stored stored, Raw raw, Capacity room
      *
      * @param totalBytes the capacity if the disks were empty
      * @param freeBytes the remaining capacity
+     * @param codingScheme the scheme that the capacity is computed for, or null if it is computed for copies
      */
-    public record Capacity(int copies, long totalBytes, long freeBytes) {}
+    public record Capacity(
+            int copies,
+            long totalBytes,
+            long freeBytes,
+            @Nullable String codingScheme) {}
 }

@@ -8,6 +8,8 @@ import org.jspecify.annotations.Nullable;
  * {@code cluster}, {@code sessions}, {@code counts} and {@code space} are null and {@code problem} gives the reason.
  *
  * @param raft null in a process that runs only data nodes
+ * @param survives null if the metadata cannot be read, and from an older server
+ * @param stripes null in the same cases as {@code survives}
  * @param workers the background workers, which make progress only in the coordinator's process
  * @param certificate null if the S3 endpoint does not use TLS
  * @param obstacles the reasons why this process is not ready, as in {@code GET /health/ready}
@@ -21,6 +23,8 @@ public record Status(
         @Nullable Sessions sessions,
         @Nullable Counts counts,
         @Nullable SpaceTotals space,
+        @Nullable Survives survives,
+        @Nullable StripeStatus stripes,
         List<WorkerStatus> workers,
         @Nullable CertificateStatus certificate,
         @Nullable String problem,
@@ -43,12 +47,39 @@ public record Status(
             @Nullable String problem,
             List<String> obstacles) {
         return new Status(
-                version, null, raft, List.of(), null, null, null, workers, certificate, problem, obstacles, List.of());
+                version,
+                null,
+                raft,
+                List.of(),
+                null,
+                null,
+                null,
+                null,
+                null,
+                workers,
+                certificate,
+                problem,
+                obstacles,
+                List.of());
     }
 
-    /** The cluster's identity and replicated settings. */
+    /**
+     * The cluster's identity and replicated settings. An older server sends none of the fields about erasure coding.
+     *
+     * @param coding the setting: off, auto or a scheme such as 4+2
+     * @param codingScheme the scheme for new objects, or null if they are stored as copies
+     * @param failureDomain disk or zone
+     */
     public record Cluster(
-            String id, int epoch, int featureLevel, int wantedCopies, int chunkBytes, String placementStrategy) {}
+            String id,
+            int epoch,
+            int featureLevel,
+            int wantedCopies,
+            int chunkBytes,
+            String placementStrategy,
+            @Nullable String coding,
+            @Nullable String codingScheme,
+            @Nullable String failureDomain) {}
 
     /**
      * This process's view of the Raft group.

@@ -23,7 +23,7 @@ public final class PolicyWorker implements Worker {
     /** Names of values in the saved cursor. They identify the running scan and the last completed scan. */
     private static final String WALKING = "walking";
 
-    private static final String WALKED = "walked";
+    private static final String WALKED = WorkerCursor.POLICY_COMPLETED;
 
     private final BlockingMetadata metadata;
     private final Duration interval;

@@ -86,12 +86,13 @@ class DoctorTest {
     void singleVoterIsRiskOnlyIfChunksWouldSurviveItsDisk() {
         List<URI> here = List.of(URI.create("http://127.0.0.1:9000"));
         List<URI> apart = List.of(here.get(0), URI.create("http://10.0.0.7:9000"));
-        assertThat(SingleVoterRisk.risk(1, 1, here)).isEmpty();
-        assertThat(SingleVoterRisk.risk(3, 3, apart)).isEmpty();
-        assertThat(SingleVoterRisk.risk(0, 3, apart)).as("not known").isEmpty();
-        assertThat(SingleVoterRisk.risk(1, 3, here)).get().asString().contains("3 copies");
-        assertThat(SingleVoterRisk.risk(1, 1, apart)).get().asString().contains("10.0.0.7");
-        assertThat(SingleVoterRisk.risk(1, 1, List.of(URI.create("http://[::1]:9000"))))
+        assertThat(SingleVoterRisk.risk(1, 1, false, here)).isEmpty();
+        assertThat(SingleVoterRisk.risk(1, 3, true, here)).get().asString().contains("erasure coding does not protect");
+        assertThat(SingleVoterRisk.risk(3, 3, false, apart)).isEmpty();
+        assertThat(SingleVoterRisk.risk(0, 3, false, apart)).as("not known").isEmpty();
+        assertThat(SingleVoterRisk.risk(1, 3, false, here)).get().asString().contains("3 copies");
+        assertThat(SingleVoterRisk.risk(1, 1, false, apart)).get().asString().contains("10.0.0.7");
+        assertThat(SingleVoterRisk.risk(1, 1, false, List.of(URI.create("http://[::1]:9000"))))
                 .isEqualTo(Optional.empty());
     }
 }

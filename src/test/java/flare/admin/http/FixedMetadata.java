@@ -51,6 +51,7 @@ final class FixedMetadata implements Metadata {
     /** True if deletion is suspended, as it is after a restore. */
     boolean restored;
 
+    Query.StripeCounts stripes = Query.StripeCounts.NONE;
     Set<String> voters = Set.of("api-1", "api-2", "api-3");
     final List<Command<?>> submitted = new ArrayList<>();
     final List<RaftChange> raftChanges = new ArrayList<>();
@@ -124,6 +125,12 @@ final class FixedMetadata implements Metadata {
         }
         if (query instanceof Query.GetCounts) {
             return new Query.Counts(1_000, 900, 1_800, 3, 5, 7, 11);
+        }
+        if (query instanceof Query.GetStripeCounts) {
+            return stripes;
+        }
+        if (query instanceof Query.ListRepairs) {
+            return List.of();
         }
         if (query instanceof Query.GetWorker) {
             return new Query.WorkerState(WorkerCursor.NONE, 0, restored);

@@ -1,0 +1,121 @@
+package flare.admin;
+
+import flare.admin.json.NodeStatus;
+import flare.metadata.ClusterState;
+import flare.metadata.FeatureLevel;
+import flare.model.ByteSize;
+import flare.model.Fault;
+import flare.model.FlareException;
+import flare.model.layout.Coding;
+import flare.model.layout.CodingChoice;
+import flare.model.layout.CodingPolicy;
+import flare.model.layout.FailureDomain;
+import flare.model.layout.StripeCapacity;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** A request to change the erasure coding settings. An empty component is not specified by the request. */
+public record CodingChange(Optional<CodingChoice> choice, Optional<FailureDomain> domain) {
+
+    /** The number of zones from which a cluster spreads its stripes over zones by default. */
+    public static final int MIN_ZONES = 3;
+
+    /** The size to assume if no node has reported one. The choice of a scheme depends only on relative sizes. */
+    private static final long ASSUMED_DISK_BYTES = 1L << 40;
+
+    /**
+     * Returns the policy to store. Fails with CONFLICT, and a message that names the remedy, if the cluster cannot use
+     * the requested settings.
+     *
+     * @param storedBytes the logical size of the data on the data nodes
+     */
+    CodingPolicy resolve(ClusterState cluster, List<NodeStatus> nodes, long storedBytes) {
+        if (cluster.featureLevel() < FeatureLevel.ERASURE_CODING) {
+            throw conflict("Erasure coding needs feature level " + FeatureLevel.ERASURE_CODING
+                    + ", but the cluster is at level "
+                    + cluster.featureLevel() + ". Upgrade all processes, then finish the upgrade with "
+                    + "'flare settings set feature-level=" + FeatureLevel.ERASURE_CODING + "'");
+        }
+        CodingPolicy current = cluster.settings().coding();
+        List<NodeStatus> members = nodes.stream()
+                .filter(node -> !node.wasRemoved() && !node.state().equals("draining"))
+                .toList();
+        CodingChoice wanted = choice.orElse(CodingChoice.of(current));
+        FailureDomain resolved = resolveDomain(current, wanted, members);
+        List<StripeCapacity.Disk> disks = disks(members);
+        Optional<Coding> scheme = wanted.auto() ? StripeCapacity.bestScheme(disks, resolved) : wanted.scheme();
+        CodingPolicy policy = new CodingPolicy(scheme, wanted.auto(), resolved);
+        if (scheme.isPresent()) {
+            requireSlots(policy, scheme.get(), members);
+            if (resolved == FailureDomain.ZONE && current.domain() != resolved) {
+                requireSpace(
+                        StripeCapacity.usableBytes(disks, scheme.get(), policy.zoneLimit(scheme.get())), storedBytes);
+            }
+        } else if (wanted.auto() && choice.isEmpty() && current.scheme().isPresent()) {
+            throw conflict("No coding scheme fits the data nodes with this failure domain: the cluster has "
+                    + count(members.size(), "data node") + " in " + count(zones(members), "zone")
+                    + ". Add nodes, or assign zones with 'flare node set ID --zone NAME'");
+        }
+        return policy;
+    }
+
+    /** The default domain is chosen when coding is turned on. It never changes by itself afterward. */
+    private FailureDomain resolveDomain(CodingPolicy current, CodingChoice wanted, List<NodeStatus> members) {
+        boolean zoneByDefault = CodingChoice.of(current).isOff() && zones(members) >= MIN_ZONES;
+        if (zoneByDefault && choice.isEmpty() && domain.equals(Optional.of(FailureDomain.DISK))) {
+            throw conflict("Erasure coding is off, and turning it on selects failure-domain=zone in a cluster with "
+                    + count(zones(members), "zone") + ". Set both together: "
+                    + "'flare settings set coding=auto failure-domain=disk'");
+        }
+        return domain.orElse(zoneByDefault && !wanted.isOff() ? FailureDomain.ZONE : current.domain());
+    }
+
+    private static void requireSlots(CodingPolicy policy, Coding scheme, List<NodeStatus> members) {
+        if (members.size() < scheme.width()) {
+            throw conflict("Coding " + scheme + " needs " + scheme.width()
+                    + " data nodes, one per shard, but the cluster has " + members.size()
+                    + ". Add nodes, or choose a narrower scheme or coding=auto");
+        }
+        int slots = policy.slots(scheme, members.stream().map(NodeStatus::zone).toList());
+        if (slots < scheme.width()) {
+            throw conflict("Coding " + scheme + " with failure-domain=zone allows at most "
+                    + count(scheme.parity(), "shard") + " of a stripe per zone, so the data nodes in "
+                    + count(zones(members), "zone") + " can hold only " + slots + " of its " + scheme.width()
+                    + " shards. Add zones, choose a narrower scheme, or set failure-domain=disk");
+        }
+    }
+
+    private static void requireSpace(long usableBytes, long storedBytes) {
+        if (usableBytes < storedBytes) {
+            throw conflict("With failure-domain=zone, the zones can hold only " + new ByteSize(usableBytes).format()
+                    + ", but " + new ByteSize(storedBytes).format()
+                    + " are stored. Add disks to the smaller zones, or set failure-domain=disk");
+        }
+    }
+
+    /** Returns one disk per node. A node that has not reported its size counts as a disk of average size. */
+    private static List<StripeCapacity.Disk> disks(List<NodeStatus> members) {
+        List<StripeCapacity.Disk> known = Volumes.of(members).disks(Volumes.Volume::totalBytes);
+        long average = (long)
+                known.stream().mapToLong(StripeCapacity.Disk::bytes).average().orElse(ASSUMED_DISK_BYTES);
+        return Stream.concat(
+                        known.stream(),
+                        members.stream()
+                                .filter(node -> node.totalBytes() < 0)
+                                .map(node -> new StripeCapacity.Disk(node.zone(), average)))
+                .toList();
+    }
+
+    private static long zones(List<NodeStatus> nodes) {
+        return nodes.stream().map(NodeStatus::zone).distinct().count();
+    }
+
+    private static String count(long number, String noun) {
+        return number + " " + noun + (number == 1 ? "" : "s");
+    }
+
+    private static FlareException conflict(String message) {
+        return new FlareException(Fault.CONFLICT, message);
+    }
+}

@@ -1,0 +1,14 @@
+package flare.admin.json;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The number of further failures after which all stored objects are still readable. The numbers are lower bounds that
+ * are computed from the stored data, the health of the nodes and the Raft voters. Disks and machines are alternatives
+ * and cannot be added up.
+ *
+ * @param dataDisks the number of disks if the metadata is ignored, or null if the data nodes store nothing
+ * @param metadataDisks the number of disks if only the metadata is considered
+ * @param summary the result and its causes, for people
+ */
+public record Survives(int disks, int machines, @Nullable Integer dataDisks, int metadataDisks, String summary) {}

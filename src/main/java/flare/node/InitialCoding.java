@@ -1,0 +1,149 @@
+package flare.node;
+
+import flare.admin.CodingChange;
+import flare.admin.SettingsAdministration;
+import flare.cluster.NodeView;
+import flare.config.Settings;
+import flare.metadata.Command;
+import flare.metadata.Metadata;
+import flare.metadata.Query;
+import flare.metadata.WorkerCursor;
+import flare.model.FlareException;
+import flare.model.Machine;
+import flare.model.NodeState;
+import flare.model.layout.CodingChoice;
+import flare.model.layout.CodingPolicy;
+import flare.model.layout.FailureDomain;
+import flare.repair.Repair;
+import flare.worker.BlockingMetadata;
+import flare.worker.Progress;
+import java.time.Duration;
+import java.util.Optional;
+import org.apache.pekko.actor.Cancellable;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.DispatcherSelector;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Applies {@code flare.coding} to a new cluster, and keeps this process from reporting ready before it can write stripes.
+ *
+ * <p>The scheme cannot be part of the command that creates the cluster, because it needs a feature level and data nodes
+ * that the cluster gets only later. The flag {@link WorkerCursor#INITIAL_CODING} records that the scheme is still to be
+ * applied, so that a restart in between does not leave the cluster without it.
+ */
+final class InitialCoding {
+
+    private static final Logger LOG = LoggerFactory.getLogger(InitialCoding.class);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
+
+    private final Settings settings;
+    private final BlockingMetadata metadata;
+    private final KnownNodes nodes;
+    private final Repair repair;
+    private volatile Optional<String> notReadyReason;
+
+    InitialCoding(Settings settings, Metadata metadata, KnownNodes nodes, Repair repair) {
+        this.settings = settings;
+        this.metadata = new BlockingMetadata(metadata, settings.repair().callTimeout());
+        this.nodes = nodes;
+        this.repair = repair;
+        boolean coded = !settings.coding().choice().isOff()
+                || nodes.clusterSettings().coding().scheme().isPresent();
+        this.notReadyReason = coded ? waitingFor("the data nodes are being discovered") : Optional.empty();
+    }
+
+    /** Returns the reason for waiting. Once the result is empty, it stays empty. */
+    Optional<String> notReadyReason() {
+        return notReadyReason;
+    }
+
+    void start(ActorSystem<?> system, SettingsAdministration administration, ShutdownStack shutdown) {
+        if (notReadyReason.isPresent()) {
+            Cancellable polls = system.scheduler()
+                    .scheduleWithFixedDelay(
+                            Duration.ZERO,
+                            POLL_INTERVAL,
+                            () -> poll(administration),
+                            system.dispatchers().lookup(DispatcherSelector.blocking()));
+            shutdown.add("initial coding", polls::cancel);
+        }
+    }
+
+    private void poll(SettingsAdministration administration) {
+        if (notReadyReason.isPresent()) {
+            try {
+                notReadyReason = step(administration);
+            } catch (FlareException e) {
+                notReadyReason = waitingFor(String.valueOf(e.getMessage()));
+            }
+        }
+    }
+
+    private Optional<String> step(SettingsAdministration administration) {
+        CodingChoice choice = settings.coding().choice();
+        boolean pending = !choice.isOff() && metadata.isPaused(WorkerCursor.INITIAL_CODING);
+        if (!areNodesProbed(pending)) {
+            nodes.refresh();
+            return waitingFor("the data nodes are being discovered");
+        }
+        if (pending && CodingChoice.of(storedPolicy()).isOff()) {
+            metadata.await(administration.changeCoding(new CodingChange(Optional.of(choice), initialDomain())));
+        } else if (pending) {
+            metadata.submit(new Command.ControlWorker(WorkerCursor.INITIAL_CODING, Command.WorkerAction.RESUME));
+        }
+        CodingPolicy stored = storedPolicy();
+        if (!stored.equals(nodes.clusterSettings().coding())) {
+            nodes.refresh();
+            return waitingFor("this process is loading the new settings");
+        }
+        if (!choice.isOff() && CodingChoice.of(stored).isOff()) {
+            LOG.warn(
+                    "Ignoring flare.coding = {}, which applies only when a cluster is created. This cluster does not "
+                            + "use erasure coding. To turn it on, run 'flare settings set coding={}'.",
+                    choice,
+                    choice);
+        }
+        return Optional.empty();
+    }
+
+    /**
+     * Returns true if the health of all active nodes is known. Before that, uploads would get narrower stripes. A new
+     * cluster also waits until this process has registered its configured nodes.
+     */
+    private boolean areNodesProbed(boolean newCluster) {
+        boolean registered = repair.progress().stream()
+                .anyMatch(report -> report.worker().equals("node-sync") && report.state() == Progress.State.IDLE);
+        return (registered || !newCluster)
+                && metadata.read(new Query.ListNodes()).stream()
+                        .map(Query.NodeUsage::node)
+                        .filter(node -> node.state() == NodeState.ACTIVE)
+                        .allMatch(node -> nodes.map()
+                                .find(node.id())
+                                .filter(view -> view.health() != NodeView.Health.UNKNOWN)
+                                .isPresent());
+    }
+
+    private CodingPolicy storedPolicy() {
+        return metadata.read(new Query.GetCluster())
+                .map(cluster -> cluster.settings().coding())
+                .orElse(CodingPolicy.OFF);
+    }
+
+    /** The hosts of the initial peers count as zones, because their data nodes may not have registered yet. */
+    private Optional<FailureDomain> initialDomain() {
+        long hosts = settings.raft().peers().stream()
+                .map(peer -> Machine.ofAddress(peer.substring(peer.indexOf('@') + 1)))
+                .distinct()
+                .count();
+        return switch (settings.coding().failureDomain()) {
+            case DISK -> Optional.of(FailureDomain.DISK);
+            case ZONE -> Optional.of(FailureDomain.ZONE);
+            case AUTO -> hosts >= CodingChange.MIN_ZONES ? Optional.of(FailureDomain.ZONE) : Optional.empty();
+        };
+    }
+
+    private static Optional<String> waitingFor(String reason) {
+        return Optional.of("erasure coding is not set up yet: " + reason);
+    }
+}
