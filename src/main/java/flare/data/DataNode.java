@@ -3,6 +3,7 @@ package flare.data;
 import flare.chunk.BlockCrcs;
 import flare.model.ChunkId;
 import flare.model.layout.ChunkRecord;
+import flare.model.layout.Coding;
 import flare.telemetry.SyncTimes;
 import java.net.URI;
 import java.util.List;
@@ -57,6 +58,16 @@ public interface DataNode {
     /** Makes the node fetch a copy from another node, verify it and store it with the requested generation. */
     CompletionStage<CopyReceipt> pull(ChunkId chunk, PullRequest request);
 
+    /**
+     * Makes the node compute a shard from other shards of its stripe. The node stores the result only if it has the
+     * requested length and checksum (invariant E5). Fails with REFUSED only if this node rejects the request, as
+     * versions without erasure coding do. The failure of a source is never reported as REFUSED.
+     */
+    default CompletionStage<CopyReceipt> reconstruct(ChunkId shard, ReconstructRequest request) {
+        return CompletableFuture.failedFuture(new DataNodeException(
+                DataNodeException.Kind.REFUSED, "Data node " + uuid() + " does not support shard reconstruction"));
+    }
+
     /** Lists the stored chunk ids after {@code after}, in id order. A page shorter than {@code limit} is the last. */
     CompletionStage<List<ChunkId>> inventory(Optional<ChunkId> after, int limit);
 
@@ -103,6 +114,32 @@ public interface DataNode {
 
     /** A request to fetch a copy from another node. The generation is the log index of the copy's PENDING row. */
     record PullRequest(UUID sourceUuid, URI sourceUrl, long length, int crc32c, long generation) {}
+
+    /**
+     * A request to store the sum of {@code factor * source} over all sources. Shorter sources count as padded with
+     * zeros. The length and checksum describe the result, and the generation is the log index of its PENDING row.
+     */
+    record ReconstructRequest(List<ShardSource> sources, long length, int crc32c, long generation) {
+
+        public ReconstructRequest {
+            sources = List.copyOf(sources);
+            if (sources.isEmpty() || sources.size() > Coding.MAX_DATA) {
+                throw new IllegalArgumentException(
+                        "A reconstruction needs 1 to " + Coding.MAX_DATA + " sources, but has " + sources.size());
+            }
+        }
+    }
+
+    /** A shard that a reconstruction reads. It belongs to the same blob as the shard that is being reconstructed. */
+    record ShardSource(int ordinal, int factor, UUID uuid, URI url, long length, int crc32c) {
+
+        public ShardSource {
+            if (ordinal < 0 || factor < 0 || factor > 255 || length < 1) {
+                throw new IllegalArgumentException(
+                        "Invalid source shard: ordinal " + ordinal + ", factor " + factor + ", length " + length);
+            }
+        }
+    }
 
     /**
      * The health report of a data node.

@@ -1,5 +1,6 @@
 package flare.data.store;
 
+import flare.chunk.BlockCrcs;
 import flare.data.DataNode;
 import flare.data.DataNodeException;
 import flare.data.DataNodeException.Kind;
@@ -27,7 +28,7 @@ public final class LocalDataNode implements DataNode, AutoCloseable {
     private final Function<PullRequest, DataNode> sources;
     private final Materializer materializer;
 
-    /** @param sources returns a client for the node from which {@link #pull} fetches a copy */
+    /** @param sources returns a client for a node from which {@link #pull} or {@link #reconstruct} fetches a copy */
     public LocalDataNode(ChunkStore store, Function<PullRequest, DataNode> sources, Materializer materializer) {
         this.store = store;
         this.sources = sources;
@@ -71,10 +72,62 @@ public final class LocalDataNode implements DataNode, AutoCloseable {
 
     @Override
     public CompletionStage<CopyReceipt> pull(ChunkId chunk, PullRequest request) {
-        return sources.apply(request)
-                .get(chunk, 0, Integer.MAX_VALUE)
-                .thenCompose(content -> storePulled(chunk, request, content))
-                .whenComplete((receipt, failure) -> {
+        return finishFetch(
+                fetch(chunk, request, Integer.MAX_VALUE).thenCompose(content -> storePulled(chunk, request, content)));
+    }
+
+    @Override
+    public CompletionStage<CopyReceipt> reconstruct(ChunkId shard, ReconstructRequest request) {
+        List<CompletableFuture<CopyContent>> opening = request.sources().stream()
+                .map(source -> fetchSource(shard, source, request).toCompletableFuture())
+                .toList();
+        WriteSpec write = new WriteSpec(request.length(), OptionalInt.of(request.crc32c()), request.generation());
+        return finishFetch(CompletableFuture.allOf(opening.toArray(CompletableFuture[]::new))
+                .whenComplete((opened, failure) -> {
+                    if (failure != null) {
+                        opening.stream()
+                                .filter(source -> !source.isCompletedExceptionally())
+                                .forEach(source -> cancel(source.join()));
+                    }
+                })
+                .thenCompose(opened -> ShardSum.of(
+                                request,
+                                opening.stream().map(CompletableFuture::join).toList())
+                        .runWith(store.write(shard, write), materializer)));
+    }
+
+    private CompletionStage<CopyContent> fetchSource(ChunkId shard, ShardSource source, ReconstructRequest request) {
+        ChunkId chunk = new ChunkId(shard.blob(), source.ordinal());
+        PullRequest copy =
+                new PullRequest(source.uuid(), source.url(), source.length(), source.crc32c(), request.generation());
+        return fetch(chunk, copy, BlockCrcs.blocks(Math.min(source.length(), request.length())))
+                .exceptionallyCompose(failure -> CompletableFuture.failedFuture(
+                        FlareException.unwrap(failure) instanceof DataNodeException known
+                                        && known.kind() == Kind.REFUSED
+                                ? new DataNodeException(
+                                        Kind.UNREACHABLE, "Cannot read shard " + chunk + ": " + known.getMessage())
+                                : failure));
+    }
+
+    /** Opens the first blocks of a copy on another node, provided that its length and checksum are as expected. */
+    private CompletionStage<CopyContent> fetch(ChunkId chunk, PullRequest request, int blocks) {
+        return sources.apply(request).get(chunk, 0, blocks).thenApply(content -> {
+            Optional<String> difference = difference(request, content);
+            if (difference.isPresent()) {
+                cancel(content);
+                throw new DataNodeException(
+                        Kind.CHECKSUM_MISMATCH, chunk + " on node " + request.sourceUuid() + ": " + difference.get());
+            }
+            return content;
+        });
+    }
+
+    private void cancel(CopyContent content) {
+        content.bytes().runWith(Sink.cancelled(), materializer);
+    }
+
+    private static CompletionStage<CopyReceipt> finishFetch(CompletionStage<CopyReceipt> stored) {
+        return stored.whenComplete((receipt, failure) -> {
                     if (failure == null) {
                         CrashPoint.COPY_PULLED.reached();
                     }
@@ -95,12 +148,6 @@ public final class LocalDataNode implements DataNode, AutoCloseable {
 
     /** Stores a copy fetched from another node. The store verifies its length and checksum before installing it. */
     private CompletionStage<CopyReceipt> storePulled(ChunkId chunk, PullRequest request, CopyContent content) {
-        Optional<String> difference = difference(request, content);
-        if (difference.isPresent()) {
-            content.bytes().runWith(Sink.cancelled(), materializer);
-            throw new DataNodeException(
-                    Kind.CHECKSUM_MISMATCH, chunk + " on node " + request.sourceUuid() + ": " + difference.get());
-        }
         WriteSpec write = new WriteSpec(request.length(), OptionalInt.of(request.crc32c()), request.generation());
         return content.buffered()
                 .map(whole -> store.write(chunk, write, whole))

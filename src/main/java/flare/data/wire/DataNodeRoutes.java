@@ -57,6 +57,7 @@ import org.apache.pekko.util.ByteString;
  * HEAD   /chunks/{blob}/{ordinal}          verify the copy on the node
  * DELETE /chunks/{blob}/{ordinal}?freed=   delete the copy if its generation is lower
  * POST   /chunks/{blob}/{ordinal}/pull?…   fetch the copy from another node
+ * POST   /chunks/{blob}/{ordinal}/reconstruct?…   compute the shard from shards on other nodes
  * GET    /chunks?after=&amp;limit=         list chunk ids
  * GET    /health                           report identity, free space and disk state
  * DELETE /trash                            empty the trash
@@ -124,6 +125,9 @@ final class DataNodeRoutes extends AllDirectives {
         return concat(
                 path(CHUNK, (blob, ordinal) -> chunk(NodeTarget.chunkId(blob, ordinal))),
                 path(CHUNK.slash("pull"), (blob, ordinal) -> post(() -> pull(NodeTarget.chunkId(blob, ordinal)))),
+                path(
+                        CHUNK.slash("reconstruct"),
+                        (blob, ordinal) -> post(() -> reconstruct(NodeTarget.chunkId(blob, ordinal)))),
                 path("chunks", () -> get(() -> inventory)),
                 path("health", () -> get(() -> health)),
                 path("trash", () -> delete(() -> emptyTrash)),
@@ -145,6 +149,16 @@ final class DataNodeRoutes extends AllDirectives {
                 "length",
                 "crc32c",
                 "generation");
+    }
+
+    private Route reconstruct(ChunkId shard) {
+        return serve(
+                (request, target) ->
+                        node.reconstruct(shard, target.reconstructRequest()).thenApply(DataNodeRoutes::receipt),
+                "length",
+                "crc32c",
+                "generation",
+                "sources");
     }
 
     /**

@@ -45,7 +45,7 @@ import org.reactivestreams.Publisher;
 
 /**
  * The HTTP client for a remote data node. All failures are {@link DataNodeException}s, of kind UNREACHABLE if the
- * outcome is unknown. PUTs and {@link #pull} calls are never retried. Other calls are retried once if the connection
+ * outcome is unknown. PUTs, pulls and reconstructions are never retried. Other calls are retried once if the connection
  * was stale or the token was rejected, because both happen after the node restarts.
  */
 final class HttpDataNode implements DataNode {
@@ -53,7 +53,7 @@ final class HttpDataNode implements DataNode {
     /** The size limit for JSON responses, well above the size of an inventory page. */
     private static final long MAX_JSON_BYTES = 1 << 20;
     /**
-     * The timeout of {@link #pull}, as a multiple of the stall timeout. It is longer because the node must fetch the
+     * The timeout of a pull or reconstruction, as a multiple of the stall timeout. It is longer because the node must fetch the
      * chunk from another node and sync it to disk before it responds.
      */
     private static final int PULL_STALLS = 4;
@@ -213,7 +213,15 @@ final class HttpDataNode implements DataNode {
 
     @Override
     public CompletionStage<CopyReceipt> pull(ChunkId chunk, PullRequest pull) {
-        NodeCall call = NodeCall.pull(chunk, pull);
+        return fetch(NodeCall.pull(chunk, pull));
+    }
+
+    @Override
+    public CompletionStage<CopyReceipt> reconstruct(ChunkId shard, ReconstructRequest request) {
+        return fetch(NodeCall.reconstruct(shard, request));
+    }
+
+    private CompletionStage<CopyReceipt> fetch(NodeCall call) {
         return translateErrors(
                 call,
                 sendOnce(call, request(call), stallTimeout.multipliedBy(PULL_STALLS))

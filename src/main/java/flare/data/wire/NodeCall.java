@@ -1,10 +1,12 @@
 package flare.data.wire;
 
 import flare.data.DataNode.PullRequest;
+import flare.data.DataNode.ReconstructRequest;
 import flare.model.ChunkId;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
+import java.util.stream.Collectors;
 
 /** The method and raw request target with which a client calls one of the {@link DataNodeRoutes}. */
 record NodeCall(String method, String target) {
@@ -35,6 +37,19 @@ record NodeCall(String method, String target) {
                 path(chunk) + "/pull?from=" + request.sourceUuid() + "&url="
                         + encode(request.sourceUrl().toString()) + "&length=" + request.length() + "&crc32c="
                         + String.format("%08x", request.crc32c()) + "&generation=" + request.generation());
+    }
+
+    /** Encodes the sources as a list separated by spaces, which a URL cannot contain. */
+    static NodeCall reconstruct(ChunkId shard, ReconstructRequest request) {
+        String sources = request.sources().stream()
+                .map(source -> source.ordinal() + "," + source.factor() + "," + source.length() + ","
+                        + String.format("%08x", source.crc32c()) + "," + source.uuid() + "," + source.url())
+                .collect(Collectors.joining(" "));
+        return new NodeCall(
+                "POST",
+                path(shard) + "/reconstruct?length=" + request.length() + "&crc32c="
+                        + String.format("%08x", request.crc32c()) + "&generation=" + request.generation()
+                        + "&sources=" + encode(sources));
     }
 
     static NodeCall inventory(Optional<ChunkId> after, int limit) {

@@ -1,7 +1,10 @@
 package flare.data.wire;
 
 import flare.chunk.BlockCrcs;
+import flare.config.ObjectSettings;
 import flare.data.DataNode.PullRequest;
+import flare.data.DataNode.ReconstructRequest;
+import flare.data.DataNode.ShardSource;
 import flare.http.GuardHeaders;
 import flare.model.BlobId;
 import flare.model.ChunkId;
@@ -15,6 +18,7 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 
 /**
@@ -30,6 +34,8 @@ record NodeTarget(String path, Map<String, String> query) {
     private static final Pattern CHUNK = Pattern.compile("(" + BLOB + ")/(" + ORDINAL + ")");
     private static final Pattern RANGE = Pattern.compile("bytes=([0-9]{1,18})-([0-9]{1,18})?");
     private static final Pattern CRC = Pattern.compile("[0-9a-f]{8}");
+    private static final Pattern SHARD_SOURCE =
+            Pattern.compile("(" + ORDINAL + "),([0-9]{1,3}),([0-9]{1,10}),(" + CRC + "),([^,]+),(.+)");
 
     /** A range of whole blocks. Other ranges are rejected, because only whole blocks can be verified (I9). */
     record BlockRange(int first, int count) {
@@ -75,24 +81,60 @@ record NodeTarget(String path, Map<String, String> query) {
 
     PullRequest pullRequest() {
         try {
-            URI url = URI.create(text("url"));
-            boolean http = "http".equals(url.getScheme()) || "https".equals(url.getScheme());
-            if (!http || url.getHost() == null || url.getPort() < 1) {
-                throw malformed("Parameter 'url' must be http://host:port or https://host:port");
-            }
-            String crc = text("crc32c");
-            if (!CRC.matcher(crc).matches()) {
-                throw malformed("Parameter 'crc32c' must be 8 lowercase hex digits");
-            }
             return new PullRequest(
                     UUID.fromString(text("from")),
-                    url,
+                    nodeUrl(text("url"), "Parameter 'url'"),
                     positive("length"),
-                    Integer.parseUnsignedInt(crc, 16),
+                    crc32c(),
                     positive("generation"));
         } catch (IllegalArgumentException e) {
             throw malformed("Parameter 'from' must be a UUID, and 'url' must be a URL");
         }
+    }
+
+    ReconstructRequest reconstructRequest() {
+        try {
+            return new ReconstructRequest(
+                    Stream.of(text("sources").split(" ", -1))
+                            .map(NodeTarget::shardSource)
+                            .toList(),
+                    number("length", 1, ObjectSettings.MAX_CHUNK.bytes()),
+                    crc32c(),
+                    positive("generation"));
+        } catch (IllegalArgumentException e) {
+            throw malformed("Invalid parameter 'sources': " + e.getMessage());
+        }
+    }
+
+    private static ShardSource shardSource(String text) {
+        Matcher parts = SHARD_SOURCE.matcher(text);
+        if (!parts.matches()) {
+            throw malformed("Each source must have the form 'ordinal,factor,length,crc32c,uuid,url'");
+        }
+        return new ShardSource(
+                Integer.parseInt(parts.group(1)),
+                Integer.parseInt(parts.group(2)),
+                UUID.fromString(parts.group(5)),
+                nodeUrl(parts.group(6), "The URL of a source"),
+                Long.parseLong(parts.group(3)),
+                Integer.parseUnsignedInt(parts.group(4), 16));
+    }
+
+    private static URI nodeUrl(String text, String subject) {
+        URI url = URI.create(text);
+        boolean http = "http".equals(url.getScheme()) || "https".equals(url.getScheme());
+        if (!http || url.getHost() == null || url.getPort() < 1) {
+            throw malformed(subject + " must be http://host:port or https://host:port");
+        }
+        return url;
+    }
+
+    private int crc32c() {
+        String crc = text("crc32c");
+        if (!CRC.matcher(crc).matches()) {
+            throw malformed("Parameter 'crc32c' must be 8 lowercase hex digits");
+        }
+        return Integer.parseUnsignedInt(crc, 16);
     }
 
     Optional<ChunkId> chunkId(String name) {

@@ -16,6 +16,8 @@ import flare.data.DataNode;
 import flare.data.DataNode.CopyContent;
 import flare.data.DataNode.CopyReceipt;
 import flare.data.DataNode.PullRequest;
+import flare.data.DataNode.ReconstructRequest;
+import flare.data.DataNode.ShardSource;
 import flare.data.DataNodeException;
 import flare.data.DataNodeException.Kind;
 import flare.http.token.ClusterSecret;
@@ -23,6 +25,7 @@ import flare.http.token.SteadyClock;
 import flare.model.BlobId;
 import flare.model.ByteRange;
 import flare.model.ChunkId;
+import flare.model.layout.Coding;
 import flare.testing.SetClock;
 import java.net.URI;
 import java.time.Clock;
@@ -34,6 +37,7 @@ import java.util.Random;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.IntStream;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.stream.javadsl.Sink;
 import org.apache.pekko.stream.javadsl.Source;
@@ -161,6 +165,17 @@ class DataNodeHopTest {
         assertThat(get(node.health()).disk()).isEqualTo(DataNode.DiskState.FULL);
         assertThat(get(node.health()).setAside()).isEqualTo(2);
         assertThat(get(port.clients.identify(port.url())).uuid()).isEqualTo(port.fake.uuid);
+    }
+
+    @Test
+    void sendsAReconstructRequestForTheWidestStripe() {
+        URI url = URI.create("http://" + "long-name.".repeat(20) + "invalid:9001");
+        List<ShardSource> sources = IntStream.range(0, Coding.MAX_DATA)
+                .mapToObj(i -> new ShardSource(1_000_000 + i, 255 - i, new UUID(1, i), url, 4 << 20, -i))
+                .toList();
+        ReconstructRequest request = new ReconstructRequest(sources, 77, 0x80000001, 12);
+        assertThat(get(node.reconstruct(CHUNK, request))).isEqualTo(new CopyReceipt(77, 0x80000001));
+        assertThat(port.fake.lastReconstruct).isEqualTo(request);
     }
 
     @Test

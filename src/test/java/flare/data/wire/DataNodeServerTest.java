@@ -5,6 +5,8 @@ import static org.awaitility.Awaitility.await;
 
 import flare.config.ObjectSettings;
 import flare.data.DataNode.PullRequest;
+import flare.data.DataNode.ReconstructRequest;
+import flare.data.DataNode.ShardSource;
 import flare.http.token.ClusterSecret;
 import flare.http.token.NodeToken;
 import flare.http.token.SteadyClock;
@@ -46,6 +48,13 @@ class DataNodeServerTest {
             NodeCall.inventory(Optional.of(CHUNK), 10),
             NodeCall.EMPTY_TRASH,
             NodeCall.MEASURE_SYNCS,
+            NodeCall.reconstruct(
+                    CHUNK,
+                    new ReconstructRequest(
+                            List.of(new ShardSource(1, 1, new UUID(1, 1), URI.create("http://127.0.0.1:9001"), 77, 5)),
+                            77,
+                            5,
+                            12)),
             NodeCall.pull(
                     CHUNK, new PullRequest(new UUID(1, 1), URI.create("http://127.0.0.1:9001"), 77, 0x80000001, 12)));
 
@@ -277,6 +286,10 @@ class DataNodeServerTest {
         "GET, /syncs, METHOD_NOT_ALLOWED",
         "POST, /chunks/x/pull, MALFORMED",
         "POST, /chunks/ID/0/pull, MALFORMED",
+        "POST, /chunks/ID/0/reconstruct, MALFORMED",
+        "POST, /chunks/ID/0/reconstruct?length=1&crc32c=00000000&generation=1&sources=, MALFORMED",
+        "POST, /chunks/ID/0/reconstruct?length=1&crc32c=00000000&generation=1"
+                + "&sources=1%2C256%2C1%2C00000000%2C0-0-0-0-1%2Chttp://127.0.0.1:9001, MALFORMED",
         "GET, /chunks/pull, MALFORMED",
         "PATCH, /chunks/x/0, MALFORMED",
         "GET, /chunks/, MALFORMED",

@@ -2,6 +2,8 @@ package flare.data.wire;
 
 import flare.chunk.BlockCrcs;
 import flare.data.DataNode;
+import flare.data.DataNode.ReconstructRequest;
+import flare.data.DataNode.ShardSource;
 import flare.fuzz.Target;
 import flare.model.BlobId;
 import flare.model.ChunkId;
@@ -34,7 +36,11 @@ public final class DataTargets {
                 line(NodeCall.get(CHUNK)) + "\nbytes=65536-131071",
                 line(NodeCall.verify(CHUNK)),
                 line(NodeCall.delete(CHUNK, 5)),
-                line(NodeCall.pull(CHUNK, order)));
+                line(NodeCall.pull(CHUNK, order)),
+                line(NodeCall.reconstruct(
+                        CHUNK,
+                        new ReconstructRequest(
+                                List.of(new ShardSource(4, 7, NODE, order.sourceUrl(), 100, 1)), 100, 1, 2))));
         return Target.ofText("data-node-call", Set.of(NodeRequestException.class), seeds, text -> {
             String[] lines = text.split("\n", 2);
             String[] words = lines[0].split(" ", 2);
@@ -50,6 +56,14 @@ public final class DataTargets {
                             "a chunk id round-trips: " + after));
             if (target.query().containsKey("freed")) {
                 Target.require(target.positive("freed") > 0, "a freed index is positive");
+            }
+            if (target.path().endsWith("/reconstruct")) {
+                ReconstructRequest request = target.reconstructRequest();
+                Target.require(
+                        NodeTarget.parse(NodeCall.reconstruct(CHUNK, request).target())
+                                .reconstructRequest()
+                                .equals(request),
+                        "a reconstruct request round-trips: " + request);
             }
             if (target.path().endsWith("/pull")) {
                 DataNode.PullRequest pull = target.pullRequest();

@@ -48,6 +48,9 @@ final class FakeDataNode implements DataNode {
     @Nullable
     PullRequest lastPull;
 
+    @Nullable
+    ReconstructRequest lastReconstruct;
+
     record Copy(ByteString bytes, long generation) {}
 
     FakeDataNode(UUID uuid) {
@@ -113,6 +116,16 @@ final class FakeDataNode implements DataNode {
             throw new DataNodeException(Kind.CONFLICT, "chunk " + chunk + " stands with other bytes");
         }
         return receipt(bytes);
+    }
+
+    @Override
+    public CompletionStage<CopyReceipt> reconstruct(ChunkId shard, ReconstructRequest request) {
+        CompletionStage<CopyReceipt> prevented = prevented();
+        if (prevented != null) {
+            return prevented;
+        }
+        lastReconstruct = request;
+        return CompletableFuture.completedFuture(new CopyReceipt(request.length(), request.crc32c()));
     }
 
     @Override
