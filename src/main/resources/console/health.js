@@ -12,6 +12,7 @@ export const WORKERS = /** @type {Record<string, string>} */ ({
   scrub: 'Scrubbing',
   lifecycle: 'Applying lifecycle rules',
   policy: 'Applying the configured number of copies',
+  'auto-coding': 'Choosing the erasure coding scheme',
   space: 'Calculating space usage',
   upgrade: 'Finishing an upgrade',
   'upload-expiry': 'Aborting abandoned uploads',

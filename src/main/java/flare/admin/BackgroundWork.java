@@ -10,6 +10,7 @@ import flare.model.NodeId;
 import java.net.URI;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
@@ -31,7 +32,7 @@ public interface BackgroundWork {
     CompletionStage<ReclaimResult> reclaimNow();
 
     /** Asks the data node at the URL for its identity and adds it to the node map. */
-    CompletionStage<NodeId> addNode(URI url, String zone, double weight);
+    CompletionStage<NodeId> addNode(URI url, String zone, Optional<Double> weight);
 
     CompletionStage<RebalanceStatus> rebalance();
 

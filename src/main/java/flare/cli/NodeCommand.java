@@ -33,7 +33,7 @@ final class NodeCommand extends CommandGroup {
             "Failure domain, such as a machine or a rack. Copies of a chunk go to different zones if possible.";
 
     private static final String WEIGHT =
-            "Share of the data relative to other nodes (default: 1). Use twice the weight for twice the disk size.";
+            "Share of the data relative to other nodes. Use twice the weight for twice the disk size.";
 
     private static final int MAX_ID = 999_999_999;
 
@@ -56,10 +56,16 @@ final class NodeCommand extends CommandGroup {
                             defaultValue = "",
                             description = ZONE + " Default: the node's machine.")
                     String zone,
-            @Option(names = "--weight", paramLabel = "NUMBER", defaultValue = "1", description = WEIGHT)
-                    double weight) {
+            @Option(
+                            names = "--weight",
+                            paramLabel = "NUMBER",
+                            description =
+                                    WEIGHT + " Default: 1, or in proportion to the disk size if erasure coding is on.")
+                    @Nullable
+                    Double weight) {
         server.post(
-                "/admin/nodes/add?url=" + Text.encoded(url) + "&zone=" + Text.encoded(zone) + "&weight=" + weight,
+                "/admin/nodes/add?url=" + Text.encoded(url) + "&zone=" + Text.encoded(zone)
+                        + (weight == null ? "" : "&weight=" + weight),
                 NodeStatus.class,
                 (node, out) -> out.println(
                         "Node " + node.id() + " at " + node.url() + " is " + node.state() + describePlacement(node)));

@@ -24,6 +24,7 @@ import java.time.Instant;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -86,7 +87,7 @@ record RepairAdmin(Repair repair, ActorSystem<?> system) implements BackgroundWo
     }
 
     @Override
-    public CompletionStage<NodeId> addNode(URI url, String zone, double weight) {
+    public CompletionStage<NodeId> addNode(URI url, String zone, Optional<Double> weight) {
         return repair.addNode(url, zone, weight);
     }
 

@@ -40,6 +40,7 @@ import flare.repair.heal.PolicyWorker;
 import flare.repair.heal.Rebalance;
 import flare.repair.heal.RebalanceWorker;
 import flare.repair.heal.ReturnWatch;
+import flare.repair.nodes.AutoCodingWorker;
 import flare.repair.nodes.NodeAdmission;
 import flare.repair.nodes.NodeSync;
 import flare.repair.nodes.NodeWatch;
@@ -160,8 +161,9 @@ public final class Repair {
     }
 
     /** Adds the data node at the URL to the node map. See {@link NodeAdmission#admit} for the errors. */
-    public CompletionStage<NodeId> addNode(URI url, String zone, double weight) {
-        return new NodeAdmission(dependencies.metadata(), sources.identify()).admit(url, zone, weight);
+    public CompletionStage<NodeId> addNode(URI url, String zone, Optional<Double> weight) {
+        return new NodeAdmission(dependencies.metadata(), sources.identify(), dependencies.nodeMap()::nodes)
+                .admit(url, zone, weight);
     }
 
     public Rebalance rebalance() {
@@ -275,6 +277,7 @@ public final class Repair {
                                 new RebalanceWorker(metadata, copier, balance, settings, nanoTime, term)),
                         RepairControl.REPAIR_PAUSE),
                 new PolicyWorker(metadata, settings.interval(), settings.batch(), term),
+                new AutoCodingWorker(metadata, dependencies.nodeMap()::find, settings.interval(), term),
                 new SpaceWorker(metadata, settings.batch(), term),
                 scrub.worker(metadata, term),
                 new RestartCheck(

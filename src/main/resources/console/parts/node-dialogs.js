@@ -87,13 +87,16 @@ export class NodePlaceDialog extends Dialog {
     }
       <label class="field"><span>Zone</span><input name="zone" .defaultValue=${this.node?.zone ?? ''} spellcheck="false" />
         <small>The failure domain, such as a machine or a rack. Copies of a chunk are placed in different zones.</small></label>
-      <label class="field"><span>Weight</span><input name="weight" type="number" min="0.01" step="any" required .defaultValue=${String(this.node?.weight ?? 1)} />
+      <label class="field"><span>Weight</span><input name="weight" type="number" min="0.000001" step="any" ?required=${Boolean(this.node)} placeholder=${this.node ? '' : 'Automatic'} .defaultValue=${String(this.node?.weight ?? '')} />
         <small>The node’s relative share of the data. Give a disk of twice the size twice the weight.</small></label>`;
   }
 
   async act() {
     const form = /** @type {HTMLFormElement} */ (this.querySelector('form'));
     const query = new URLSearchParams(/** @type {Record<string, string>} */ (Object.fromEntries(new FormData(form))));
+    if (query.get('weight') === '') {
+      query.delete('weight');
+    }
     await admin(`nodes/${this.node ? `${this.node.id}/place` : 'add'}?${query}`, { method: 'POST' });
     return true;
   }

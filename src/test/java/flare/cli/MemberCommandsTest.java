@@ -38,12 +38,15 @@ class MemberCommandsTest extends FlareCommandFixture {
                 .isZero();
         assertThat(out.toString())
                 .isEqualToNormalizingNewlines("Node 4 at http://h:9003 is active in zone r 1, weight 2.5\n");
+        assertThat(run("node", "add", "http://h:9003")).isZero();
         assertThat(run("node", "set", "4", "--zone", "")).isZero();
         assertThat(run("node", "undrain", "4")).isZero();
         assertThat(requests)
                 .containsExactly(
                         "POST /admin/nodes/add?url=http%3A%2F%2Fh%3A9003&zone=r+1&weight=2.5 null",
-                        "POST /admin/nodes/4/place?zone= null", "POST /admin/nodes/4/active null");
+                        "POST /admin/nodes/add?url=http%3A%2F%2Fh%3A9003&zone= null",
+                        "POST /admin/nodes/4/place?zone= null",
+                        "POST /admin/nodes/4/active null");
         assertThat(run("node", "set", "4")).isEqualTo(2);
         assertThat(err.toString()).contains("Specify --zone, --weight or both");
     }

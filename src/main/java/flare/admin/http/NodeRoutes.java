@@ -68,8 +68,7 @@ final class NodeRoutes extends AdminRoutes {
                 .filter(uri -> "http".equals(uri.getScheme()) || "https".equals(uri.getScheme()))
                 .filter(uri -> uri.getHost() != null && uri.getPort() > 0)
                 .orElseThrow(() -> query.invalid("url", EXPECTED_URL));
-        return work.addNode(url, query.get("zone").orElse(""), weight(query).orElse(1.0))
-                .thenCompose(nodes::find);
+        return work.addNode(url, query.get("zone").orElse(""), weight(query)).thenCompose(nodes::find);
     }
 
     private CompletionStage<NodeStatus> place(NodeId node, QueryParameters query) {

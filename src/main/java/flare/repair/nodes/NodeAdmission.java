@@ -1,5 +1,6 @@
 package flare.repair.nodes;
 
+import flare.cluster.NodeView;
 import flare.data.DataNode.NodeHealth;
 import flare.metadata.ClusterState;
 import flare.metadata.Command;
@@ -18,24 +19,28 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /** Adds a data node to the node map after checking its identity. */
 public final class NodeAdmission {
 
     private final Metadata metadata;
     private final Function<URI, CompletionStage<NodeHealth>> identify;
+    private final Supplier<List<NodeView>> views;
 
-    public NodeAdmission(Metadata metadata, Function<URI, CompletionStage<NodeHealth>> identify) {
+    public NodeAdmission(
+            Metadata metadata, Function<URI, CompletionStage<NodeHealth>> identify, Supplier<List<NodeView>> views) {
         this.metadata = metadata;
         this.identify = identify;
+        this.views = views;
     }
 
     /**
      * Adds the node at the URL. Fails with UNAVAILABLE if no node with this cluster's secret responds there, and with
      * CONFLICT if the node belongs to another cluster or is already registered. An empty zone selects the
-     * {@link DefaultZone}.
+     * {@link DefaultZone}, and an empty weight the {@link DefaultWeight}.
      */
-    public CompletionStage<NodeId> admit(URI url, String zone, double weight) {
+    public CompletionStage<NodeId> admit(URI url, String zone, Optional<Double> weight) {
         CompletableFuture<Optional<ClusterState>> cluster =
                 metadata.read(new Query.GetCluster()).toCompletableFuture();
         CompletableFuture<List<NodeInfo>> nodes = metadata.read(new Query.ListNodes())
@@ -54,8 +59,20 @@ public final class NodeAdmission {
             rejectForeignNode(url, health, cluster.join().map(ClusterState::clusterId));
             rejectRegisteredNode(url, health, nodes.join());
             String effectiveZone = zone.isEmpty() ? DefaultZone.of(url, nodes.join()) : zone;
-            return CommitLimit.submitAdmin(metadata, new Command.AddNode(health.uuid(), url, effectiveZone, weight));
+            double effectiveWeight = weight.orElseGet(() -> defaultWeight(health, cluster.join(), nodes.join()));
+            return CommitLimit.submitAdmin(
+                    metadata, new Command.AddNode(health.uuid(), url, effectiveZone, effectiveWeight));
         });
+    }
+
+    private double defaultWeight(NodeHealth health, Optional<ClusterState> cluster, List<NodeInfo> nodes) {
+        if (!DefaultWeight.followsSize(cluster)) {
+            return DefaultWeight.UNIFORM;
+        }
+        DiskSizes sizes = new DiskSizes();
+        views.get().forEach(sizes::add);
+        sizes.add(health);
+        return DefaultWeight.bySize(health.uuid(), nodes, sizes);
     }
 
     private static FlareException unreachable(URI url, Throwable failure) {

@@ -29,6 +29,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.function.ToDoubleFunction;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -45,8 +46,6 @@ import org.jspecify.annotations.Nullable;
  * registered address, and a new node is registered with the first address.
  */
 public final class NodeSync implements Worker {
-
-    private static final double DEFAULT_WEIGHT = 1.0;
 
     /** Receives the nodes that must not get new copies, with the reasons. Each call replaces the previous set. */
     @FunctionalInterface
@@ -102,7 +101,8 @@ public final class NodeSync implements Worker {
         }
         Optional<UUID> cluster = metadata.read(new Query.GetCluster()).map(ClusterState::clusterId);
         Map<UUID, List<Response>> responsesByNode = probe(urls, cluster);
-        responsesByNode.forEach((uuid, responses) -> reconcile(uuid, responses, recorded.get(uuid)));
+        ToDoubleFunction<UUID> weights = uuid -> defaultWeight(uuid, recorded.values(), responsesByNode.values());
+        responsesByNode.forEach((uuid, responses) -> reconcile(uuid, responses, recorded.get(uuid), weights));
         noteUnreachable(recorded.values());
         distrust.publish(Map.copyOf(distrusted));
         return new Step.Idle(interval);
@@ -121,7 +121,15 @@ public final class NodeSync implements Worker {
         }
     }
 
-    private record Response(URI url, long incarnation, UUID process) {}
+    private record Response(URI url, NodeHealth health) {
+        long incarnation() {
+            return health.incarnation();
+        }
+
+        UUID process() {
+            return health.process();
+        }
+    }
 
     /** A node's last observed startup. {@code restored} is true if the node started from a restored disk. */
     private record Start(UUID process, long incarnation, boolean restored) {}
@@ -145,7 +153,7 @@ public final class NodeSync implements Worker {
                 }
                 responsesByNode
                         .computeIfAbsent(health.uuid(), uuid -> new ArrayList<>())
-                        .add(new Response(url, health.incarnation(), health.process()));
+                        .add(new Response(url, health));
             } catch (RuntimeException e) {
                 notes.add(url + " does not respond: " + e.getMessage());
             }
@@ -162,7 +170,8 @@ public final class NodeSync implements Worker {
         }
     }
 
-    private void reconcile(UUID uuid, List<Response> responses, @Nullable NodeInfo node) {
+    private void reconcile(
+            UUID uuid, List<Response> responses, @Nullable NodeInfo node, ToDoubleFunction<UUID> weights) {
         Response response = preferred(responses, node);
         Optional<Response> duplicate = responses.stream()
                 .filter(one -> !one.process().equals(response.process()))
@@ -173,7 +182,7 @@ public final class NodeSync implements Worker {
                 notes.add(duplicate(uuid, response, duplicate.get()) + "; the node is not added");
                 return;
             }
-            known = add(uuid, response);
+            known = add(uuid, response, weights.applyAsDouble(uuid));
         }
         if (known == null) {
             return;
@@ -207,11 +216,22 @@ public final class NodeSync implements Worker {
         return "two processes claim to be node " + uuid + ": " + one.url() + " and " + other.url();
     }
 
-    private @Nullable NodeInfo add(UUID uuid, Response response) {
+    private @Nullable NodeInfo add(UUID uuid, Response response, double weight) {
         String zone = DefaultZone.of(response.url(), nodes());
-        NodeId id = metadata.submit(new Command.AddNode(uuid, response.url(), zone, DEFAULT_WEIGHT));
+        NodeId id = metadata.submit(new Command.AddNode(uuid, response.url(), zone, weight));
         changes++;
         return nodes().stream().filter(node -> node.id().equals(id)).findFirst().orElse(null);
+    }
+
+    private double defaultWeight(UUID added, Collection<NodeInfo> existing, Collection<List<Response>> responses) {
+        // A new cluster registers its nodes before it applies the configured scheme. Read the flag first, because it is
+        // cleared only after the scheme is stored.
+        if (!metadata.isPaused("initial-coding") && !DefaultWeight.followsSize(metadata.read(new Query.GetCluster()))) {
+            return DefaultWeight.UNIFORM;
+        }
+        DiskSizes sizes = new DiskSizes();
+        responses.forEach(ofNode -> sizes.add(ofNode.get(0).health()));
+        return DefaultWeight.bySize(added, List.copyOf(existing), sizes);
     }
 
     private List<NodeInfo> nodes() {

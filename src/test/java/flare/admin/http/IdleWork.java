@@ -20,6 +20,7 @@ import flare.repair.check.DiskReport;
 import java.net.URI;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
@@ -37,11 +38,13 @@ final class IdleWork implements BackgroundWork {
     }
 
     @Override
-    public CompletionStage<NodeId> addNode(URI url, String zone, double weight) {
+    public CompletionStage<NodeId> addNode(URI url, String zone, Optional<Double> weight) {
         return url.getPort() == 9003
                 ? CompletableFuture.completedStage(new NodeId(3))
-                : CompletableFuture.failedStage(
-                        new FlareException(Fault.UNAVAILABLE, "nobody answers at " + url + zone + weight));
+                : CompletableFuture.failedStage(new FlareException(
+                        Fault.UNAVAILABLE,
+                        "nobody answers at " + url + zone
+                                + weight.map(String::valueOf).orElse("")));
     }
 
     @Override

@@ -16,6 +16,7 @@ import flare.model.NodeState;
 import flare.repair.World;
 import java.net.ConnectException;
 import java.net.URI;
+import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -30,7 +31,7 @@ class NodeAdmissionTest {
     private final World world = new World(2, 1);
     private CompletionStage<NodeHealth> answer =
             CompletableFuture.completedStage(health(new UUID(9, 9), Optional.empty()));
-    private final NodeAdmission admission = new NodeAdmission(world.metadata, url -> answer);
+    private final NodeAdmission admission = new NodeAdmission(world.metadata, url -> answer, List::of);
 
     private static NodeHealth health(UUID uuid, Optional<UUID> cluster) {
         return new NodeHealth(uuid, cluster, 1, uuid, 1, 1, DiskState.OK, 0, 0, 0, 0, "", true);
@@ -48,7 +49,11 @@ class NodeAdmissionTest {
 
     @Test
     void putsANodeWithoutAZoneInTheZoneOfItsMachine() {
-        assertThat(admission.admit(HERE, "", 1).toCompletableFuture().join()).isEqualTo(new NodeId(3));
+        assertThat(admission
+                        .admit(HERE, "", Optional.empty())
+                        .toCompletableFuture()
+                        .join())
+                .isEqualTo(new NodeId(3));
         assertThat(world.blockingMetadata
                         .read(new Query.ListNodes())
                         .get(2)
@@ -102,7 +107,10 @@ class NodeAdmissionTest {
     }
 
     private NodeId admit() {
-        return admission.admit(HERE, "rack", 2.5).toCompletableFuture().join();
+        return admission
+                .admit(HERE, "rack", Optional.of(2.5))
+                .toCompletableFuture()
+                .join();
     }
 
     private void refused(Fault fault, String why) {
