@@ -125,7 +125,7 @@ public final class ObjectFixture implements AutoCloseable {
     private static ObjectSettings settings(Etag etag, int readAhead, Duration lagTime, int writeQuorum) {
         return new ObjectSettings(
                 new ByteSize(CHUNK_BYTES),
-                1,
+                Math.max(1, writeQuorum),
                 writeQuorum,
                 new ByteSize(4096),
                 etag,

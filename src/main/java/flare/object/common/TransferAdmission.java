@@ -81,6 +81,11 @@ public final class TransferAdmission {
         return fitsHeap || coding.reserved() == 0 ? coding.tryReserve(bytes, 0) : Optional.empty();
     }
 
+    /** Returns the number of bytes that are not reserved in the share for coding. */
+    public long availableForCoding() {
+        return Math.min(coding.available(), heap.available());
+    }
+
     /** Returns the SLOW_DOWN error for a transfer that cannot get memory from {@link #tryReserveCoding}. */
     public FlareException codingExhausted() {
         return exhausted("erasure-coded transfers", coding, "available for coding in the server's heap");

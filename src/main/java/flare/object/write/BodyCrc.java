@@ -21,7 +21,9 @@ final class BodyCrc {
             crc = running.getValue();
         } else if (content instanceof NewContent.Blob blob) {
             for (ChunkRecord chunk : blob.chunks()) {
-                crc = combiner.combine(crc, Integer.toUnsignedLong(chunk.crc32c()), chunk.length());
+                if (!chunk.isParity()) {
+                    crc = combiner.combine(crc, Integer.toUnsignedLong(chunk.crc32c()), chunk.length());
+                }
             }
         }
         return new Checksum(ChecksumAlgorithm.CRC32C, combiner.toBase64(crc), Checksum.Type.FULL_OBJECT);

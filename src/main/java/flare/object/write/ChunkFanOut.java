@@ -47,7 +47,7 @@ final class ChunkFanOut
         extends AbstractGraphStageWithMaterializedValue<SinkShape<ByteString>, CompletionStage<StoredCopies>> {
 
     /** Number of bytes to retain from the start of a chunk, so that a failed copy can restart on another node. */
-    private static final int REPLAY_BYTES = 256 * 1024;
+    static final int REPLAY_BYTES = 256 * 1024;
 
     private final Inlet<ByteString> in = Inlet.create("ChunkFanOut.in");
     private final SinkShape<ByteString> shape = SinkShape.of(in);
@@ -236,6 +236,12 @@ final class ChunkFanOut
         @Override
         public boolean isReplayable() {
             return backlog.hasAllBuffers() && (backlog.length() <= REPLAY_BYTES || write.awaitsReplacement());
+        }
+
+        @Override
+        public boolean isBlocked(int number) {
+            return copies.stream()
+                    .anyMatch(copy -> copy.number == number && copy.isActive() && !copy.outlet.isAvailable());
         }
 
         @Override

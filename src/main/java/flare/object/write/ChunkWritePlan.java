@@ -18,12 +18,19 @@ import java.util.concurrent.CompletionStage;
  * @param nodes one node for each copy
  * @param avoid nodes that failed to store an earlier chunk of this upload
  * @param length the chunk's length in bytes, or -1 if it is unknown
+ * @param stripe the write of the chunk's stripe if the chunk is a shard, which has a single copy
  */
-record ChunkWritePlan(ChunkId chunk, List<NodeId> nodes, Set<NodeId> avoid, int quorum, long length) {
+record ChunkWritePlan(
+        ChunkId chunk, List<NodeId> nodes, Set<NodeId> avoid, int quorum, long length, Optional<StripeWrite> stripe) {
 
     ChunkWritePlan {
         nodes = List.copyOf(nodes);
         avoid = Set.copyOf(avoid);
+    }
+
+    /** Creates the plan for a replicated chunk. */
+    ChunkWritePlan(ChunkId chunk, List<NodeId> nodes, Set<NodeId> avoid, int quorum, long length) {
+        this(chunk, nodes, avoid, quorum, length, Optional.empty());
     }
 
     /**
@@ -34,6 +41,9 @@ record ChunkWritePlan(ChunkId chunk, List<NodeId> nodes, Set<NodeId> avoid, int 
      */
     CompletionStage<Optional<NodeId>> replacement(
             Placement placement, Collection<NodeId> started, Collection<NodeId> failed) {
+        if (stripe.isPresent()) {
+            return stripe.get().replace(chunk);
+        }
         Set<NodeId> holders = new HashSet<>(nodes);
         holders.addAll(started);
         return placement

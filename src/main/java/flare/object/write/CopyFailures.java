@@ -41,10 +41,10 @@ final class CopyFailures {
     }
 
     FlareException quorumFailure(ChunkWritePlan plan, int copiesLeft) {
+        String target = plan.stripe().isPresent() ? "shard " : "the " + plan.quorum() + " required copies of chunk ";
         return new FlareException(
                 fault(plan.quorum() - copiesLeft),
-                "Cannot write the " + plan.quorum() + " required copies of chunk " + plan.chunk() + ": "
-                        + String.join("; ", reasons));
+                "Cannot write " + target + plan.chunk() + ": " + String.join("; ", reasons));
     }
 
     private Fault fault(int missingCopies) {

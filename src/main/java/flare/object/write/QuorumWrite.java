@@ -23,6 +23,8 @@ import org.jspecify.annotations.Nullable;
  * chunk is still buffered. The write succeeds when all remaining copies are durable, and fails as soon as the quorum
  * can no longer be reached.
  *
+ * <p>A shard has a single copy, so its {@link StripeWrite} decides whether it is too slow and where it restarts.
+ *
  * <p>A {@link Sender} transfers the bytes. This class is not thread-safe, so the sender must call it serially.
  */
 final class QuorumWrite {
@@ -68,6 +70,11 @@ final class QuorumWrite {
 
         /** Returns true if a new copy could still start from the first byte. */
         boolean isReplayable();
+
+        /** Returns true if the copy's node accepts no more bytes, although the chunk has not been sent completely. */
+        default boolean isBlocked(int copy) {
+            return false;
+        }
 
         /** Describes how the node's receipt differs from the bytes sent. Empty if they match. */
         Optional<String> findMismatch(CopyReceipt receipt);
@@ -175,9 +182,11 @@ final class QuorumWrite {
         if (reachable < plan.quorum()) {
             sender.onFailed(failures.quorumFailure(plan, stragglers.durableCopies() + stragglers.runningCopies()));
         } else if (ended.isPresent() && stragglers.runningCopies() == 0 && awaitedReplacements == 0) {
-            stragglers
-                    .slowCopies(ended.getAsLong())
-                    .forEach((copy, late) -> environment.slowWriteNodes().recordTransfer(nodes.get(copy), late));
+            if (plan.stripe().isEmpty()) {
+                stragglers
+                        .slowCopies(ended.getAsLong())
+                        .forEach((copy, late) -> environment.slowWriteNodes().recordTransfer(nodes.get(copy), late));
+            }
             sender.onStored(nodes(true), nodes(false));
         }
     }
@@ -198,6 +207,18 @@ final class QuorumWrite {
         for (int late : stragglers.findStragglers(environment.nanos().getAsLong(), this::isUnresponsive)) {
             environment.slowWriteNodes().recordTransfer(nodes.get(late), true);
             drop(late, isUnresponsive(late) ? "the node does not respond" : "too far behind the other copies");
+        }
+        plan.stripe().ifPresent(this::dropStalledShard);
+    }
+
+    private void dropStalledShard(StripeWrite stripe) {
+        int copy = nodes.size() - 1;
+        boolean waitsForNode = sender.isBlocked(copy) || sender.endedNanos().isPresent();
+        if (waitsForNode
+                && stragglers.isStalled(copy, environment.nanos().getAsLong())
+                && stripe.tryGiveUp(plan.chunk(), sender.isBlocked(copy))) {
+            environment.slowWriteNodes().recordTransfer(nodes.get(copy), true);
+            drop(copy, "the node made no progress within copy-lag-time");
         }
     }
 

@@ -163,11 +163,19 @@ final class StragglerPolicy {
         Map<Integer, Boolean> late = new TreeMap<>();
         for (int copy = 0; copy < copies.size(); copy++) {
             if (isDurable(copy)) {
-                long behind = copies.get(copy).latencyNanos(lastByteNanos) - fastest;
-                late.put(copy, behind > Math.max(fastest, LATE_NANOS));
+                late.put(copy, isSlow(copies.get(copy).latencyNanos(lastByteNanos), fastest));
             }
         }
         return late;
+    }
+
+    static boolean isSlow(long latencyNanos, long referenceNanos) {
+        return latencyNanos - referenceNanos > Math.max(referenceNanos, LATE_NANOS);
+    }
+
+    /** Returns true if the copy is running and has consumed nothing for the lag time. Called periodically. */
+    boolean isStalled(int copy, long nowNanos) {
+        return isRunning(copy) && copies.get(copy).isStalled(nowNanos, lagNanos);
     }
 
     /** Returns the number of bytes that at least a quorum of copies has consumed. */

@@ -11,23 +11,20 @@ import flare.metadata.Command.NewContent;
 import flare.metadata.CommitLimit;
 import flare.model.BlobId;
 import flare.model.Checksum;
-import flare.model.ChunkId;
 import flare.model.Fault;
 import flare.model.FlareException;
-import flare.model.NodeId;
 import flare.model.layout.ChunkRecord;
+import flare.model.layout.Stripe;
 import flare.object.BodyChecks;
-import flare.object.Quorum;
 import flare.object.common.Failures;
 import flare.object.common.ObjectEnvironment;
 import flare.object.common.ObjectMetrics;
-import flare.placement.ExcludedNodes;
+import flare.object.common.TransferAdmission;
 import flare.telemetry.CrashPoint;
 import java.security.MessageDigest;
 import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
@@ -42,14 +39,14 @@ import org.jspecify.annotations.Nullable;
  * One attempt to store an object or a part. It makes the data durable, and then commits one metadata command.
  *
  * <pre>
- *  body ─► checks, Digests ─► Chunker ─► for each chunk, several at a time:         ─► commit
- *                                          1. PlacementActor chooses the nodes
- *                                          2. UploadEncryption encrypts, if enabled
- *                                          3. ChunkFanOut streams a copy to each node
+ *                                      ┌─► ReplicaWriter: copies of each chunk ─┐
+ *  body ─► checks, Digests ─► Chunker ─┤                                        ├─► commit
+ *                                      └─► StripeWriter: shards and parity ─────┘
  * </pre>
  *
- * <p>A body of up to {@link #SMALL_BYTES} skips the chunker. It goes into the command itself if it fits inline, and
- * otherwise {@link BufferedFanOut} writes it as one chunk. Both copy writers use {@link QuorumWrite}.
+ * <p>The body is erasure coded if the cluster has a coding scheme and enough usable nodes. A body of up to
+ * {@link #SMALL_BYTES} is never coded, and skips the chunker if its length is known. It goes into the command itself if
+ * it fits inline, and is otherwise replicated as one chunk.
  *
  * <p>The upload leases a blob id for its first chunk. It settles the blob (ends the lease) when the commit succeeds,
  * and abandons the blob when the commit can never succeed. It does neither while the outcome is unknown.
@@ -66,10 +63,10 @@ final class Upload {
     private final BodyChecks.Run checks;
     private final ClusterSettings cluster;
     private final ObjectSettings settings;
-    private final int quorum;
+    private final TransferAdmission admission;
     private final AttemptedCopies attempts = new AttemptedCopies();
-    private final OutstandingBytes outstanding;
-    private final AvoidedNodes avoided;
+    private final UploadContext context;
+    private final ReplicaWriter replicas;
     private final UploadEncryption encryption;
 
     private volatile @Nullable BlobId blob;
@@ -77,33 +74,48 @@ final class Upload {
     /** True if the commit command was submitted and may have been applied. */
     private volatile boolean outcomeUnknown;
 
-    Upload(ObjectEnvironment environment, ObjectMetrics metrics, OutstandingBytes outstanding, UploadSpec spec) {
-        this.outstanding = outstanding;
+    Upload(
+            ObjectEnvironment environment,
+            ObjectMetrics metrics,
+            TransferAdmission admission,
+            OutstandingBytes outstanding,
+            UploadSpec spec) {
+        this.admission = admission;
         this.encryption = UploadEncryption.begin(spec);
-        this.avoided = new AvoidedNodes(environment.settings().copyLagTime(), environment.nanos());
         this.environment = environment;
         this.metrics = metrics;
         this.spec = spec;
         this.checks = spec.checks().start();
         this.settings = environment.settings();
         this.cluster = environment.cluster().get();
-        this.quorum = Quorum.of(cluster.wantedCopies(), settings.writeQuorum());
+        this.context = new UploadContext(
+                environment, metrics, cluster, spec.length(), encryption, attempts, outstanding, this::leasedBlob);
+        this.replicas = new ReplicaWriter(context);
     }
 
     /** Stores the body. No metadata refers to the data until {@link #commit}. */
     CompletionStage<Stored> store(Body body) {
         return body instanceof Body.Buffered buffered
                 ? storeBuffered(buffered.bytes())
-                : storeStreamed(((Body.Streamed) body).consume());
+                : verifyOrAbandon(storeStreamed((Body.Streamed) body));
     }
 
-    private CompletionStage<Stored> storeStreamed(Source<ByteString, ?> body) {
+    private CompletionStage<Stored> storeStreamed(Body.Streamed body) {
+        if (spec.length().filter(length -> length <= smallBytes()).isPresent()) {
+            return collectAndStore(read(body));
+        }
+        if (cluster.coding().scheme().isEmpty() || spec.length().orElse(Long.MAX_VALUE) <= SMALL_BYTES) {
+            return storeAsCopies(read(body));
+        }
+        return StripeWriter.open(context, admission)
+                .thenCompose(stripes ->
+                        stripes.isPresent() ? storeAsStripes(body, stripes.get()) : storeAsCopies(read(body)));
+    }
+
+    private Source<ByteString, CompletionStage<Digests.Summary>> read(Body.Streamed body) {
         Digests digests =
                 new Digests(wantsMd5(), spec.length(), settings.maxObjectSize().bytes());
-        Source<ByteString, CompletionStage<Digests.Summary>> read =
-                checks.attachTo(body).viaMat(digests, Keep.right());
-        boolean small = spec.length().filter(length -> length <= smallBytes()).isPresent();
-        return verifyOrAbandon(small ? collectAndStore(read) : storeInChunks(read));
+        return checks.attachTo(body.consume()).viaMat(digests, Keep.right());
     }
 
     private CompletionStage<Stored> collectAndStore(Source<ByteString, CompletionStage<Digests.Summary>> body) {
@@ -113,11 +125,37 @@ final class Upload {
         return running.second().thenCombine(running.first(), this::storeSmall).thenCompose(Function.identity());
     }
 
-    private CompletionStage<Stored> storeInChunks(Source<ByteString, CompletionStage<Digests.Summary>> body) {
+    private CompletionStage<Stored> storeAsCopies(Source<ByteString, CompletionStage<Digests.Summary>> body) {
         Chunker chunker = new Chunker(plainChunkBytes(), settings.inlineLimit().toInt());
         Pair<CompletionStage<Digests.Summary>, CompletionStage<List<ChunkRecord>>> running = body.via(chunker)
                 .mapAsync(settings.uploadChunksInFlight() + 1, this::storeOrInline)
                 .mapConcat(kept -> kept.map(List::of).orElse(List.of()))
+                .toMat(Sink.seq(), Keep.both())
+                .run(environment.materializer());
+        return running.second().thenCombine(running.first(), Stored::new);
+    }
+
+    private CompletionStage<Stored> storeAsStripes(Body.Streamed body, StripeWriter stripes) {
+        // Start the stream inside a stage, so that the writer also releases its memory if the stream cannot start.
+        return CompletableFuture.completedFuture(body)
+                .thenCompose(unread -> sendShards(read(unread), stripes))
+                .handle((sent, failure) -> stripes.finish(failure)
+                        .thenApply(shards -> shards.isEmpty() ? sent : new Stored(shards, sent.body())))
+                .thenCompose(Function.identity());
+    }
+
+    /** Passes the body to the writer. The result has a chunk only if a body of unknown length turns out to be small. */
+    private CompletionStage<Stored> sendShards(
+            Source<ByteString, CompletionStage<Digests.Summary>> body, StripeWriter stripes) {
+        int holdBytes = spec.length().isPresent() ? 0 : (int) smallBytes();
+        Pair<CompletionStage<Digests.Summary>, CompletionStage<List<ChunkRecord>>> running = body.via(
+                        new Chunker(stripes.plainShardBytes(), holdBytes))
+                .mapAsync(
+                        1,
+                        chunk -> isWholeBody(chunk, holdBytes)
+                                ? storeWhole(chunk.whole().orElseThrow())
+                                : stripes.write(chunk).thenApply(read -> List.<ChunkRecord>of()))
+                .mapConcat(chunks -> chunks)
                 .toMat(Sink.seq(), Keep.both())
                 .run(environment.materializer());
         return running.second().thenCombine(running.first(), Stored::new);
@@ -146,58 +184,44 @@ final class Upload {
         return verifyOrAbandon(storeSmall(body, new Digests.Summary(body.size(), md5)));
     }
 
-    /** Stores a small body as a single chunk, or keeps it for the commit command if it fits inline. */
     private CompletionStage<Stored> storeSmall(ByteString body, Digests.Summary summary) {
+        return storeWhole(body).thenApply(chunks -> new Stored(chunks, summary));
+    }
+
+    /** Stores a small body as a single chunk, or keeps it for the commit command if it fits inline. */
+    private CompletionStage<List<ChunkRecord>> storeWhole(ByteString body) {
         if (body.size() <= settings.inlineLimit().bytes()) {
             inline = encryption.apply(body);
-            return CompletableFuture.completedFuture(new Stored(List.of(), summary));
+            return CompletableFuture.completedFuture(List.of());
         }
-        ByteString bytes = encryption.apply(body);
-        return storeChunk(
-                        0,
-                        bytes.size(),
-                        plan -> BufferedFanOut.store(environment, metrics, plan, attempts, outstanding, bytes))
-                .thenApply(chunk -> new Stored(List.of(chunk), summary));
+        return replicas.writeWhole(encryption.apply(body)).thenApply(List::of);
     }
 
     private boolean wantsMd5() {
         return settings.etag() == ObjectSettings.Etag.MD5 || spec.contentMd5().isPresent();
     }
 
-    /** A stored body. The list of chunks is empty for an inline object. */
-    record Stored(List<ChunkRecord> chunks, Digests.Summary body) {}
+    /** A stored body. The list of chunks is empty for an inline object, and includes the parity of a coded one. */
+    record Stored(List<ChunkRecord> chunks, Digests.Summary body) {
+
+        boolean isCoded() {
+            return !chunks.isEmpty() && chunks.get(0).shard().isPresent();
+        }
+    }
 
     /** Makes one chunk durable, or keeps it for the commit command if it is the whole body and fits inline. */
     private CompletionStage<Optional<ChunkRecord>> storeOrInline(Chunk chunk) {
-        if (chunk.ordinal() == 0 && chunk.endsBody() && isInline(chunk.whole())) {
+        if (isWholeBody(chunk, settings.inlineLimit().bytes())) {
             inline = encryption.apply(chunk.whole().orElseThrow());
             return CompletableFuture.completedFuture(Optional.empty());
         }
-        return storeChunk(chunk.ordinal(), lengthOf(chunk), plan -> fanOut(chunk, plan))
-                .thenApply(Optional::of);
+        return replicas.write(chunk).thenApply(Optional::of);
     }
 
-    private CompletionStage<ChunkRecord> storeChunk(
-            int ordinal, long length, Function<ChunkWritePlan, CompletionStage<StoredCopies>> store) {
-        ChunkId id = new ChunkId(leasedBlob(), ordinal);
-        long startNanos = environment.nanos().getAsLong();
-        CompletionStage<StoredCopies> stored = place(id)
-                .thenCompose(nodes -> store.apply(new ChunkWritePlan(id, nodes, avoided.current(), quorum, length)));
-        attempts.addChunk(stored);
-        return stored.thenApply(copies -> {
-            avoided.add(copies.failed());
-            metrics.chunkWritten(environment.nanos().getAsLong() - startNanos);
-            return new ChunkRecord(id, copies.length(), copies.crc32c(), copies.nodes());
-        });
-    }
-
-    private CompletionStage<StoredCopies> fanOut(Chunk chunk, ChunkWritePlan plan) {
-        ChunkFanOut fanOut = new ChunkFanOut(environment, metrics, plan, attempts, outstanding);
-        return encryption.apply(chunk, cluster.chunkBytes()).runWith(fanOut, environment.materializer());
-    }
-
-    private boolean isInline(Optional<ByteString> whole) {
-        return whole.isPresent() && whole.get().size() <= settings.inlineLimit().bytes();
+    private static boolean isWholeBody(Chunk chunk, long maxBytes) {
+        return chunk.ordinal() == 0
+                && chunk.endsBody()
+                && chunk.whole().filter(bytes -> bytes.size() <= maxBytes).isPresent();
     }
 
     /** Returns the blob id, and leases it on first use. No lock is needed, because chunks are started one at a time. */
@@ -210,35 +234,12 @@ final class Upload {
         return leased;
     }
 
-    private long lengthOf(Chunk chunk) {
-        if (chunk.whole().isPresent()) {
-            return encryption.storedLength(chunk.whole().get().size());
-        }
-        int chunkBytes = plainChunkBytes();
-        long before = (long) chunk.ordinal() * chunkBytes;
-        return spec.length()
-                .map(length -> encryption.storedLength(Math.min(chunkBytes, length - before)))
-                .orElse(-1L);
-    }
-
-    private CompletionStage<List<NodeId>> place(ChunkId id) {
-        ExcludedNodes failed = new ExcludedNodes(Set.of(), avoided.current());
-        return environment.placement().place(id, cluster.wantedCopies(), failed).thenCompose(nodes -> {
-            if (nodes.size() >= quorum) {
-                return CompletableFuture.completedFuture(nodes);
-            }
-            // Too few nodes remain, so also consider those that failed earlier in this upload.
-            CompletionStage<List<NodeId>> any = failed.isEmpty()
-                    ? CompletableFuture.completedFuture(nodes)
-                    : environment.placement().place(id, cluster.wantedCopies(), ExcludedNodes.NONE);
-            return any.thenCompose(found -> found.size() >= quorum
-                    ? CompletableFuture.completedFuture(found)
-                    : PlacementFailure.explain(environment, quorum, found.size()));
-        });
-    }
-
     private Stored verify(Stored stored) {
-        long length = stored.chunks().stream().mapToLong(ChunkRecord::length).sum() + inline.size();
+        long length = stored.chunks().stream()
+                        .filter(chunk -> !chunk.isParity())
+                        .mapToLong(ChunkRecord::length)
+                        .sum()
+                + inline.size();
         if (length != encryption.storedLength(stored.body().length())) {
             throw new IllegalStateException(
                     "Stored " + length + " bytes for a body of " + stored.body().length() + " bytes");
@@ -285,30 +286,22 @@ final class Upload {
 
     /**
      * Omits the copies on nodes that have left the cluster during the upload, because the state machine would reject
-     * them. Fails if a chunk has fewer copies left than the quorum, not counting copies on LOST nodes. Healing cannot
+     * them. Fails if a chunk or a stripe no longer has its quorum, not counting copies on LOST nodes. Healing cannot
      * make up for the missing copies, because it only handles committed chunks.
      */
     private Stored withoutRemovedNodes(Stored written) {
-        return new Stored(
-                written.chunks().stream().map(this::withoutRemovedNodes).toList(), written.body());
-    }
-
-    private ChunkRecord withoutRemovedNodes(ChunkRecord chunk) {
-        DataNodes nodes = environment.dataNodes();
-        long left = chunk.nodes().stream()
-                .filter(node -> nodes.find(node).isPresent())
-                .count();
-        if (left < quorum) {
-            throw new FlareException(
-                    Fault.UNAVAILABLE,
-                    "Data nodes were lost during the upload: chunk " + chunk.id() + " has only " + left + " of the "
-                            + quorum + " required copies. Upload the object again.");
+        if (written.isCoded()) {
+            Stripe.allOf(written.chunks()).forEach(stripe -> StripeWriter.requireQuorum(context, stripe));
+        } else {
+            written.chunks().forEach(replicas::requireQuorum);
         }
-        return new ChunkRecord(
-                chunk.id(),
-                chunk.length(),
-                chunk.crc32c(),
-                chunk.nodes().stream().filter(nodes::isMember).toList());
+        DataNodes nodes = environment.dataNodes();
+        return new Stored(
+                written.chunks().stream()
+                        .map(chunk -> chunk.withNodes(
+                                chunk.nodes().stream().filter(nodes::isMember).toList()))
+                        .toList(),
+                written.body());
     }
 
     private <T> CompletionStage<T> submit(Command<T> command, CommitLimit limit) {
@@ -337,7 +330,8 @@ final class Upload {
                 encryption.describe(
                         leased == null
                                 ? new NewContent.Inline(content)
-                                : new NewContent.Blob(leased, cluster.wantedCopies(), stored.chunks()),
+                                : new NewContent.Blob(
+                                        leased, stored.isCoded() ? 1 : cluster.wantedCopies(), stored.chunks()),
                         stored.body().length()));
     }
 

@@ -272,7 +272,7 @@ public final class WritePath {
 
     private <T> CompletionStage<T> upload(
             UploadSpec spec, Body body, Function<Upload.Description, Command<T>> command) {
-        Upload upload = new Upload(environment, metrics, new OutstandingBytes(copyBuffers), spec);
+        Upload upload = new Upload(environment, metrics, admission, new OutstandingBytes(copyBuffers), spec);
         return upload.store(body)
                 .thenCompose(stored -> upload.commit(stored, command).whenComplete((info, failure) -> {
                     if (failure == null) {

@@ -1,4 +1,4 @@
-/** The write path: splits a body into chunks, writes their copies, and commits the object. Start at {@code Upload}. */
+/** The write path: splits a body into chunks, writes them as copies or stripes, and commits the object. Start at {@code Upload}. */
 @NullMarked
 package flare.object.write;
 

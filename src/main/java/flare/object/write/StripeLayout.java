@@ -1,0 +1,84 @@
+package flare.object.write;
+
+import flare.chunk.BlockCrcs;
+import flare.model.layout.Coding;
+import java.util.Optional;
+
+/**
+ * The dimensions of one upload's stripes. Shards are as long as memory allows, and divide a body of known length evenly,
+ * so that its last stripe is nearly full and its parity wastes no space.
+ *
+ * @param shardBytes the stored length of every data shard except the last; a whole number of blocks, and therefore of
+ *     encryption frames
+ * @param stripesInFlight the number of stripes that may hold parity buffers at the same time
+ */
+record StripeLayout(Coding coding, int shardBytes, int stripesInFlight) {
+
+    private static final int MAX_SHARD_BYTES = 4 * 1024 * 1024;
+
+    /** Shorter shards limit the parity that is wasted on a last stripe of unpredictable length. */
+    private static final int UNKNOWN_LENGTH_SHARD_BYTES = 1024 * 1024;
+
+    /** Halving the shards again would save no memory, because {@link ChunkFanOut} would then retain them whole. */
+    private static final int MIN_SHARD_LIMIT_BYTES = 2 * ChunkFanOut.REPLAY_BYTES;
+
+    /** An upload overlaps two stripes only if this many uploads like it fit into the available memory. */
+    private static final int OVERLAP_HEADROOM_FACTOR = 8;
+
+    /** An upload shortens its shards until this many uploads like it fit into the available memory. */
+    private static final int HEADROOM_FACTOR = 16;
+
+    /**
+     * Returns the scheme to write if a stripe can have only {@code slots} shards. A narrower stripe keeps all its parity.
+     * Returns empty if the body must be replicated instead.
+     */
+    static Optional<Coding> narrow(Coding scheme, int slots) {
+        int data = Math.min(scheme.data(), slots - scheme.parity());
+        return data < Coding.MIN_DATA ? Optional.empty() : Optional.of(new Coding(data, scheme.parity()));
+    }
+
+    /**
+     * Chooses a layout that leaves memory for other uploads. Even the smallest layout may exceed the available memory.
+     *
+     * @param storedBytes the body's length after encryption, or empty if it is unknown
+     */
+    static StripeLayout choose(Coding coding, Optional<Long> storedBytes, long availableBytes) {
+        int limit = storedBytes.isPresent() ? MAX_SHARD_BYTES : UNKNOWN_LENGTH_SHARD_BYTES;
+        StripeLayout layout = withShardLimit(coding, storedBytes, limit);
+        StripeLayout overlapping = new StripeLayout(coding, layout.shardBytes, 2);
+        boolean severalStripes = storedBytes.orElse(Long.MAX_VALUE) > (long) coding.data() * layout.shardBytes;
+        if (severalStripes && overlapping.memoryBytes() <= availableBytes / OVERLAP_HEADROOM_FACTOR) {
+            return overlapping;
+        }
+        while (limit > MIN_SHARD_LIMIT_BYTES && layout.memoryBytes() > availableBytes / HEADROOM_FACTOR) {
+            limit /= 2;
+            layout = withShardLimit(coding, storedBytes, limit);
+        }
+        return layout;
+    }
+
+    private static StripeLayout withShardLimit(Coding coding, Optional<Long> storedBytes, int limit) {
+        if (storedBytes.isEmpty()) {
+            return new StripeLayout(coding, limit, 1);
+        }
+        long stripes = divideRoundingUp(storedBytes.get(), (long) coding.data() * limit);
+        long blocks = divideRoundingUp(storedBytes.get(), stripes * coding.data() * BlockCrcs.BLOCK_BYTES);
+        return new StripeLayout(coding, Math.toIntExact(blocks * BlockCrcs.BLOCK_BYTES), 1);
+    }
+
+    /** Returns the memory for the parity, and for short data shards, which are retained until they are durable. */
+    long memoryBytes() {
+        int buffers = shardBytes <= ChunkFanOut.REPLAY_BYTES ? coding.width() : coding.parity();
+        return (long) stripesInFlight * buffers * shardBytes;
+    }
+
+    /** Returns the number of data shards in the zero-based stripe of a body of the given stored length. */
+    int dataShards(int stripe, long storedBytes) {
+        long remaining = divideRoundingUp(storedBytes, shardBytes) - (long) stripe * coding.data();
+        return (int) Math.min(coding.data(), remaining);
+    }
+
+    private static long divideRoundingUp(long dividend, long divisor) {
+        return (dividend + divisor - 1) / divisor;
+    }
+}
