@@ -4,6 +4,7 @@ import flare.data.DataNode.NodeHealth;
 import flare.metadata.ClusterState;
 import flare.metadata.Command;
 import flare.metadata.Query;
+import flare.metadata.WorkerCursor;
 import flare.model.FlareException;
 import flare.model.Machine;
 import flare.model.NodeId;
@@ -226,7 +227,8 @@ public final class NodeSync implements Worker {
     private double defaultWeight(UUID added, Collection<NodeInfo> existing, Collection<List<Response>> responses) {
         // A new cluster registers its nodes before it applies the configured scheme. Read the flag first, because it is
         // cleared only after the scheme is stored.
-        if (!metadata.isPaused("initial-coding") && !DefaultWeight.followsSize(metadata.read(new Query.GetCluster()))) {
+        if (!metadata.isPaused(WorkerCursor.INITIAL_CODING)
+                && !DefaultWeight.followsSize(metadata.read(new Query.GetCluster()))) {
             return DefaultWeight.UNIFORM;
         }
         DiskSizes sizes = new DiskSizes();

@@ -9,6 +9,7 @@ import flare.data.DataNode.DiskState;
 import flare.data.DataNode.NodeHealth;
 import flare.metadata.Command;
 import flare.metadata.Query;
+import flare.metadata.WorkerCursor;
 import flare.model.NodeId;
 import flare.model.NodeInfo;
 import flare.model.layout.CodingPolicy;
@@ -53,7 +54,8 @@ class DefaultWeightTest {
 
     @Test
     void isTheSizeInTerabytesInANewClusterThatWillUseCoding() {
-        world.blockingMetadata.submit(new Command.ControlWorker("initial-coding", Command.WorkerAction.PAUSE));
+        world.blockingMetadata.submit(
+                new Command.ControlWorker(WorkerCursor.INITIAL_CODING, Command.WorkerAction.PAUSE));
         discover(4.0008, 4.0003, 0.5);
         discover(16);
         assertThat(weights()).containsExactly(4.0, 4.0, 0.5, 16.0);
