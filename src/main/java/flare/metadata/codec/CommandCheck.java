@@ -131,6 +131,17 @@ public final class CommandCheck {
                 .distinct()
                 .toList();
         require(schemes.size() == 1, "number of coding schemes in blob " + blob.id(), schemes.size());
+        // Readers compute a shard's offset from its ordinal, so only the last data shard may be shorter than the first.
+        List<ChunkRecord> data =
+                blob.chunks().stream().filter(chunk -> !chunk.isParity()).toList();
+        for (int i = 1; i < data.size(); i++) {
+            long length = data.get(i).length();
+            long full = data.get(0).length();
+            require(
+                    i == data.size() - 1 ? length <= full : length == full,
+                    "length of shard " + data.get(i).id(),
+                    length);
+        }
         try {
             Stripe.allOf(blob.chunks()).forEach(CommandCheck::stripe);
         } catch (IllegalArgumentException e) {

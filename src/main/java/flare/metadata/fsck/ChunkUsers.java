@@ -1,6 +1,7 @@
 package flare.metadata.fsck;
 
 import flare.metadata.Referent;
+import flare.metadata.codec.CodingCodec;
 import flare.metadata.rows.EntryBatch;
 import flare.metadata.rows.Family;
 import flare.metadata.rows.Keys;
@@ -21,6 +22,7 @@ import flare.model.ChunkId;
 import flare.model.ObjectKey;
 import flare.model.UploadId;
 import flare.model.VersionId;
+import flare.model.layout.Coding;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -65,16 +67,27 @@ public final class ChunkUsers {
         return List.copyOf(found);
     }
 
-    /** Adds the chunk's byte range. All chunks of a blob except the last have the same length. */
+    /** Adds the chunk's byte range. All data chunks of a blob except the last have the same length. */
     private void addRange(ChunkId chunk) {
-        byte[] row = rows.get(Family.CHUNK, Keys.chunk(chunk));
-        byte[] first = rows.get(Family.CHUNK, Keys.chunk(new ChunkId(chunk.blob(), 0)));
+        ChunkRow row = rows.read(Family.CHUNK, Keys.chunk(chunk), ChunkRow.parser());
+        ChunkRow first = rows.read(Family.CHUNK, Keys.chunk(chunk.blob(), 0), ChunkRow.parser());
         if (row != null && first != null) {
-            long from = chunk.ordinal()
-                    * EntryBatch.parse(Family.CHUNK, first, ChunkRow.parser()).getLength();
-            long length = EntryBatch.parse(Family.CHUNK, row, ChunkRow.parser()).getLength();
-            ranges.computeIfAbsent(chunk.blob(), blob -> new ArrayList<>()).add(new Range(from, from + length));
+            ranges.computeIfAbsent(chunk.blob(), blob -> new ArrayList<>())
+                    .add(range(chunk.ordinal(), row, first.getLength()));
         }
+    }
+
+    /** Returns the range of the blob that a chunk holds. For a parity shard, this is the range of its whole stripe. */
+    private static Range range(int ordinal, ChunkRow row, long fullLength) {
+        int index = ordinal;
+        long length = row.getLength();
+        if (row.hasShard()) {
+            Coding coding = CodingCodec.decode(row.getShard().getCoding());
+            boolean parity = row.getShard().getParity() > 0;
+            index = coding.dataIndex(parity ? coding.firstOrdinal(ordinal) : ordinal);
+            length = parity ? coding.data() * fullLength : length;
+        }
+        return new Range(index * fullLength, index * fullLength + length);
     }
 
     private boolean overlaps(ExtentsRow extents) {

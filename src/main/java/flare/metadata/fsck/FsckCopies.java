@@ -14,9 +14,7 @@ import flare.metadata.wire.RepairRow;
 import flare.model.BlobId;
 import flare.model.ChunkId;
 import flare.model.NodeId;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -31,6 +29,7 @@ final class FsckCopies {
     private final RowReader rows;
     private final FsckFindings findings;
     private final FsckUsages usages;
+    private final FsckStripes stripes;
     private final List<Copies> scans = new ArrayList<>();
     private long chunks;
     private long repairs;
@@ -40,6 +39,7 @@ final class FsckCopies {
         this.rows = rows;
         this.findings = findings;
         this.usages = new FsckUsages(rows, findings);
+        this.stripes = new FsckStripes(rows, findings);
     }
 
     /** A scan over the FREED or PENDING rows of one node, in chunk order. */
@@ -87,6 +87,9 @@ final class FsckCopies {
                 Blob blob = new Blob(id, EntryBatch.parse(Family.BLOB, blobRows.value(), BlobRow.parser()));
                 more = blob.chunks(chunkRows, more);
                 blob.check(traces(id, true));
+                if (blob.row.hasCoding()) {
+                    repairs += stripes.check(id, blob.row);
+                }
             }
             reportChunksWithoutBlob(chunkRows, more, null);
             traces(null, false);
@@ -102,6 +105,7 @@ final class FsckCopies {
                 chunks,
                 batch -> batch.counters().setChunks(chunks));
         queues(counters);
+        stripes.checkTotals(counters);
         usages.check(counters);
     }
 
@@ -215,7 +219,9 @@ final class FsckCopies {
         }
 
         private void reportMissing(int from, int to, String message) {
-            Map<ChunkId, ChunkRow> placeholders = LostContent.chunks(id, row, from, to, fullLength);
+            Map<ChunkId, ChunkRow> placeholders = row.hasCoding()
+                    ? new LostShards(rows, id, row).between(from, to)
+                    : LostContent.chunks(id, row, from, to, fullLength);
             findings.problem(
                     message,
                     placeholders.isEmpty()
@@ -230,12 +236,15 @@ final class FsckCopies {
         private void chunk(ChunkId chunk, ChunkRow found) {
             findings.row();
             chunks++;
-            bytes += found.getLength();
+            bytes += found.getShard().getParity() == 0 ? found.getLength() : 0;
+            if (!found.getShard().getCoding().equals(row.getCoding())) {
+                findings.problem("chunk " + chunk + " and its blob have different coding schemes");
+            }
             int copies = found.getNodesCount();
             located += copies;
             if (copies > 0) {
                 firstLocated = Math.min(firstLocated, chunk.ordinal());
-            } else if (row.getReferences() > 0) {
+            } else if (row.getReferences() > 0 && !row.hasCoding()) {
                 findings.problem("chunk " + chunk + " is in use, but no node is known to have a copy");
             }
             if (new HashSet<>(found.getNodesList()).size() != copies) {
@@ -246,7 +255,7 @@ final class FsckCopies {
                 usage.copies++;
                 usage.bytes += found.getLength();
             }
-            if (copies > 0 && copies != row.getWantedCopies()) {
+            if (copies > 0 && copies != row.getWantedCopies() && !row.hasCoding()) {
                 repair(chunk, copies);
             }
         }
@@ -326,17 +335,20 @@ final class FsckCopies {
 
     /** Checks that a repair queue key matches the chunk's number of copies, and that the chunk needs repair. */
     private void queued(byte[] key) {
-        byte[] chunkKey = Arrays.copyOfRange(key, Integer.BYTES, key.length);
-        ChunkId chunk = Keys.chunkOf(chunkKey);
-        byte[] chunkRow = rows.get(Family.CHUNK, chunkKey);
-        byte[] blobRow = rows.get(Family.BLOB, Keys.blob(chunk.blob()));
-        int copies = chunkRow == null
-                ? 0
-                : EntryBatch.parse(Family.CHUNK, chunkRow, ChunkRow.parser()).getNodesCount();
-        int wanted = blobRow == null
-                ? 0
-                : EntryBatch.parse(Family.BLOB, blobRow, BlobRow.parser()).getWantedCopies();
-        int queuedCopies = ByteBuffer.wrap(key).getInt();
+        ChunkId chunk = Keys.chunkOfRepair(key);
+        ChunkRow chunkRow = rows.read(Family.CHUNK, Keys.chunk(chunk), ChunkRow.parser());
+        BlobRow blob = rows.read(Family.BLOB, Keys.blob(chunk.blob()), BlobRow.parser());
+        if (blob != null && blob.hasCoding()) {
+            if (!stripes.needsRepairKey(chunk, blob, key)) {
+                findings.problem(
+                        "the repair queue entry of shard " + chunk + " does not match the locations in its stripe",
+                        batch -> batch.delete(Family.REPAIR, key));
+            }
+            return;
+        }
+        int copies = chunkRow == null ? 0 : chunkRow.getNodesCount();
+        int wanted = blob == null ? 0 : blob.getWantedCopies();
+        int queuedCopies = Keys.rankOfRepair(key);
         if (wanted == 0 || copies == 0 || copies == wanted || copies != queuedCopies) {
             findings.problem(
                     "chunk " + chunk + " has " + copies + " of " + wanted

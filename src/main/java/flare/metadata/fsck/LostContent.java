@@ -11,6 +11,7 @@ import flare.metadata.wire.ChunkRow;
 import flare.metadata.wire.ClusterValue;
 import flare.metadata.wire.ExtentsRow;
 import flare.metadata.wire.ObjectRow;
+import flare.metadata.wire.ShardValue;
 import flare.metadata.wire.SliceRow;
 import flare.model.BlobId;
 import flare.model.ChunkId;
@@ -75,12 +76,13 @@ final class LostContent {
     static BlobRow blob(RowReader rows, BlobId id, long references, long referredBytes, long end) {
         int chunks = 0;
         long size = 0;
+        ChunkRow last = ChunkRow.getDefaultInstance();
         byte[] from = Keys.blob(id);
         try (RowScan scan = rows.scan(Family.CHUNK, from, Keys.prefixEnd(from))) {
             while (scan.next()) {
                 chunks = Keys.chunkOf(scan.key()).ordinal() + 1;
-                size += EntryBatch.parse(Family.CHUNK, scan.value(), ChunkRow.parser())
-                        .getLength();
+                last = EntryBatch.parse(Family.CHUNK, scan.value(), ChunkRow.parser());
+                size += last.getShard().getParity() == 0 ? last.getLength() : 0;
             }
         }
         byte[] cluster = rows.get(Family.META, Keys.CLUSTER);
@@ -89,12 +91,19 @@ final class LostContent {
                 : ValueCodec.decode(EntryBatch.parse(Family.META, cluster, ClusterValue.parser()))
                         .settings()
                         .wantedCopies();
-        return BlobRow.newBuilder()
+        BlobRow.Builder blob = BlobRow.newBuilder()
                 .setSize(chunks == 0 ? 0 : Math.max(size, end))
                 .setChunks(chunks)
                 .setWantedCopies(wanted)
                 .setReferences(references)
-                .setReferredBytes(referredBytes)
-                .build();
+                .setReferredBytes(referredBytes);
+        if (last.hasShard()) {
+            // A coded blob ends with all parity shards of its last stripe, even if their rows are lost too.
+            ShardValue shard = last.getShard();
+            blob.setCoding(shard.getCoding())
+                    .setWantedCopies(1)
+                    .setChunks(chunks + shard.getCoding().getParity() - shard.getParity());
+        }
+        return blob.build();
     }
 }

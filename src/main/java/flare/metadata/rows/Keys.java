@@ -239,6 +239,10 @@ public final class Keys {
         return ByteBuffer.wrap(row).getInt();
     }
 
+    public static ChunkId chunkOfRepair(byte[] row) {
+        return chunk(ByteBuffer.wrap(row, 4, CHUNK_BYTES));
+    }
+
     public static byte[] result(long session, long sequence) {
         return ByteBuffer.allocate(16).putLong(session).putLong(sequence).array();
     }

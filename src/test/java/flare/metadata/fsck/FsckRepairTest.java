@@ -291,6 +291,7 @@ class FsckRepairTest {
             fill(replica, seed);
             for (byte[] key : replica.keys(Family.BLOB)) {
                 if (blob(replica, key).getReferences() > 0
+                        && !blob(replica, key).hasCoding()
                         && !replica.keys(Family.EXTENTS).isEmpty()
                         && replica.keys(Family.PART).isEmpty()) {
                     return key;

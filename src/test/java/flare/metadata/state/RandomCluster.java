@@ -2,6 +2,7 @@ package flare.metadata.state;
 
 import flare.metadata.ClusterSettings;
 import flare.metadata.Command;
+import flare.metadata.FeatureLevel;
 import flare.metadata.WorkerCursor;
 import flare.model.BucketName;
 import flare.model.ChunkId;
@@ -37,6 +38,10 @@ final class RandomCluster {
             commands.add(new Command.AddNode(new UUID(2, node), ids.url(), "z", 1));
         }
         commands.add(new Command.OpenSession(new UUID(3, 0), Optional.of(ids.url())));
+        int level = random.nextInt(3) == 0 ? 1 : FeatureLevel.SUPPORTED;
+        for (int next = 2; next <= level; next++) {
+            commands.add(new Command.RaiseFeatureLevel(next));
+        }
         commands.add(new Command.CreateBucket(new BucketName("bucket0")));
         commands.add(new Command.CreateUser(RandomUsers.profile(0), Optional.of(RandomUsers.pair(0))));
         return commands;

@@ -41,6 +41,7 @@ public final class RandomCommands {
     private final RandomLocks locks;
     private final RandomKeys keys;
     private final RandomLifecycle lifecycle;
+    private final RandomStripes stripes;
 
     public RandomCommands(Random random, ModelState model) {
         this.random = random;
@@ -51,6 +52,7 @@ public final class RandomCommands {
         this.lifecycle = new RandomLifecycle(random, model, ids);
         this.locks = new RandomLocks(random, model, ids, this::version);
         this.keys = new RandomKeys(random, model);
+        this.stripes = new RandomStripes(random, model, ids);
     }
 
     public List<Envelope> entry(long term) {
@@ -85,7 +87,8 @@ public final class RandomCommands {
     }
 
     private Command<?> command(long term) {
-        return switch (random.nextInt(45)) {
+        return switch (random.nextInt(49)) {
+            case 45, 46, 47, 48 -> stripes.command(term);
             case 43, 44 -> lifecycle.command(term);
             case 40, 41 -> locks.command();
             case 42 -> keys.command();
@@ -263,7 +266,7 @@ public final class RandomCommands {
                     encryptContent ? keys.encrypted(content) : content);
         }
         Command.NewContent.Blob blob = newBlob(ids.session());
-        long size = blob.chunks().stream().mapToLong(ChunkRecord::length).sum();
+        long size = size(blob);
         return new Command.PutPart(
                 upload,
                 number,
@@ -335,12 +338,22 @@ public final class RandomCommands {
 
     private Command.NewContent.Blob newBlob(long session) {
         BlobId id = ids.newBlob(session);
+        if (random.nextInt(3) == 0) {
+            return stripes.blob(id);
+        }
         List<ChunkRecord> chunks = new ArrayList<>();
         int count = 1 + random.nextInt(3);
         for (int i = 0; i < count; i++) {
             chunks.add(new ChunkRecord(new ChunkId(id, i), 1 + random.nextInt(99), random.nextInt(), ids.nodes()));
         }
         return new Command.NewContent.Blob(id, 1 + random.nextInt(3), chunks);
+    }
+
+    private static long size(Command.NewContent.Blob blob) {
+        return blob.chunks().stream()
+                .filter(chunk -> !chunk.isParity())
+                .mapToLong(ChunkRecord::length)
+                .sum();
     }
 
     /** Returns copies of an existing or deleted blob. Only some of them are recorded locations. */
@@ -351,7 +364,7 @@ public final class RandomCommands {
 
     private Command.PutObject putBlob() {
         Command.NewContent.Blob blob = newBlob(ids.session());
-        long size = blob.chunks().stream().mapToLong(ChunkRecord::length).sum();
+        long size = size(blob);
         long claimed = random.nextInt(30) == 0 ? size + 1 : size;
         return put(claimed, blob);
     }

@@ -48,6 +48,9 @@ final class StateDump {
         List<ChunkId> chunks = new ArrayList<>();
         for (BlobId blob : blobs) {
             queries.add(new Query.ListChunks(blob, 1, 1));
+            queries.add(new Query.ListChunks(blob, 2, 3));
+            queries.add(new Query.ScanChunks(Optional.of(new ChunkId(blob, 1)), 3));
+            queries.add(new Query.GetStripe(new ChunkId(blob, 4)));
             chunks.add(new ChunkId(blob, 0));
             chunks.add(new ChunkId(blob, 2));
         }
@@ -76,6 +79,7 @@ final class StateDump {
         users(state, dump, queries);
         queries.forEach(query -> dump.put(query.toString(), result(state, query)));
         repairs(state, dump);
+        dump.put("stripe totals", text(state.query(new Query.GetStripeCounts())));
         for (int bucket = 1; bucket <= 4; bucket++) {
             byte[] none = {};
             Query.ListObjects list = new Query.ListObjects(new BucketId(bucket), none, none, none, ALL);
@@ -199,6 +203,15 @@ final class StateDump {
         } catch (FlareException rejected) {
             return rejected.fault().toString();
         }
+    }
+
+    /** Sorts the maps, whose order is unspecified. */
+    private static String text(Query.StripeCounts counts) {
+        return counts.bytesByScheme().entrySet().stream()
+                        .map(Object::toString)
+                        .sorted()
+                        .toList() + " " + counts.parityBytes() + " " + counts.missingShards() + " "
+                + new TreeMap<>(counts.stripesByTolerance());
     }
 
     private static String text(Extent extent) {
