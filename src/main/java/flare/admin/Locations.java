@@ -58,8 +58,38 @@ public final class Locations {
                 piece.length(),
                 chunk == null ? null : chunk.id().toString(),
                 chunk == null ? null : chunk.length(),
-                chunk == null ? null : String.format("%08x", chunk.crc32c()),
-                piece.copies().stream().map(copy -> copy(copy, unreadable)).toList());
+                chunk == null ? null : crc32c(chunk),
+                copies(piece.copies(), unreadable),
+                piece.stripe().map(stripe -> stripe(stripe, unreadable)).orElse(null));
+    }
+
+    private static LocatedObject.Stripe stripe(ObjectLocator.LocatedStripe located, Map<NodeId, String> unreadable) {
+        List<String> missing = located.missingShards().stream()
+                .map(shard -> shard.id().toString())
+                .toList();
+        int spare = located.spareShards();
+        return new LocatedObject.Stripe(
+                located.stripe().id().toString(),
+                located.stripe().coding().toString(),
+                spare < 0 ? "damaged" : missing.isEmpty() ? "healthy" : "degraded",
+                spare,
+                missing,
+                located.stripe().shards().stream()
+                        .filter(ChunkRecord::isParity)
+                        .map(shard -> new LocatedObject.Parity(
+                                shard.id().toString(),
+                                shard.length(),
+                                crc32c(shard),
+                                copies(located.copiesOf(shard), unreadable)))
+                        .toList());
+    }
+
+    private static String crc32c(ChunkRecord chunk) {
+        return String.format("%08x", chunk.crc32c());
+    }
+
+    private static List<LocatedObject.Copy> copies(List<ObjectLocator.Copy> copies, Map<NodeId, String> unreadable) {
+        return copies.stream().map(copy -> copy(copy, unreadable)).toList();
     }
 
     private static LocatedObject.Copy copy(ObjectLocator.Copy copy, Map<NodeId, String> unreadable) {

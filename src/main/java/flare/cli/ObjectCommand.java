@@ -2,9 +2,11 @@ package flare.cli;
 
 import flare.admin.json.LocatedObject;
 import flare.admin.json.LocatedObject.Piece;
+import flare.admin.json.LocatedObject.Stripe;
 import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.Iterator;
+import java.util.List;
 import java.util.NoSuchElementException;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -41,10 +43,12 @@ final class ObjectCommand extends CommandGroup {
             mixinStandardHelpOptions = true,
             description = {
                 "List an object's chunks and the node, zone and state of each copy.",
-                "A copy's state is located (stored), pending (being created) or freed (awaiting deletion)."
+                "A copy's state is located (stored), pending (being created) or freed (awaiting deletion).",
+                "For erasure-coded data, the parity shards and the state of each stripe follow its data shards."
             },
             footerHeading = "%nExit status: ",
-            footer = "1 if a chunk has no copy, or if a copy is corrupt, missing or cannot be verified.")
+            footer =
+                    "1 if a replicated chunk has no copy, if a stripe has too few shards, or if a copy is corrupt, missing or cannot be verified.")
     int locate(
             @Mixin AdminConnection server,
             @Parameters(paramLabel = "KEY", description = "Object key.") String key,
@@ -88,7 +92,7 @@ final class ObjectCommand extends CommandGroup {
         private final LocatedObject first;
         private LocatedObject page;
         private Iterator<Piece> left;
-        /** True while every piece so far has a copy and no copy has failed verification. */
+        /** True while every piece so far is readable and no copy has failed verification. */
         private boolean intact = true;
 
         private Pieces(Pages pages) {
@@ -149,36 +153,99 @@ final class ObjectCommand extends CommandGroup {
     }
 
     private static boolean isIntact(Piece piece) {
-        return piece.chunk() == null
-                || (piece.copies().stream().anyMatch(copy -> copy.state().equals("located"))
-                        && piece.copies().stream()
-                                .allMatch(copy ->
-                                        copy.check() == null || copy.check().equals("sound")));
+        Stripe stripe = piece.stripe();
+        if (stripe != null) {
+            return stripe.spareShards() >= 0
+                    && passedChecks(piece.copies())
+                    && stripe.parity().stream().allMatch(parity -> passedChecks(parity.copies()));
+        }
+        return piece.chunk() == null || (isLocated(piece.copies()) && passedChecks(piece.copies()));
+    }
+
+    private static boolean isLocated(List<LocatedObject.Copy> copies) {
+        return copies.stream().anyMatch(copy -> copy.state().equals("located"));
+    }
+
+    private static boolean passedChecks(List<LocatedObject.Copy> copies) {
+        return copies.stream()
+                .allMatch(copy -> copy.check() == null || copy.check().equals("sound"));
     }
 
     private static void print(Located object, PrintWriter out) {
         out.println(object.bucket() + "/" + object.key() + ", version " + object.version() + ", "
                 + Text.bytes(object.size()) + ", ETag " + object.etag() + ", last modified " + object.lastModified());
         row(out, "OFFSET", "LENGTH", "CHUNK", "CRC32C", "NODE", "ZONE", "STATE", "CHECK", "NOTE");
-        object.pieces().forEachRemaining(piece -> print(piece, out));
+        Stripe current = null;
+        while (object.pieces().hasNext()) {
+            Piece piece = object.pieces().next();
+            Stripe next = piece.stripe();
+            if (current != null && (next == null || !next.id().equals(current.id()))) {
+                print(current, out);
+            }
+            current = next;
+            print(piece, out);
+        }
+        if (current != null) {
+            print(current, out);
+        }
     }
+
+    /** The leading columns of the rows that show one chunk's copies. */
+    private record ChunkColumns(String offset, long length, String id, String crc32c) {}
 
     private static void print(Piece piece, PrintWriter out) {
         String offset = Long.toString(piece.offset());
-        String length = Long.toString(piece.length());
         if (piece.chunk() == null || piece.crc32c() == null) {
-            row(out, offset, length, "in the metadata", "", "", "", "", "", "");
-        } else if (piece.copies().isEmpty()) {
-            row(out, offset, length, piece.chunk(), piece.crc32c(), "NONE", "", "", "", "all copies are lost");
+            row(out, offset, piece.length(), "in the metadata", "", "", "", "", "", "");
+            return;
         }
-        for (LocatedObject.Copy copy : piece.copies()) {
+        ChunkColumns chunk = new ChunkColumns(offset, piece.length(), piece.chunk(), piece.crc32c());
+        if (piece.stripe() != null) {
+            printShard(chunk, piece.copies(), out);
+        } else if (piece.copies().isEmpty()) {
+            printAbsent(chunk, "all copies are lost", out);
+        } else {
+            printCopies(chunk, piece.copies(), out);
+        }
+    }
+
+    private static void print(Stripe stripe, PrintWriter out) {
+        for (LocatedObject.Parity parity : stripe.parity()) {
+            printShard(
+                    new ChunkColumns("parity", parity.chunkLength(), parity.chunk(), parity.crc32c()),
+                    parity.copies(),
+                    out);
+        }
+        String missing = stripe.missingShards().isEmpty()
+                ? ""
+                : ", " + Text.count(stripe.missingShards().size(), "shard") + " missing";
+        String outlook = stripe.spareShards() < 0
+                ? "the missing shards cannot be rebuilt"
+                : Text.count(stripe.spareShards(), "spare shard");
+        out.println(
+                "stripe " + stripe.id() + " (" + stripe.coding() + "): " + stripe.state() + missing + ", " + outlook);
+    }
+
+    private static void printShard(ChunkColumns chunk, List<LocatedObject.Copy> copies, PrintWriter out) {
+        if (!isLocated(copies)) {
+            printAbsent(chunk, "the shard is missing", out);
+        }
+        printCopies(chunk, copies, out);
+    }
+
+    private static void printAbsent(ChunkColumns chunk, String note, PrintWriter out) {
+        row(out, chunk.offset(), chunk.length(), chunk.id(), chunk.crc32c(), "NONE", "", "", "", note);
+    }
+
+    private static void printCopies(ChunkColumns chunk, List<LocatedObject.Copy> copies, PrintWriter out) {
+        for (LocatedObject.Copy copy : copies) {
             row(
                     out,
-                    offset,
-                    length,
-                    String.valueOf(piece.chunk()),
-                    String.valueOf(piece.crc32c()),
-                    Integer.toString(copy.node()),
+                    chunk.offset(),
+                    chunk.length(),
+                    chunk.id(),
+                    chunk.crc32c(),
+                    copy.node(),
                     copy.zone(),
                     copy.state(),
                     copy.check() == null ? "" : copy.check(),

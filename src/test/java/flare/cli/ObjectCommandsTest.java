@@ -62,6 +62,34 @@ class ObjectCommandsTest extends FlareCommandFixture {
                 .allMatch(line -> line.startsWith("flare: The object was overwritten while it was being listed"));
     }
 
+    private static String locatedInStripe(String state, int spareShards) {
+        String stripe = """
+                {"id":"9-4/0","coding":"2+1","state":"%s","spareShards":%d,"missingShards":["9-4/0"],"parity":[\
+                {"chunk":"9-4/2","chunkLength":50,"crc32c":"00000def","copies":[{"node":3,"url":"u","zone":"east",\
+                "nodeState":"active","state":"located","check":null,"note":null}]}]}""".formatted(state, spareShards);
+        return """
+                {"bucket":"photos","key":"a","version":"null","internalVersion":77,"etag":"e","size":100,\
+                "lastModified":"2026-01-02T03:04:05Z","pieces":[{"offset":0,"length":50,"chunk":"9-4/0","chunkLength":50,\
+                "crc32c":"00000abc","copies":[],"stripe":%s},{"offset":50,"length":50,"chunk":"9-4/1","chunkLength":50,\
+                "crc32c":"00000abd","copies":[{"node":2,"url":"u","zone":"east","nodeState":"active","state":"located",\
+                "check":null,"note":null}],"stripe":%s}],"next":null}""".formatted(stripe, stripe);
+    }
+
+    @Test
+    void showsParityOnceAndJudgesDamageByStripe() {
+        response = locatedInStripe("degraded", 0);
+        assertThat(run("object", "locate", "a")).isZero();
+        assertThat(out.toString().lines().skip(2).map(line -> line.replaceAll(" +", " ")))
+                .containsExactly(
+                        "0 50 9-4/0 00000abc NONE the shard is missing",
+                        "50 50 9-4/1 00000abd 2 east located",
+                        "parity 50 9-4/2 00000def 3 east located",
+                        "stripe 9-4/0 (2+1): degraded, 1 shard missing, 0 spare shards");
+        response = locatedInStripe("damaged", -1);
+        assertThat(run("object", "locate", "a")).isEqualTo(1);
+        assertThat(out.toString()).contains("the missing shards cannot be rebuilt");
+    }
+
     @Test
     void listsIncompleteUploads() {
         response = """

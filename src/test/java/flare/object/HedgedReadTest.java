@@ -83,6 +83,21 @@ class HedgedReadTest extends ReadFixture {
     }
 
     @Test
+    void reportsBadCopyWhoseErrorArrivesAfterTheReadHasCompleted() {
+        ObjectFixture flare = stored(2, 2, CHUNK);
+        flare.local.add(new NodeId(1));
+        flare.node(1).copies.clear();
+        flare.node(1).opensAfter = new CompletableFuture<>();
+        assertReads(flare, 1, CHUNK);
+        assertNothingHeld(flare);
+
+        flare.node(1).opensAfter.complete(null);
+        // On a very slow machine the request can time out first. The copy is then found by the next read.
+        await().untilAsserted(
+                        () -> assertThat(flare.dropped().size() + stalls(flare)).isPositive());
+    }
+
+    @Test
     void marksNodeWithLateAcknowledgmentsAsSlowForWrites() {
         ObjectFixture flare = empty(3, 3, ObjectFixture.settings(Etag.MD5));
         for (int i = 0; i < 4; i++) {

@@ -69,6 +69,9 @@ public final class MemoryDataNode implements DataNode {
     volatile boolean returnsBuffered;
 
     volatile Duration openPause = Duration.ZERO;
+    /** Reads respond, with content or with NOT_FOUND, when this completes. */
+    volatile CompletableFuture<Void> opensAfter = CompletableFuture.completedFuture(null);
+
     volatile boolean down;
     volatile DiskState disk = DiskState.OK;
 
@@ -173,7 +176,7 @@ public final class MemoryDataNode implements DataNode {
             return failed(Kind.BUSY, "is busy");
         }
         if (copy == null) {
-            return failed(Kind.NOT_FOUND, "has no chunk " + chunk);
+            return opensAfter.thenCompose(now -> failed(Kind.NOT_FOUND, "has no chunk " + chunk));
         }
         readsStarted.incrementAndGet();
         if (!returnsBuffered) {
@@ -200,7 +203,7 @@ public final class MemoryDataNode implements DataNode {
                 });
         CopyContent content = new CopyContent(copy.length, table(copy), bytes);
         return openPause.isZero()
-                ? CompletableFuture.completedFuture(content)
+                ? opensAfter.thenApply(now -> content)
                 : new CompletableFuture<CopyContent>()
                         .completeOnTimeout(content, openPause.toMillis(), TimeUnit.MILLISECONDS);
     }

@@ -19,6 +19,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** Records calls to the metadata, and can delay commands. */
@@ -39,6 +40,8 @@ public final class RecordingMetadata implements Metadata, Session {
     volatile @Nullable RuntimeException submitFailure;
     /** Runs before each command or query, to simulate concurrent activity. */
     public volatile Consumer<Object> beforeEachCall = request -> {};
+    /** Replaces each command with another command of the same type before it is submitted. */
+    volatile UnaryOperator<Command<?>> rewrite = UnaryOperator.identity();
     /** If set, lookups of buckets and chunk locations fail with this. */
     volatile @Nullable RuntimeException lookupFailure;
 
@@ -47,7 +50,9 @@ public final class RecordingMetadata implements Metadata, Session {
     }
 
     @Override
-    public <R> CompletionStage<R> submit(Command<R> command, Duration limit) {
+    public <R> CompletionStage<R> submit(Command<R> original, Duration limit) {
+        @SuppressWarnings("unchecked")
+        Command<R> command = (Command<R>) rewrite.apply(original);
         RuntimeException error = submitFailure;
         if (error != null) {
             throw error;

@@ -31,6 +31,7 @@ public record LocatedObject(
      * @param chunk the chunk id, {@code {blob}/{ordinal}}
      * @param chunkLength the length of the whole chunk; a range copied from another object may cover only part of it
      * @param crc32c the checksum of the whole chunk, as eight hex digits
+     * @param stripe the chunk's stripe, or null if the chunk is not erasure-coded
      */
     public record Piece(
             long offset,
@@ -38,9 +39,37 @@ public record LocatedObject(
             @Nullable String chunk,
             @Nullable Long chunkLength,
             @Nullable String crc32c,
-            List<Copy> copies) {
+            List<Copy> copies,
+            @Nullable Stripe stripe) {
 
         public Piece {
+            copies = List.copyOf(copies);
+        }
+    }
+
+    /**
+     * The stripe of an erasure-coded piece. All pieces in the same stripe repeat it.
+     *
+     * @param id the chunk id of the first shard
+     * @param coding the scheme, such as {@code 4+2}
+     * @param state healthy, degraded (shards are missing but can be rebuilt) or damaged (too many are missing)
+     * @param spareShards the number of further shards that the stripe can lose; negative if it is damaged
+     * @param missingShards the chunk ids of the data and parity shards that have no location, are on a lost node, or
+     *     have failed verification
+     */
+    public record Stripe(
+            String id, String coding, String state, int spareShards, List<String> missingShards, List<Parity> parity) {
+
+        public Stripe {
+            missingShards = List.copyOf(missingShards);
+            parity = List.copyOf(parity);
+        }
+    }
+
+    /** A parity shard. The fields have the same meaning as in {@link Piece}. */
+    public record Parity(String chunk, long chunkLength, String crc32c, List<Copy> copies) {
+
+        public Parity {
             copies = List.copyOf(copies);
         }
     }

@@ -61,6 +61,11 @@ public final class ObjectMetrics {
         meters.counter("flare.read.hedges", "outcome", outcome).increment();
     }
 
+    /** Counts a reconstruction of a shard for a degraded read. */
+    public void reconstructed(String outcome) {
+        meters.counter("flare.read.reconstructions", "outcome", outcome).increment();
+    }
+
     /** Counts the result of verifying a copy after a read has reported the copy as damaged. */
     public void damage(String outcome) {
         meters.counter("flare.damaged.copies", "outcome", outcome).increment();

@@ -8,6 +8,7 @@ import flare.model.ByteRange;
 import flare.model.Fault;
 import flare.model.FlareException;
 import flare.model.layout.ChunkRecord;
+import flare.model.layout.Stripe;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -18,8 +19,8 @@ import org.apache.pekko.japi.Pair;
 /**
  * Maps slices of blobs to chunk ranges, one page at a time, because the full chunk list may not fit in memory.
  *
- * <p>All chunks of a blob except the last have the same length, so the chunk for an offset can be found without listing
- * the preceding ones.
+ * <p>All data chunks of a blob except the last have the same length, so the chunk for an offset can be found without
+ * listing the preceding ones. Parity shards have ordinals but no offsets, and are never part of a page (E5).
  */
 public final class ChunkPages {
 
@@ -61,39 +62,43 @@ public final class ChunkPages {
             return CompletableFuture.completedFuture(
                     page(at, known, known.get(0).length()));
         }
-        return chunkBytes(slice.blob())
-                .thenCompose(chunkBytes -> metadata.read(
-                                new Query.ListChunks(slice.blob(), Math.toIntExact(offset / chunkBytes), PAGE_CHUNKS))
-                        .thenApply(chunks -> page(at, chunks, chunkBytes)));
+        return firstChunk(slice.blob())
+                .thenCompose(first -> metadata.read(
+                                new Query.ListChunks(slice.blob(), ordinalAt(offset, first), PAGE_CHUNKS))
+                        .thenApply(chunks -> page(at, chunks, first.length())));
     }
 
     private boolean isKnown(BlobId blob, long offset) {
         return !known.isEmpty()
                 && known.get(0).id().blob().equals(blob)
                 && known.get(0).id().ordinal() == 0
-                && offset / known.get(0).length() < known.size();
+                && ordinalAt(offset, known.get(0)) < known.size();
     }
 
-    private CompletionStage<Long> chunkBytes(BlobId blob) {
+    private CompletionStage<ChunkRecord> firstChunk(BlobId blob) {
         if (isKnown(blob, 0)) {
-            return CompletableFuture.completedFuture(known.get(0).length());
+            return CompletableFuture.completedFuture(known.get(0));
         }
         return metadata.read(new Query.ListChunks(blob, 0, 1)).thenApply(first -> {
             if (first.isEmpty()) {
                 throw inconsistent("Blob " + blob + " has no chunk 0");
             }
-            return first.get(0).length();
+            return first.get(0);
         });
     }
 
-    /** Builds a page from chunk records. Each chunk starts at its ordinal times {@code chunkBytes}. */
+    /** Builds a page from chunk records. Each data chunk starts at its index times {@code chunkBytes}. */
     private Page page(Position at, List<ChunkRecord> chunks, long chunkBytes) {
         Slice slice = slices.get(at.slice());
         long end = slice.offset() + slice.length();
         long offset = slice.offset() + at.doneBytes();
         List<ChunkRange> ranges = new ArrayList<>();
+        List<Stripe> stripes = Stripe.allOf(chunks);
         for (ChunkRecord chunk : chunks) {
-            long start = chunk.id().ordinal() * chunkBytes;
+            if (chunk.isParity()) {
+                continue;
+            }
+            long start = dataIndex(chunk) * chunkBytes;
             if (start + chunk.length() <= offset && chunk.length() == chunkBytes) {
                 continue;
             }
@@ -105,7 +110,7 @@ public final class ChunkPages {
                 throw inconsistent(
                         "Chunk " + chunk.id() + " of " + chunk.length() + " bytes does not contain offset " + offset);
             }
-            ranges.add(new ChunkRange(chunk, new ByteRange(offset - start, until - offset)));
+            ranges.add(new ChunkRange(chunk, new ByteRange(offset - start, until - offset), stripeOf(chunk, stripes)));
             offset = until;
         }
         if (ranges.isEmpty()) {
@@ -114,6 +119,27 @@ public final class ChunkPages {
         Position next =
                 offset == end ? new Position(at.slice() + 1, 0) : new Position(at.slice(), offset - slice.offset());
         return new Page(ranges, next);
+    }
+
+    /** Returns the ordinal of the data chunk that contains an offset of the blob whose first chunk is given. */
+    private static int ordinalAt(long offset, ChunkRecord first) {
+        int index = Math.toIntExact(offset / first.length());
+        return first.shard().isEmpty() ? index : first.shard().get().coding().ordinalOfData(index);
+    }
+
+    private static int dataIndex(ChunkRecord chunk) {
+        int ordinal = chunk.id().ordinal();
+        return chunk.shard().isEmpty() ? ordinal : chunk.shard().get().coding().dataIndex(ordinal);
+    }
+
+    /** Finds a chunk's stripe among consecutive stripes. The list is empty for a replicated blob. */
+    private static Optional<Stripe> stripeOf(ChunkRecord chunk, List<Stripe> stripes) {
+        if (stripes.isEmpty()) {
+            return Optional.empty();
+        }
+        Stripe first = stripes.get(0);
+        return Optional.of(stripes.get(
+                (chunk.id().ordinal() - first.id().ordinal()) / first.coding().width()));
     }
 
     private static FlareException inconsistent(String message) {

@@ -1,14 +1,10 @@
 package flare.object.read;
 
-import flare.chunk.CorruptBlockException;
-import flare.data.DataNodeException;
 import flare.data.DataNodeException.Kind;
 import flare.model.Fault;
 import flare.model.FlareException;
 import flare.model.NodeId;
 import flare.model.layout.ChunkRecord;
-import flare.object.common.ObjectMetrics;
-import flare.object.read.CopyReader.OpenCopy;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -16,6 +12,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
@@ -28,6 +25,10 @@ import org.jspecify.annotations.Nullable;
  * other copies. A copy earns another retry if it has delivered data since its last failure. If all copies fail in the
  * middle of a download, the read looks up newly created copies and retries busy nodes with backoff.
  *
+ * <p>For a shard, a {@link Reconstruction} takes the place of one more copy. It starts only when the download has
+ * reached the shard. If read-ahead could start it, downloads could hold all memory for later shards while they wait for
+ * memory for their current ones.
+ *
  * <p>Thread-safe, because hedged requests complete concurrently.
  */
 final class ChunkRangeRead {
@@ -36,29 +37,41 @@ final class ChunkRangeRead {
     /** Maximum number of backoff pauses. The pause doubles each time, and all pauses total about 13 seconds. */
     private static final int MAX_BACKOFFS = 8;
 
+    private final ReadContext context;
     private final CopyReader reader;
-    private final DamageReport damage;
-    private final ObjectMetrics metrics;
     private final ChunkRange range;
-    private final ArrayDeque<NodeId> untried;
-    private final Set<NodeId> retried = new HashSet<>();
-    private final Set<NodeId> recordSlow = new HashSet<>();
+    private final ArrayDeque<Origin> untried = new ArrayDeque<>();
+    private final Set<Origin> retried = new HashSet<>();
+    private final Set<Origin> recordSlow = new HashSet<>();
     private final List<NodeId> suspects = new ArrayList<>();
     private final List<String> reasons = new ArrayList<>();
     private final Set<NodeId> known;
-    private final List<NodeId> busy = new ArrayList<>();
+    private final List<Origin> busy = new ArrayList<>();
     private int backoffs;
     private boolean locatedAgain;
     private boolean anyUnreachable;
-    private @Nullable CompletionStage<OpenCopy> opening;
+    private boolean completed;
+    private boolean closed;
+    private @Nullable CompletionStage<OpenRange> opening;
+    private @Nullable Reconstruction reconstruction;
+    /** Completes when the download has reached this range. */
+    private final CompletableFuture<Void> reached = new CompletableFuture<>();
 
-    ChunkRangeRead(CopyReader reader, DamageReport damage, ObjectMetrics metrics, ChunkRange range) {
-        this.reader = reader;
-        this.damage = damage;
-        this.metrics = metrics;
+    ChunkRangeRead(ReadContext context, ChunkRange range) {
+        this.context = context;
+        this.reader = context.reader();
         this.range = range;
-        this.untried = new ArrayDeque<>(reader.order(range.chunk()));
-        this.known = new HashSet<>(untried);
+        List<NodeId> nodes = reader.order(range.chunk());
+        this.known = new HashSet<>(nodes);
+        nodes.forEach(node -> untried.add(new Origin.Copy(node)));
+        range.stripe().ifPresent(stripe -> {
+            Origin others = new Origin.OtherShards(stripe.dataShards());
+            if (hedging().prefersReconstruction(range.chunk(), stripe)) {
+                untried.addFirst(others);
+            } else {
+                untried.addLast(others);
+            }
+        });
         hedging().recordRead();
     }
 
@@ -70,9 +83,9 @@ final class ChunkRangeRead {
         return reader.hedging();
     }
 
-    /** Starts opening the first copy, possibly before its bytes are needed. Repeated calls return the same stage. */
-    synchronized CompletionStage<OpenCopy> open() {
-        CompletionStage<OpenCopy> started = opening;
+    /** Starts opening the first copy before its bytes are needed. Repeated calls return the same stage. */
+    synchronized CompletionStage<OpenRange> openAhead() {
+        CompletionStage<OpenRange> started = opening;
         if (started == null) {
             started = openNext(range.wanted().offset());
             opening = started;
@@ -80,82 +93,169 @@ final class ChunkRangeRead {
         return started;
     }
 
-    /** Releases the copy that {@link #open} opened, if the range will not be read. */
-    synchronized void discard() {
-        CompletionStage<OpenCopy> started = opening;
+    /** Returns the first copy, whose bytes are needed now. */
+    CompletionStage<OpenRange> open() {
+        CompletionStage<OpenRange> started = openAhead();
+        reached.complete(null);
+        return started;
+    }
+
+    /** Releases the copy that was opened first, if the range will not be read. */
+    void discard() {
+        CompletionStage<OpenRange> started;
+        synchronized (this) {
+            started = opening;
+        }
+        close();
         if (started != null) {
             started.thenAccept(this::release);
         }
     }
 
+    /** Stops any reconstruction, releases its memory and prevents new attempts. */
+    void close() {
+        Reconstruction last;
+        synchronized (this) {
+            closed = true;
+            last = reconstruction;
+        }
+        if (last != null) {
+            last.close();
+        }
+    }
+
     /** Closes a copy that is not needed now. It can be opened again later. */
-    void release(OpenCopy unused) {
-        unused.discard(reader.materializer());
-        requeue(unused.node());
+    void release(OpenRange unused) {
+        unused.discard().run();
+        requeue(unused.origin());
     }
 
     /** Moves a copy to the end of the queue. Called when another copy was faster. */
-    synchronized void requeue(NodeId node) {
-        untried.addLast(node);
+    synchronized void requeue(Origin origin) {
+        untried.addLast(origin);
     }
 
     /**
      * Opens the next available copy at an offset in the chunk. If none is left, fails with DATA_DAMAGED if all copies
      * are missing or corrupt, and with UNAVAILABLE if a good copy may exist on an unreachable node.
      */
-    CompletionStage<OpenCopy> openNext(long offset) {
+    CompletionStage<OpenRange> openNext(long offset) {
         return HedgedOpening.of(this, offset);
     }
 
-    CompletionStage<OpenCopy> openOn(NodeId node, long offset) {
-        return reader.open(range.chunk(), node, range.from(offset));
+    CompletionStage<OpenRange> openCopy(Origin.Copy origin, long offset) {
+        return reader.open(range.chunk(), origin.node(), range.from(offset).wanted())
+                .thenApply(copy -> new OpenRange(
+                        origin, copy.bytes(), copy.buffered(), () -> copy.discard(reader.materializer())));
     }
 
-    synchronized Optional<NodeId> takeNext() {
-        return Optional.ofNullable(untried.poll());
+    /** Creates a reconstruction that starts as soon as the download has reached this range. */
+    Reconstruction reconstruct(Origin origin, long offset) {
+        Reconstruction next = new Reconstruction(context, origin, range.from(offset));
+        Reconstruction obsolete;
+        synchronized (this) {
+            obsolete = closed ? next : reconstruction;
+            reconstruction = next;
+        }
+        if (obsolete != null) {
+            obsolete.close();
+        }
+        CompletionStage<Void> start = reached;
+        start.thenRun(next::attempt);
+        return next;
+    }
+
+    synchronized Optional<Origin> takeNext() {
+        return closed ? Optional.empty() : Optional.ofNullable(untried.poll());
     }
 
     /** Takes the next copy that has not failed yet. Failed copies are retried only when no other request is pending. */
-    synchronized Optional<NodeId> takeFresh() {
-        Optional<NodeId> fresh =
-                untried.stream().filter(node -> !retried.contains(node)).findFirst();
+    synchronized Optional<Origin> takeFresh() {
+        Optional<Origin> fresh = untried.stream()
+                .filter(origin -> !closed && !retried.contains(origin))
+                .findFirst();
         fresh.ifPresent(untried::remove);
         return fresh;
     }
 
     /** Returns the delay before a hedged request, or empty if no other copy is left or hedging is disabled. */
     synchronized OptionalLong hedgeDelayNanos() {
-        NodeId next = untried.peek();
-        long delay = next == null ? Long.MAX_VALUE : hedging().delayNanos(next);
+        Origin next = untried.peek();
+        long delay =
+                next == null || isFailedShard(next) ? Long.MAX_VALUE : hedging().delayNanos(next);
         return delay == Long.MAX_VALUE ? OptionalLong.empty() : OptionalLong.of(delay);
     }
 
+    /** Returns true for a shard's own node if that node is failing, so that a hedged request to it would be wasted. */
+    private boolean isFailedShard(Origin origin) {
+        return range.stripe().isPresent()
+                && origin instanceof Origin.Copy copy
+                && (retried.contains(copy)
+                        || context.environment().unresponsive().test(copy.node()));
+    }
+
+    /** Returns true if the rate limit allows a hedged request to the next copy. */
+    synchronized boolean tryAcquireHedge() {
+        Origin next = untried.peek();
+        return next != null && hedging().tryAcquire(next);
+    }
+
     /** Records that a copy has delivered nothing for longer than the hedge delay. */
-    synchronized void recordSlow(NodeId node) {
-        if (recordSlow.add(node)) {
-            hedging().recordTransfer(node, true);
+    synchronized void recordSlow(Origin origin) {
+        if (origin instanceof Origin.Copy copy && recordSlow.add(copy)) {
+            hedging().recordTransfer(copy.node(), true);
+        }
+    }
+
+    /** Records how long a copy took to respond. A reconstruction measures its own latency. */
+    void recordLatency(Origin origin, long nanos) {
+        if (origin instanceof Origin.Copy) {
+            hedging().recordLatency(origin, nanos);
         }
     }
 
     /** Records that a copy delivered valid bytes, which makes the copy eligible for another retry if it fails. */
-    synchronized void recordProgress(NodeId node) {
-        retried.remove(node);
+    synchronized void recordProgress(Origin origin) {
+        retried.remove(origin);
     }
 
     /** Records a failed copy, and queues it for a retry unless it is corrupt, missing or already retried. */
-    synchronized void recordFailure(NodeId node, Throwable wrapped) {
+    synchronized void recordFailure(Origin origin, Throwable wrapped) {
         Throwable failure = FlareException.unwrap(wrapped);
-        Kind kind = kindOf(failure);
-        metrics.failedOver(kind.name());
-        reasons.add("node " + node + ": " + failure.getMessage());
-        if (kind == Kind.CORRUPT || kind == Kind.NOT_FOUND) {
-            suspects.add(node);
-        } else if (retried.add(node)) {
-            untried.addLast(node);
+        if (origin instanceof Origin.OtherShards && failure instanceof CancellationException) {
+            requeue(origin);
+            return;
+        }
+        Kind kind = CopyReader.kindOf(failure);
+        boolean isDamaged = kind == Kind.CORRUPT || kind == Kind.NOT_FOUND;
+        reasons.add(origin + ": " + failure.getMessage());
+        if (origin instanceof Origin.Copy copy) {
+            context.metrics().failedOver(kind.name());
+            if (isDamaged) {
+                suspects.add(copy.node());
+                reportSuspects();
+            }
+        }
+        if (isDamaged) {
+            return;
+        }
+        if (retried.add(origin)) {
+            untried.addLast(origin);
         } else if (kind == Kind.BUSY) {
-            busy.add(node);
+            busy.add(origin);
         } else {
             anyUnreachable = true;
+        }
+    }
+
+    /**
+     * Reports bad copies as soon as a good copy is known to exist. A hedged read can complete before a slower request
+     * finds its copy damaged. A shard is reported at once, because its stripe is verified before it is dropped.
+     */
+    private void reportSuspects() {
+        if (completed || range.stripe().isPresent()) {
+            suspects.forEach(node -> context.damage().report(range.chunk(), node));
+            suspects.clear();
         }
     }
 
@@ -183,7 +283,7 @@ final class ChunkRangeRead {
     }
 
     private synchronized boolean addNew(List<NodeId> nodes) {
-        nodes.stream().filter(known::add).forEach(untried::addLast);
+        nodes.stream().filter(known::add).map(Origin.Copy::new).forEach(untried::addLast);
         return !untried.isEmpty();
     }
 
@@ -191,7 +291,7 @@ final class ChunkRangeRead {
         if (busy.isEmpty() || backoffs == MAX_BACKOFFS) {
             return CompletableFuture.completedStage(false);
         }
-        List<NodeId> toRetry = List.copyOf(busy);
+        List<Origin> toRetry = List.copyOf(busy);
         CompletableFuture<Boolean> paused = new CompletableFuture<>();
         hedging().schedule(MIN_BACKOFF_NANOS << backoffs++, () -> {
             synchronized (this) {
@@ -203,27 +303,22 @@ final class ChunkRangeRead {
         return paused;
     }
 
-    private static Kind kindOf(Throwable failure) {
-        if (failure instanceof DataNodeException nodeFailure) {
-            return nodeFailure.kind();
-        }
-        return failure instanceof CorruptBlockException ? Kind.CORRUPT : Kind.UNREACHABLE;
-    }
-
     /** Records that the whole range was read, and reports any bad copies now that a good copy is known to exist. */
-    synchronized void recordCompletion(NodeId last) {
-        if (!recordSlow.contains(last)) {
-            hedging().recordTransfer(last, false);
+    synchronized void recordCompletion(Origin last) {
+        if (last instanceof Origin.Copy copy && !recordSlow.contains(copy)) {
+            hedging().recordTransfer(copy.node(), false);
         }
-        ChunkRecord chunk = range.chunk();
-        suspects.forEach(node -> damage.report(chunk, node));
+        completed = true;
+        reportSuspects();
     }
 
     synchronized FlareException noCopyError() {
         ChunkRecord chunk = range.chunk();
         return new FlareException(
                 anyUnreachable || !busy.isEmpty() ? Fault.UNAVAILABLE : Fault.DATA_DAMAGED,
-                "No copy of chunk " + chunk.id() + " can be read: "
+                (range.stripe().isEmpty()
+                                ? "No copy of chunk " + chunk.id() + " can be read: "
+                                : "Shard " + chunk.id() + " cannot be read: ")
                         + (reasons.isEmpty() ? "the chunk has no copies" : String.join("; ", reasons)));
     }
 }

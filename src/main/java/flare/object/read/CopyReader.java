@@ -142,6 +142,14 @@ final class CopyReader {
         }
     }
 
+    /** Classifies the unwrapped failure of a read. */
+    static Kind kindOf(Throwable failure) {
+        if (failure instanceof DataNodeException nodeFailure) {
+            return nodeFailure.kind();
+        }
+        return failure instanceof CorruptBlockException ? Kind.CORRUPT : Kind.UNREACHABLE;
+    }
+
     private static void discard(CopyContent content, Materializer materializer) {
         if (content.buffered().isPresent()) {
             return;

@@ -3,7 +3,10 @@ package flare.object.read;
 import flare.model.NodeId;
 import flare.model.layout.ChunkRecord;
 
-/** Receives reports of missing or corrupt copies from reads that also found a good copy. Never blocks or fails. */
+/**
+ * Receives reports of missing or corrupt copies. A replicated chunk may be reported only by a caller that also found a
+ * good copy. A shard may be reported at any time. Never blocks or fails.
+ */
 public interface DamageReport {
 
     void report(ChunkRecord chunk, NodeId node);

@@ -2,9 +2,7 @@ package flare.object.read;
 
 import flare.data.DataNodeException;
 import flare.model.Durations;
-import flare.model.NodeId;
 import flare.object.common.ObjectEnvironment;
-import flare.object.read.CopyReader.OpenCopy;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.OptionalLong;
@@ -30,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * Streams one {@link ChunkRange} from one copy at a time. If the copy fails, is corrupt, ends early or stalls, the read
  * continues at the same offset on the next copy. The read also switches copies if a hedged request ({@link Hedging})
  * succeeds before the current copy delivers its next byte. The stream completes only after the last byte, and fails if
- * no copy is left (I10).
+ * no copy is left (I10). For a shard, a {@link Reconstruction} counts as one of the copies.
  *
  * <pre>
  *   copy a ──verified──┐
@@ -74,11 +72,11 @@ final class FailoverRead extends GraphStage<SourceShape<ByteString>> {
     private final class Logic extends TimerGraphStageLogic {
 
         private long offset = read.range().wanted().offset();
-        private @Nullable OpenCopy copy;
+        private @Nullable OpenRange copy;
         private @Nullable SubSinkInlet<ByteString> inlet;
         private @Nullable AsyncCallback<NotUsed> openings;
         /** A newly opened copy, handed over by the thread that opened it. */
-        private final AtomicReference<@Nullable OpenCopy> arrived = new AtomicReference<>();
+        private final AtomicReference<@Nullable OpenRange> arrived = new AtomicReference<>();
 
         private volatile boolean ended;
         private boolean started;
@@ -123,7 +121,7 @@ final class FailoverRead extends GraphStage<SourceShape<ByteString>> {
         }
 
         /** Waits for a copy to open. Releases the copy if this stage has ended by then. */
-        private void await(CompletionStage<OpenCopy> opening) {
+        private void await(CompletionStage<OpenRange> opening) {
             AsyncCallback<NotUsed> callback = Objects.requireNonNull(openings);
             opening.whenComplete((opened, failure) -> {
                 if (failure == null) {
@@ -137,7 +135,7 @@ final class FailoverRead extends GraphStage<SourceShape<ByteString>> {
         }
 
         private void releaseArrived() {
-            OpenCopy unused = arrived.getAndSet(null);
+            OpenRange unused = arrived.getAndSet(null);
             if (unused != null) {
                 read.release(unused);
             }
@@ -147,13 +145,14 @@ final class FailoverRead extends GraphStage<SourceShape<ByteString>> {
         public void postStop() {
             ended = true;
             releaseArrived();
+            read.close();
         }
 
         private void onOpened() {
             boolean isHedge = hedgeOffset >= 0;
             boolean atCurrentOffset = !isHedge || hedgeOffset == offset;
             hedgeOffset = -1;
-            OpenCopy open = arrived.getAndSet(null);
+            OpenRange open = arrived.getAndSet(null);
             if (open == null) {
                 if (!isHedge) {
                     findMoreCopies();
@@ -187,11 +186,11 @@ final class FailoverRead extends GraphStage<SourceShape<ByteString>> {
         private void cancelSlowCopy() {
             if (inlet != null) {
                 inlet.cancel();
-                read.requeue(Objects.requireNonNull(copy).node());
+                read.requeue(Objects.requireNonNull(copy).origin());
             }
         }
 
-        private void readFrom(OpenCopy open) {
+        private void readFrom(OpenRange open) {
             SubSinkInlet<ByteString> bytes = new SubSinkInlet<>("FailoverRead.copy");
             bytes.setHandler(new CopyHandler(bytes));
             copy = open;
@@ -227,8 +226,8 @@ final class FailoverRead extends GraphStage<SourceShape<ByteString>> {
                 hedgeArmed = true;
                 scheduleOnce(HEDGE, Duration.ofNanos(leftNanos));
             } else {
-                read.recordSlow(Objects.requireNonNull(copy).node());
-                if (read.hedging().tryAcquire()) {
+                read.recordSlow(Objects.requireNonNull(copy).origin());
+                if (read.tryAcquireHedge()) {
                     hedgeOffset = offset;
                     await(read.openNext(offset));
                 }
@@ -236,10 +235,10 @@ final class FailoverRead extends GraphStage<SourceShape<ByteString>> {
         }
 
         private void failOver(Throwable failure) {
-            OpenCopy failed = Objects.requireNonNull(copy);
+            OpenRange failed = Objects.requireNonNull(copy);
             copy = null;
             inlet = null;
-            read.recordFailure(failed.node(), failure);
+            read.recordFailure(failed.origin(), failure);
             if (hedgeOffset < 0) {
                 await(read.openNext(offset));
             }
@@ -275,15 +274,15 @@ final class FailoverRead extends GraphStage<SourceShape<ByteString>> {
             @Override
             public void onPush() {
                 ByteString bytes = from.grab();
-                NodeId node = Objects.requireNonNull(copy).node();
+                Origin origin = Objects.requireNonNull(copy).origin();
                 longestWaitNanos = Math.max(longestWaitNanos, nanos.getAsLong() - waitingSinceNanos);
                 offset += bytes.size();
-                read.recordProgress(node);
+                read.recordProgress(origin);
                 push(out, bytes);
                 if (offset == read.range().wanted().end()) {
                     from.cancel();
-                    read.hedging().recordLatency(node, longestWaitNanos);
-                    read.recordCompletion(node);
+                    read.recordLatency(origin, longestWaitNanos);
+                    read.recordCompletion(origin);
                     completeStage();
                 }
             }

@@ -1,22 +1,25 @@
 package flare.object.read;
 
-import flare.model.NodeId;
-import flare.object.read.CopyReader.OpenCopy;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.actor.Cancellable;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Opens one copy of a chunk. It tries the copies in order, and sends a hedged request to the next copy if one is slow.
- * The first copy to open is used, and any other is released.
+ * The first copy to open is used, and any other is released. A reconstruction that is still running is canceled.
  */
 final class HedgedOpening {
 
     private final ChunkRangeRead read;
     private final long offset;
-    private final CompletableFuture<OpenCopy> result = new CompletableFuture<>();
+    private final CompletableFuture<OpenRange> result = new CompletableFuture<>();
     private int running;
+    /** True once a copy has opened. This is set shortly before the result completes. */
+    private volatile boolean opened;
+
+    private volatile @Nullable Reconstruction reconstruction;
     private Cancellable timer = Cancellable.alreadyCancelled();
 
     private HedgedOpening(ChunkRangeRead read, long offset) {
@@ -24,7 +27,7 @@ final class HedgedOpening {
         this.offset = offset;
     }
 
-    static CompletionStage<OpenCopy> of(ChunkRangeRead read, long offset) {
+    static CompletionStage<OpenRange> of(ChunkRangeRead read, long offset) {
         HedgedOpening opening = new HedgedOpening(read, offset);
         opening.tryNext();
         return opening.result;
@@ -38,9 +41,9 @@ final class HedgedOpening {
         synchronized (this) {
             running++;
         }
-        Optional<NodeId> node = read.takeNext();
-        if (node.isPresent()) {
-            open(node.get());
+        Optional<Origin> origin = read.takeNext();
+        if (origin.isPresent()) {
+            open(origin.get());
         } else if (endAttempt()) {
             result.completeExceptionally(read.noCopyError());
         }
@@ -51,25 +54,35 @@ final class HedgedOpening {
         return running == 0;
     }
 
-    private void open(NodeId node) {
+    private void open(Origin origin) {
         long startNanos = read.hedging().nanos();
-        CompletionStage<OpenCopy> opening = read.openOn(node, offset);
+        CompletionStage<OpenRange> opening =
+                origin instanceof Origin.Copy copy ? read.openCopy(copy, offset) : reconstruct(origin);
         if (!opening.toCompletableFuture().isDone()) {
-            scheduleHedge(node, opening.toCompletableFuture());
+            scheduleHedge(origin, opening.toCompletableFuture());
         }
         opening.whenComplete((copy, failure) -> {
-            read.hedging().recordLatency(node, read.hedging().nanos() - startNanos);
+            read.recordLatency(origin, read.hedging().nanos() - startNanos);
             if (failure == null) {
                 onOpened(copy);
             } else {
-                onFailed(node, failure);
+                onFailed(origin, failure);
             }
         });
     }
 
-    private void scheduleHedge(NodeId node, CompletableFuture<OpenCopy> opening) {
+    private CompletionStage<OpenRange> reconstruct(Origin origin) {
+        Reconstruction started = read.reconstruct(origin, offset);
+        reconstruction = started;
+        if (opened) {
+            started.close();
+        }
+        return started.result();
+    }
+
+    private void scheduleHedge(Origin origin, CompletableFuture<OpenRange> opening) {
         read.hedgeDelayNanos().ifPresent(delay -> {
-            Cancellable armed = read.hedging().schedule(delay, () -> onOverdue(node, opening));
+            Cancellable armed = read.hedging().schedule(delay, () -> onOverdue(origin, opening));
             synchronized (this) {
                 timer = armed;
             }
@@ -79,34 +92,46 @@ final class HedgedOpening {
         });
     }
 
-    private void onOverdue(NodeId node, CompletableFuture<OpenCopy> opening) {
-        if (!opening.isDone() && !result.isDone()) {
-            read.recordSlow(node);
-            if (read.hedging().tryAcquire()) {
+    private void onOverdue(Origin origin, CompletableFuture<OpenRange> opening) {
+        if (!opening.isDone() && !isDecided()) {
+            read.recordSlow(origin);
+            if (read.tryAcquireHedge()) {
                 tryNext();
             }
         }
     }
 
-    private void onOpened(OpenCopy copy) {
+    private void onOpened(OpenRange copy) {
         // Do not decrement the count of running attempts. Otherwise, another attempt that fails at the same time could
         // wrongly report that all copies have failed.
+        boolean isFirst;
         synchronized (this) {
             timer.cancel();
+            isFirst = !opened;
+            opened = true;
         }
-        if (!result.complete(copy)) {
+        // Cancel the reconstruction first, so that it is back in the queue in case the opened copy fails.
+        Reconstruction slower = reconstruction;
+        if (isFirst && slower != null && copy.origin() instanceof Origin.Copy) {
+            slower.close();
+        }
+        if (!isFirst || !result.complete(copy)) {
             read.release(copy);
         }
     }
 
-    private void onFailed(NodeId node, Throwable failure) {
-        read.recordFailure(node, failure);
+    private boolean isDecided() {
+        return opened || result.isDone();
+    }
+
+    private void onFailed(Origin origin, Throwable failure) {
+        read.recordFailure(origin, failure);
         // Try a copy that has not failed yet, even if a slow attempt is still pending. The new attempt replaces the
         // failed one, so the count of running attempts stays the same.
-        Optional<NodeId> fresh = result.isDone() ? Optional.empty() : read.takeFresh();
+        Optional<Origin> fresh = isDecided() ? Optional.empty() : read.takeFresh();
         if (fresh.isPresent()) {
             open(fresh.get());
-        } else if (endAttempt() && !result.isDone()) {
+        } else if (endAttempt() && !isDecided()) {
             tryNext();
         }
     }

@@ -1,6 +1,8 @@
 package flare.object.read;
 
 import flare.model.NodeId;
+import flare.model.layout.ChunkRecord;
+import flare.model.layout.Stripe;
 import flare.object.common.ObjectEnvironment;
 import flare.object.common.ObjectMetrics;
 import flare.placement.SlowNodeTracker;
@@ -18,7 +20,10 @@ import org.apache.pekko.actor.Cancellable;
  * The policy for hedged reads (Dean and Barroso, "The Tail at Scale", 2013) and for the order of copies. If the first
  * node is slow to respond, a hedged request is sent to a second node. The delay before that request is the second
  * node's 95th percentile latency. The first node's latency is not used, because a node that is always slow would then
- * rarely trigger a hedged request. A token bucket limits the share of hedged reads. Thread-safe.
+ * rarely trigger a hedged request. A token bucket limits the share of hedged reads.
+ *
+ * <p>A shard has no second copy, so its hedged request is a reconstruction, which is charged for each shard that it
+ * reads. Thread-safe.
  */
 final class Hedging {
 
@@ -68,6 +73,33 @@ final class Hedging {
         return environment.dataNodes().isLocal(node) ? Rank.LOCAL : Rank.REMOTE;
     }
 
+    /**
+     * Returns true if a shard should be reconstructed before its own node is tried. That requires a node that is
+     * unresponsive or lags, and enough sources on better nodes. An overloaded cluster, in which most nodes lag,
+     * therefore gets no extra reads.
+     */
+    boolean prefersReconstruction(ChunkRecord shard, Stripe stripe) {
+        int own = penalty(shard);
+        if (own == 0) {
+            return false;
+        }
+        long better =
+                stripe.shards().stream().filter(other -> penalty(other) < own).count();
+        return better >= stripe.dataShards() && shard.nodes().stream().noneMatch(node -> rank(node) == Rank.TRIAL);
+    }
+
+    private int penalty(ChunkRecord shard) {
+        return shard.nodes().stream().mapToInt(this::penalty).min().orElse(Integer.MAX_VALUE);
+    }
+
+    /** Returns 0 for a healthy node, 1 for a node that lags and 2 for an unresponsive node. Starts no trial read. */
+    int penalty(NodeId node) {
+        if (environment.unresponsive().test(node)) {
+            return 2;
+        }
+        return slowNodes.lags(node) ? 1 : 0;
+    }
+
     void recordRead() {
         if (tokens.get() < MAX_TOKENS) {
             tokens.addAndGet(tokensPerRead);
@@ -75,13 +107,14 @@ final class Hedging {
     }
 
     /** Returns how long to wait for the current copy before sending a hedged request to {@code next}. */
-    long delayNanos(NodeId next) {
+    long delayNanos(Origin next) {
         return tokensPerRead == 0 ? Long.MAX_VALUE : Math.max(minDelayNanos, latencies.percentileNanos(next));
     }
 
-    boolean tryAcquire() {
-        boolean granted =
-                tokens.getAndUpdate(now -> now >= TOKENS_PER_HEDGE ? now - TOKENS_PER_HEDGE : now) >= TOKENS_PER_HEDGE;
+    /** Takes the tokens for a hedged request. The balance may become negative, so that wide stripes can hedge too. */
+    boolean tryAcquire(Origin next) {
+        int cost = next.requests() * TOKENS_PER_HEDGE;
+        boolean granted = tokens.getAndUpdate(now -> now >= TOKENS_PER_HEDGE ? now - cost : now) >= TOKENS_PER_HEDGE;
         metrics.hedged(granted ? "asked" : "refused");
         return granted;
     }
@@ -91,8 +124,8 @@ final class Hedging {
         return system.scheduler().scheduleOnce(Duration.ofNanos(delayNanos), action, system.dispatcher());
     }
 
-    void recordLatency(NodeId node, long latencyNanos) {
-        latencies.add(node, latencyNanos);
+    void recordLatency(Origin origin, long latencyNanos) {
+        latencies.add(origin, latencyNanos);
     }
 
     void recordTransfer(NodeId node, boolean late) {

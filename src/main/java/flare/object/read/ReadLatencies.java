@@ -1,18 +1,17 @@
 package flare.object.read;
 
-import flare.model.NodeId;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** Recent read latencies of each data node. Thread-safe. */
+/** Recent read latencies of each data node, and of reconstructions. Thread-safe. */
 final class ReadLatencies {
 
     private static final int WINDOW = 64;
     private static final int SORT_EVERY = 16;
     private static final double PERCENTILE = 0.95;
 
-    private final Map<NodeId, Window> windows = new ConcurrentHashMap<>();
+    private final Map<Origin, Window> windows = new ConcurrentHashMap<>();
 
     private static final class Window {
         private final long[] latest = new long[WINDOW];
@@ -31,13 +30,13 @@ final class ReadLatencies {
         }
     }
 
-    void add(NodeId node, long nanos) {
-        windows.computeIfAbsent(node, any -> new Window()).add(nanos);
+    void add(Origin origin, long nanos) {
+        windows.computeIfAbsent(origin, any -> new Window()).add(nanos);
     }
 
-    /** Returns the 95th percentile of the node's latency, or 0 if there are too few samples. */
-    long percentileNanos(NodeId node) {
-        Window window = windows.get(node);
+    /** Returns the 95th percentile of the origin's latency, or 0 if there are too few samples. */
+    long percentileNanos(Origin origin) {
+        Window window = windows.get(origin);
         return window == null ? 0 : window.high;
     }
 }

@@ -60,7 +60,7 @@ final class ReadLease {
     /** Opens a chunk range ahead of time. The lease discards it if no stream takes it. */
     ChunkRangeRead openAhead(ChunkRangeRead read) {
         if (ahead.add(read)) {
-            read.open();
+            read.openAhead();
         }
         if (state.get() == State.CLOSED && ahead.remove(read)) {
             read.discard();

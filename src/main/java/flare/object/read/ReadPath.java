@@ -40,8 +40,7 @@ public final class ReadPath {
     private final ObjectEnvironment environment;
     private final ObjectMetrics metrics;
     private final Buckets buckets;
-    private final CopyReader reader;
-    private final DamageReport damage;
+    private final ReadContext context;
     private final TransferAdmission admission;
     private final KeyRing keys;
 
@@ -56,9 +55,13 @@ public final class ReadPath {
         this.environment = environment;
         this.metrics = metrics;
         this.buckets = buckets;
-        this.damage = damage;
         this.admission = admission;
-        this.reader = new CopyReader(environment, new Hedging(environment, metrics));
+        CopyReader reader = new CopyReader(environment, new Hedging(environment, metrics));
+        ReconstructionMemory memory = new ReconstructionMemory(
+                admission::tryReserveCoding,
+                environment.materializer().system(),
+                environment.settings().readStallTimeout());
+        this.context = new ReadContext(environment, metrics, reader, damage, memory);
     }
 
     /** Opens an object. If {@code part} is given, that part's position is looked up in the same query. */
@@ -154,6 +157,6 @@ public final class ReadPath {
     }
 
     private ChunkRangeRead newRead(ChunkRange range) {
-        return new ChunkRangeRead(reader, damage, metrics, range);
+        return new ChunkRangeRead(context, range);
     }
 }

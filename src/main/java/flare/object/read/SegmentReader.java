@@ -112,7 +112,7 @@ final class SegmentReader {
             return first.open().thenApply(copy -> {
                 boolean singleChunk = page.ranges().size() == 1 && pages.isEnd(page.next());
                 if (singleChunk && copy.buffered().isPresent()) {
-                    lease.take(first).recordCompletion(copy.node());
+                    lease.take(first).recordCompletion(copy.origin());
                     return Opened.of(copy.buffered().get());
                 }
                 return Opened.of(singleChunk ? source(first) : withReadAhead(pages, page, first));

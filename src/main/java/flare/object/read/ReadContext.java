@@ -1,0 +1,17 @@
+package flare.object.read;
+
+import flare.object.common.ObjectEnvironment;
+import flare.object.common.ObjectMetrics;
+
+/** The components that the chunk reads of all downloads share. */
+record ReadContext(
+        ObjectEnvironment environment,
+        ObjectMetrics metrics,
+        CopyReader reader,
+        DamageReport damage,
+        ReconstructionMemory memory) {
+
+    Hedging hedging() {
+        return reader.hedging();
+    }
+}

@@ -1,0 +1,308 @@
+package flare.object.read;
+
+import flare.chunk.CorruptBlockException;
+import flare.data.DataNodeException;
+import flare.data.DataNodeException.Kind;
+import flare.memory.MemoryBudget.Reservation;
+import flare.metadata.Query;
+import flare.model.FlareException;
+import flare.model.layout.Stripe;
+import flare.object.read.CopyReader.OpenCopy;
+import flare.object.read.StripeSources.ShardCopy;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.IntStream;
+import org.apache.pekko.NotUsed;
+import org.apache.pekko.japi.Pair;
+import org.apache.pekko.stream.KillSwitches;
+import org.apache.pekko.stream.SharedKillSwitch;
+import org.apache.pekko.stream.javadsl.Source;
+import org.apache.pekko.util.ByteString;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A degraded read: computes a range of a data shard from other shards of its stripe. The sources are read in parallel
+ * and added into one buffer, and no byte is emitted before the sum is verified (E5). If a source fails, the
+ * reconstruction starts again with another set of sources.
+ *
+ * <pre>
+ *   shard a ──verified──┐
+ *   shard b ──verified──┼──► ShardDecoder ──verified──► bytes
+ *   parity  ──verified──┘
+ * </pre>
+ *
+ * <p>The owner must call {@link #close}, which stops any work and releases the memory. Thread-safe.
+ */
+final class Reconstruction {
+
+    private static final Logger LOG = LoggerFactory.getLogger(Reconstruction.class);
+
+    private static final int PIECE_BYTES = 256 * 1024;
+    /** Estimated peak memory for reading one source. */
+    private static final long SOURCE_BYTES = 2 * PIECE_BYTES;
+
+    private final ReadContext context;
+    private final Origin origin;
+    private final ChunkRange range;
+    private final Stripe stripe;
+    private final StripeSources sources;
+    private final CompletableFuture<OpenRange> result = new CompletableFuture<>();
+    private final SharedKillSwitch killSwitch = KillSwitches.shared("reconstruction");
+
+    private boolean closed;
+    private @Nullable CompletableFuture<Reservation> memory;
+    /** The verified bytes that have not been emitted yet. */
+    private ByteString remaining = ByteString.emptyByteString();
+
+    private volatile boolean lookedUpAgain;
+
+    Reconstruction(ReadContext context, Origin origin, ChunkRange range) {
+        this.context = context;
+        this.origin = origin;
+        this.range = range;
+        this.stripe = range.stripe().orElseThrow();
+        this.sources = new StripeSources(stripe, range.chunk().id(), context.hedging()::penalty);
+    }
+
+    /**
+     * Returns the verified range. Fails with a {@link DataNodeException} if there are too few sources or too little
+     * memory, and is canceled by {@link #close}.
+     */
+    CompletableFuture<OpenRange> result() {
+        return result;
+    }
+
+    /** Makes one attempt with the best sources that are left. */
+    void attempt() {
+        if (result.isDone()) {
+            return;
+        }
+        CompletableFuture.completedStage(sources)
+                .thenApply(StripeSources::choose)
+                .thenCompose(chosen -> chosen.isPresent() ? compute(chosen.get()) : lookUpAgain())
+                .whenComplete((retry, failure) -> {
+                    if (failure != null) {
+                        fail(FlareException.unwrap(failure));
+                    } else if (retry) {
+                        releaseMemory();
+                        attempt();
+                    }
+                });
+    }
+
+    /** Reads the stripe's record again, once, because that of a long-running read may be hours old. */
+    private CompletionStage<Boolean> lookUpAgain() {
+        if (lookedUpAgain) {
+            throw sources.tooFewError();
+        }
+        lookedUpAgain = true;
+        return context.environment()
+                .metadata()
+                .read(new Query.GetStripe(range.chunk().id()))
+                .handle((current, failure) -> {
+                    if (failure == null) {
+                        current.ifPresent(sources::update);
+                    } else {
+                        sources.recordLookupFailure(failure);
+                    }
+                    return true;
+                });
+    }
+
+    /** Computes the range from the given sources. Completes with true if another attempt is needed. */
+    private CompletionStage<Boolean> compute(List<ShardCopy> chosen) {
+        ShardDecoder decoder = new ShardDecoder(
+                stripe, range, chosen.stream().map(ShardCopy::shard).toList());
+        long bytes = decoder.bufferBytes() + chosen.size() * Math.min(SOURCE_BYTES, decoder.bufferBytes());
+        return reserve(bytes).thenCompose(reservation -> {
+            long startNanos = context.hedging().nanos();
+            return openAll(chosen, decoder).thenCompose(copies -> {
+                if (copies.size() < chosen.size() || result.isDone()) {
+                    copies.forEach(copy -> copy.discard(context.reader().materializer()));
+                    return CompletableFuture.completedFuture(true);
+                }
+                return addAll(chosen, copies, decoder).thenApply(complete -> {
+                    Optional<ByteString> verified = complete ? verify(chosen, copies, decoder) : Optional.empty();
+                    if (verified.isPresent()) {
+                        reservation.resize(decoder.bufferBytes());
+                        context.memory().onReleased();
+                        context.hedging()
+                                .recordLatency(origin, context.hedging().nanos() - startNanos);
+                        succeed(verified.get());
+                    }
+                    return verified.isEmpty();
+                });
+            });
+        });
+    }
+
+    private CompletionStage<Reservation> reserve(long bytes) {
+        CompletableFuture<Reservation> requested = context.memory().reserve(bytes);
+        boolean isClosed;
+        synchronized (this) {
+            memory = requested;
+            isClosed = closed;
+        }
+        if (isClosed) {
+            releaseMemory();
+            throw new CancellationException();
+        }
+        return requested;
+    }
+
+    /** Opens the sources in parallel, and returns those that could be opened, in order. */
+    private CompletionStage<List<OpenCopy>> openAll(List<ShardCopy> chosen, ShardDecoder decoder) {
+        CompletionStage<List<OpenCopy>> all = CompletableFuture.completedFuture(new ArrayList<>());
+        for (int index = 0; index < chosen.size(); index++) {
+            ShardCopy source = chosen.get(index);
+            CompletionStage<Optional<OpenCopy>> opening = context.reader()
+                    .open(source.shard(), source.node(), decoder.rangeOf(index))
+                    .thenApply(Optional::of)
+                    .exceptionally(failure -> {
+                        recordFailure(source, failure);
+                        return Optional.empty();
+                    });
+            all = all.thenCombine(opening, (copies, copy) -> {
+                copy.ifPresent(copies::add);
+                return copies;
+            });
+        }
+        return all;
+    }
+
+    /** Streams all sources into the sum. Completes with false if a source has failed. */
+    private CompletionStage<Boolean> addAll(List<ShardCopy> chosen, List<OpenCopy> copies, ShardDecoder decoder) {
+        return IntStream.range(0, copies.size())
+                .mapToObj(index -> copies.get(index)
+                        .bytes()
+                        .idleTimeout(context.environment().settings().readStallTimeout())
+                        .mapError(Throwable.class, failure -> new SourceFailure(chosen.get(index), failure))
+                        .map(bytes -> Pair.create(index, bytes)))
+                .reduce(Source::merge)
+                .orElseThrow()
+                .via(killSwitch.flow())
+                .runForeach(
+                        piece -> decoder.add(piece.first(), piece.second()),
+                        context.reader().materializer())
+                .thenApply(done -> true)
+                .exceptionallyCompose(failure -> {
+                    if (FlareException.unwrap(failure) instanceof SourceFailure failed) {
+                        recordFailure(failed.source, failed.failure);
+                        return CompletableFuture.completedFuture(false);
+                    }
+                    return CompletableFuture.failedFuture(failure);
+                });
+    }
+
+    private static final class SourceFailure extends RuntimeException {
+
+        private final ShardCopy source;
+        private final Throwable failure;
+
+        SourceFailure(ShardCopy source, Throwable failure) {
+            super(failure.getMessage(), failure, false, false);
+            this.source = source;
+            this.failure = failure;
+        }
+    }
+
+    private void recordFailure(ShardCopy source, Throwable wrapped) {
+        Throwable failure = FlareException.unwrap(wrapped);
+        Kind kind = CopyReader.kindOf(failure);
+        String reason = String.valueOf(failure.getMessage());
+        context.metrics().failedOver(kind.name());
+        if (kind == Kind.CORRUPT || kind == Kind.NOT_FOUND) {
+            sources.recordFailure(source, Kind.CORRUPT, reason);
+            context.damage().report(source.shard(), source.node());
+        } else if (kind == Kind.BUSY) {
+            sources.recordFailure(source, kind, reason);
+        } else {
+            sources.recordFailure(source, Kind.UNREACHABLE, reason);
+            context.hedging().recordTransfer(source.node(), true);
+        }
+    }
+
+    /**
+     * Verifies the sum. Each source has matched its own record, so a mismatch means that parity was computed wrongly.
+     * The next attempt then does without the first parity shard of this attempt.
+     */
+    private Optional<ByteString> verify(List<ShardCopy> chosen, List<OpenCopy> copies, ShardDecoder decoder) {
+        try {
+            return Optional.of(decoder.verify(
+                    copies.stream().map(copy -> copy.content().crcs()).toList()));
+        } catch (CorruptBlockException e) {
+            LOG.error(
+                    "The reconstruction of chunk {} from the shards {} does not match the chunk's record: {}",
+                    range.chunk().id(),
+                    chosen.stream().map(copy -> copy.shard().id().ordinal()).toList(),
+                    e.getMessage());
+            context.metrics().reconstructed("mismatch");
+            ShardCopy parity = chosen.stream()
+                    .filter(copy -> copy.shard().isParity())
+                    .findFirst()
+                    .orElseThrow();
+            sources.recordFailure(parity, Kind.CORRUPT, "the result is wrong: " + e.getMessage());
+            return Optional.empty();
+        }
+    }
+
+    private void succeed(ByteString verified) {
+        synchronized (this) {
+            if (closed) {
+                return;
+            }
+            remaining = verified;
+        }
+        context.metrics().reconstructed("ok");
+        Source<ByteString, NotUsed> bytes =
+                Source.repeat(this).map(Reconstruction::nextPiece).takeWhile(ByteString::nonEmpty);
+        result.complete(new OpenRange(origin, bytes, Optional.empty(), this::close));
+    }
+
+    /** Returns a copy of the next bytes. A slice would keep the whole buffer in memory after its release. */
+    private synchronized ByteString nextPiece() {
+        ByteString piece = remaining.take(PIECE_BYTES);
+        remaining = remaining.drop(PIECE_BYTES);
+        return ByteString.fromArrayUnsafe(piece.toArray());
+    }
+
+    private void fail(Throwable failure) {
+        releaseMemory();
+        if (!result.isDone()) {
+            context.metrics().reconstructed("failed");
+            result.completeExceptionally(failure);
+        }
+    }
+
+    void close() {
+        synchronized (this) {
+            closed = true;
+            remaining = ByteString.emptyByteString();
+        }
+        if (result.cancel(false)) {
+            killSwitch.abort(new CancellationException());
+        }
+        releaseMemory();
+    }
+
+    private void releaseMemory() {
+        CompletableFuture<Reservation> held;
+        synchronized (this) {
+            held = memory;
+            memory = null;
+        }
+        if (held != null) {
+            held.cancel(false);
+            if (!held.isCompletedExceptionally()) {
+                held.join().close();
+            }
+            context.memory().onReleased();
+        }
+    }
+}

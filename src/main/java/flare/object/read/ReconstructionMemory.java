@@ -1,0 +1,109 @@
+package flare.object.read;
+
+import flare.data.DataNodeException;
+import flare.data.DataNodeException.Kind;
+import flare.memory.MemoryBudget.Reservation;
+import flare.model.ByteSize;
+import flare.model.Durations;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.LongFunction;
+import org.apache.pekko.actor.ActorSystem;
+import org.apache.pekko.actor.Cancellable;
+
+/**
+ * A first-in, first-out queue of reconstructions that wait for memory (E11). Each admitted download has at most one
+ * entry, and holds no other reconstruction's memory while it waits, so the queue is bounded and cannot deadlock.
+ * Thread-safe.
+ */
+final class ReconstructionMemory {
+
+    /** Uploads share the budget and do not report when they release memory, so the queue also polls. */
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
+
+    private record Waiter(long bytes, CompletableFuture<Reservation> granted) {}
+
+    private final LongFunction<Optional<Reservation>> budget;
+    private final ActorSystem system;
+    private final Duration timeout;
+    private final ArrayDeque<Waiter> waiters = new ArrayDeque<>();
+    private boolean polling;
+
+    ReconstructionMemory(LongFunction<Optional<Reservation>> budget, ActorSystem system, Duration timeout) {
+        this.budget = budget;
+        this.system = system;
+        this.timeout = timeout;
+    }
+
+    /** Reserves memory, or fails with BUSY after the timeout. Canceling the future withdraws the request. */
+    CompletableFuture<Reservation> reserve(long bytes) {
+        CompletableFuture<Reservation> granted = new CompletableFuture<>();
+        synchronized (this) {
+            Optional<Reservation> immediate = waiters.isEmpty() ? budget.apply(bytes) : Optional.empty();
+            if (immediate.isPresent()) {
+                return CompletableFuture.completedFuture(immediate.get());
+            }
+            waiters.add(new Waiter(bytes, granted));
+            pollLater();
+        }
+        Cancellable timer = schedule(timeout, () -> granted.completeExceptionally(timeoutError(bytes)));
+        CompletionStage<Reservation> outcome = granted;
+        outcome.whenComplete((reservation, failure) -> timer.cancel());
+        return granted;
+    }
+
+    private DataNodeException timeoutError(long bytes) {
+        return new DataNodeException(
+                Kind.BUSY,
+                new ByteSize(bytes).format() + " of memory did not become available within " + Durations.format(timeout)
+                        + ". Retry later, or give the server a larger heap.");
+    }
+
+    /** Notifies the queue that memory was released. Waiters continue on another thread, outside the caller's locks. */
+    synchronized void onReleased() {
+        if (!waiters.isEmpty()) {
+            system.dispatcher().execute(this::grant);
+        }
+    }
+
+    private void grant() {
+        while (true) {
+            Waiter first;
+            Optional<Reservation> reservation;
+            synchronized (this) {
+                first = waiters.peek();
+                if (first == null) {
+                    return;
+                }
+                reservation = budget.apply(first.bytes());
+                if (reservation.isEmpty() && !first.granted().isDone()) {
+                    pollLater();
+                    return;
+                }
+                waiters.remove();
+            }
+            if (reservation.isPresent() && !first.granted().complete(reservation.get())) {
+                reservation.get().close();
+            }
+        }
+    }
+
+    private synchronized void pollLater() {
+        if (!polling) {
+            polling = true;
+            schedule(POLL_INTERVAL, () -> {
+                synchronized (this) {
+                    polling = false;
+                }
+                grant();
+            });
+        }
+    }
+
+    private Cancellable schedule(Duration delay, Runnable action) {
+        return system.scheduler().scheduleOnce(delay, action, system.dispatcher());
+    }
+}
