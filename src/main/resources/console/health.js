@@ -34,7 +34,7 @@ export function concerns(status) {
     found.push({ kind: 'bad', title: 'This server is not fully operational', description });
   }
   for (const node of status.nodes) {
-    found.push(...ofNode(node));
+    found.push(...ofNode(node, hasStripes(status)));
   }
   for (const worker of status.workers.filter((/** @type {any} */ each) => each.alarm)) {
     found.push({ kind: 'bad', title: WORKERS[worker.name] ?? worker.name, description: worker.alarm, href: '#/work' });
@@ -56,8 +56,13 @@ export function concerns(status) {
 /** @param {Concern} concern */
 const rank = (concern) => ['bad', 'warn', ''].indexOf(concern.kind);
 
-/** @param {any} node @returns {Concern[]} */
-function ofNode(node) {
+/** Returns true if some data is stored with erasure coding. @param {any} status */
+export function hasStripes(status) {
+  return status.stripes?.parityBytes > 0;
+}
+
+/** @param {any} node @param {boolean} coded @returns {Concern[]} */
+function ofNode(node, coded) {
   const href = '#/nodes';
   const name = `Data node ${node.id}`;
   if (node.state === 'lost' && node.copies > 0) {
@@ -65,7 +70,7 @@ function ofNode(node) {
       {
         kind: 'bad',
         title: `${name} is lost`,
-        description: `It held ${count(node.copies, 'chunk')}. They are rebuilt from copies on other nodes.`,
+        description: `It held ${count(node.copies, 'chunk')}. They are rebuilt from ${coded ? 'shards and copies' : 'copies'} on other nodes.`,
         href,
       },
     ];
@@ -84,5 +89,10 @@ export function repair(status) {
   }
   const heal = status.workers.find((/** @type {any} */ worker) => worker.name === 'heal');
   const left = heal?.secondsLeft === null || heal === undefined ? '' : `, about ${duration(heal.secondsLeft)} left`;
+  const shards = status.stripes?.missingShards ?? 0;
+  if (hasStripes(status)) {
+    const missing = shards > 0 ? `, including ${count(shards, 'missing shard')}` : '';
+    return `${count(lacking, 'chunk')} must be rebuilt${missing}. Healing is in progress${left}.`;
+  }
   return `${count(lacking, 'chunk')} ${lacking === 1 ? 'has' : 'have'} too few copies. Healing is in progress${left}.`;
 }

@@ -43,7 +43,9 @@ public record CodingChange(Optional<CodingChoice> choice, Optional<FailureDomain
                 .toList();
         CodingChoice wanted = choice.orElse(CodingChoice.of(current));
         FailureDomain resolved = resolveDomain(current, wanted, members);
-        List<StripeCapacity.Disk> disks = disks(members);
+        // A lost node is not counted, because the automatic scheme would stay too wide after its replacement.
+        List<StripeCapacity.Disk> disks = disks(
+                members.stream().filter(node -> node.state().equals("active")).toList());
         Optional<Coding> scheme = wanted.auto() ? StripeCapacity.bestScheme(disks, resolved) : wanted.scheme();
         CodingPolicy policy = new CodingPolicy(scheme, wanted.auto(), resolved);
         if (scheme.isPresent()) {

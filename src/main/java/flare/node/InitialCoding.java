@@ -8,7 +8,6 @@ import flare.metadata.Command;
 import flare.metadata.Metadata;
 import flare.metadata.Query;
 import flare.metadata.WorkerCursor;
-import flare.model.FlareException;
 import flare.model.Machine;
 import flare.model.NodeState;
 import flare.model.layout.CodingChoice;
@@ -74,7 +73,7 @@ final class InitialCoding {
         if (notReadyReason.isPresent()) {
             try {
                 notReadyReason = step(administration);
-            } catch (FlareException e) {
+            } catch (RuntimeException e) {
                 notReadyReason = waitingFor(String.valueOf(e.getMessage()));
             }
         }
@@ -88,6 +87,11 @@ final class InitialCoding {
             return waitingFor("the data nodes are being discovered");
         }
         if (pending && CodingChoice.of(storedPolicy()).isOff()) {
+            if (choice.auto() && lacksZones()) {
+                return waitingFor(
+                        "coding=auto with the failure domain zone needs data nodes in " + CodingChange.MIN_ZONES
+                                + " zones. Start them, or run 'flare settings set coding=auto failure-domain=disk'");
+            }
             metadata.await(administration.changeCoding(new CodingChange(Optional.of(choice), initialDomain())));
         } else if (pending) {
             metadata.submit(new Command.ControlWorker(WorkerCursor.INITIAL_CODING, Command.WorkerAction.RESUME));
@@ -122,6 +126,15 @@ final class InitialCoding {
                                 .find(node.id())
                                 .filter(view -> view.health() != NodeView.Health.UNKNOWN)
                                 .isPresent());
+    }
+
+    /** Returns true if no automatic scheme can fit yet, typically because the other hosts are still starting. */
+    private boolean lacksZones() {
+        long zones = nodes.map().nodes().stream()
+                .map(view -> view.node().zone())
+                .distinct()
+                .count();
+        return initialDomain().equals(Optional.of(FailureDomain.ZONE)) && zones < CodingChange.MIN_ZONES;
     }
 
     private CodingPolicy storedPolicy() {

@@ -2,7 +2,7 @@ import { html, nothing } from 'lit';
 import { admin, has } from '../api.js';
 import { sharedDisk } from '../disks.js';
 import { count, number, sentence, size } from '../format.js';
-import { concerns, repair } from '../health.js';
+import { concerns, hasStripes, repair } from '../health.js';
 import { bar, errorNote, heading, note, waiting } from '../parts/blocks.js';
 import { line } from '../parts/chart.js';
 import { icon } from '../parts/icon.js';
@@ -25,7 +25,7 @@ class Overview extends Part {
     return html`${heading('Overview')}
       <div class="stack wide">
         ${errorNote(this.status.failure)} ${status ? this.state(status) : html`<div class="card pad">${waiting(2)}</div>`}
-        <div class="metrics">${this.storage(status?.space)} ${this.objects()}</div>
+        <div class="metrics">${this.storage(status?.space)} ${this.objects()} ${this.survives(status)}</div>
         ${this.load()}
         ${status ? this.nodes(status.nodes) : nothing}
       </div>`;
@@ -36,10 +36,11 @@ class Overview extends Part {
     const found = concerns(status);
     const repairing = repair(status);
     const worst = found[0]?.kind ?? '';
+    const complete = hasStripes(status) ? 'Every object has all of its copies and shards.' : 'Every object has all of its copies.';
     const { title, more } = {
       bad: { title: 'Something needs your attention', more: 'See the details below.' },
       warn: { title: 'Healthy, with warnings', more: 'See below for the risks and how to address them.' },
-      '': { title: repairing ? 'Healing missing copies' : 'All data is healthy', more: 'Every object has all of its copies.' },
+      '': { title: repairing ? 'Healing missing copies' : 'All data is healthy', more: complete },
     }[worst];
     return html`<section class="card state ${worst}" aria-label="State">
         ${icon(worst === '' ? 'check' : 'alert')}
@@ -58,13 +59,27 @@ class Overview extends Part {
     }
     const stored = space.stored.objectBytes + space.stored.olderBytes + space.stored.uploadBytes;
     const all = stored + space.room.freeBytes;
-    const copies = `with ${count(space.room.copies, 'copy', 'copies')} of each object`;
+    const copies = space.room.codingScheme
+      ? `with ${space.room.codingScheme} erasure coding`
+      : `with ${count(space.room.copies, 'copy', 'copies')} of each object`;
     return this.metric(
       'Stored',
       space.counted ? size(stored) : 'Counting…',
       html`${bar(stored, all, 'Used space')}
         <p>${size(space.room.freeBytes)} available, ${copies}</p>`,
     );
+  }
+
+  /** Renders the number of failures that the stored data survives, and the causes that limit it. @param {any} status */
+  survives(status) {
+    if (!status) {
+      return this.metric('Survives', '', waiting(2));
+    }
+    if (!status.survives) {
+      return nothing;
+    }
+    const [failures, causes] = status.survives.summary.split(': ');
+    return this.metric('Survives', failures, causes ? html`<p>${sentence(causes)}</p>` : nothing);
   }
 
   objects() {

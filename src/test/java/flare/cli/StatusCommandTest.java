@@ -34,6 +34,23 @@ class StatusCommandTest extends FlareCommandFixture {
     }
 
     @Test
+    void showsTheCodingSchemeAndTheRebuild() {
+        response = """
+                {"version":"0.1.0","cluster":{"id":"c","wantedCopies":3,"coding":"auto","codingScheme":"4+2",\
+                "failureDomain":"zone"},"nodes":[%s],"survives":{"summary":"1 more disk: node 3 is unavailable"},\
+                "stripes":{"bytesByScheme":{"4+2":4096,"2+2":2048},"parityBytes":4096,"missingShards":2},"workers":\
+                [{"name":"heal","state":"busy","left":4,"perSecond":0.5,"secondsLeft":8,"note":""}]}""".formatted(NODE.replace("draining", "lost"));
+
+        assertThat(run("status")).isZero();
+        assertThat(out.toString())
+                .contains("coding    4+2 (auto), failure domain zone, small objects in 3 copies; "
+                        + "2.0 KiB stored as 2+2, 4.0 KiB stored as 4+2\n")
+                .contains("survives  1 more disk: node 3 is unavailable\n")
+                .contains(
+                        "rebuild   2 missing shards and 3.0 MiB from failed nodes left; 0.5 chunks per second, ends in 8 s\n");
+    }
+
+    @Test
     void showsTheWarningsOfTheStatusWithoutFailing() {
         response = """
                 {"version":"0.1.0","nodes":[],"workers":[],"problem":null,"warnings":["a single voter"]}""";

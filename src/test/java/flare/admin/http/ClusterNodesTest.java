@@ -4,8 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import flare.admin.json.NodeHealth;
 import flare.metadata.Command;
+import flare.metadata.Query;
 import flare.model.NodeId;
 import flare.model.NodeState;
+import flare.model.layout.Coding;
+import java.util.Map;
 import java.util.OptionalLong;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
@@ -54,6 +57,18 @@ class ClusterNodesTest extends AdminPortFixture {
                 .isEqualTo("the drain cannot finish: it needs 3 active nodes, one per copy, but the"
                         + " cluster has 2. Add a node");
         assertThat(json(setState("active")).path("stuck").isNull()).isTrue();
+    }
+
+    @Test
+    void reportsDrainThatCannotMoveStoredStripes() {
+        metadata.nodes = 4;
+        health.set(2, healthy(3));
+        assertThat(json(setState("draining")).path("stuck").isNull()).isTrue();
+
+        metadata.stripes = new Query.StripeCounts(Map.of(new Coding(2, 2), 8L), 8, 0, Map.of(2, 1L));
+
+        assertThat(json(setState("draining")).path("stuck").asText())
+                .contains("full 2+2 stripes: they need 4 active nodes, one per shard, but the cluster has 3");
     }
 
     @Test

@@ -33,6 +33,7 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** Fake metadata of a cluster with three copies on three nodes. A test can make it fail or hang. */
@@ -51,6 +52,7 @@ final class FixedMetadata implements Metadata {
     /** True if deletion is suspended, as it is after a restore. */
     boolean restored;
 
+    int nodes = 3;
     Query.StripeCounts stripes = Query.StripeCounts.NONE;
     Set<String> voters = Set.of("api-1", "api-2", "api-3");
     final List<Command<?>> submitted = new ArrayList<>();
@@ -117,7 +119,7 @@ final class FixedMetadata implements Metadata {
             return Optional.of(CLUSTER);
         }
         if (query instanceof Query.ListNodes) {
-            return List.of(usage(1), usage(2), usage(3));
+            return IntStream.rangeClosed(1, nodes).mapToObj(this::usage).toList();
         }
         if (query instanceof Query.ListSessions) {
             return new Query.Sessions(

@@ -3,7 +3,13 @@ package flare.admin.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import flare.admin.LocalProcess;
+import flare.admin.json.NodeHealth;
+import flare.metadata.Query;
+import flare.model.NodeId;
+import flare.model.NodeState;
+import flare.model.layout.Coding;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.junit.jupiter.api.Test;
@@ -21,6 +27,29 @@ class MetricsExporterTest extends AdminPortFixture {
                 .contains("flare_repair_queue 11.0")
                 .contains("flare_raft_applied_index 95.0")
                 .contains("jvm_memory_used_bytes");
+    }
+
+    @Test
+    void toleratedFailuresFollowTheStoredStripesAndTheNodes() {
+        health.clear();
+        for (int node = 1; node <= 3; node++) {
+            health.add(new NodeHealth(new NodeId(node), true, true, "", "", 50, 100, 20, 3, "boot/" + node));
+        }
+        assertThat(text(get(LOOPBACK, "/metrics")))
+                .contains(
+                        "flare_survives_data_disks 2.0",
+                        "flare_survives_metadata_disks 0.0",
+                        "flare_survives_disks 0.0");
+
+        metadata.stripes = new Query.StripeCounts(Map.of(new Coding(2, 2), 8L), 8, 1, Map.of(1, 1L, 2, 5L));
+        assertThat(text(get(LOOPBACK, "/metrics")))
+                .contains(
+                        "flare_survives_data_disks 1.0",
+                        "flare_coding_missing_shards 1.0",
+                        "flare_coding_data_bytes 8.0");
+
+        metadata.states.put(new NodeId(2), NodeState.LOST);
+        assertThat(text(get(LOOPBACK, "/metrics"))).contains("flare_survives_data_disks 0.0");
     }
 
     @Test
