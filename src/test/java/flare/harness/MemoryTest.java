@@ -7,6 +7,7 @@ import flare.testing.Results;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.HttpURLConnection;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -44,6 +45,41 @@ class MemoryTest {
             long resident = server.peakResidentBytes();
             Results.of("F4 memory")
                     .with("uploads, then downloads, at once", CLIENTS)
+                    .with("each (MiB)", OBJECT_BYTES / MIB)
+                    .with("peak resident (MiB)", resident / MIB)
+                    .record();
+            assertThat(resident).isLessThanOrEqualTo(RESIDENT_LIMIT);
+        }
+    }
+
+    /** Without a limit, each download would allocate a whole shard, and all together more than the heap (E11). */
+    @Test
+    @Tag("full")
+    void twoHundredDegradedReadsAtOnceFitIntoHalfAGibibyteOfHeap() throws Exception {
+        Path data = directory.resolve("data");
+        try (ServerProcess server = new ServerProcess("degraded", data).jvm("-Xmx512m")) {
+            server.set("flare.etag", "fast")
+                    .set("flare.coding", "4+2")
+                    .set("flare.data.nodes", 6)
+                    .set("flare.data.port", 0)
+                    .set("flare.health.timeout", "30s")
+                    .set("flare.copy-lag-time", "1m")
+                    .start()
+                    .awaitReady();
+            Admin.awaitUsableNodes(server, 6);
+            AtomicLong moved = new AtomicLong();
+            upload(server, 0, OBJECT_BYTES, moved);
+            for (String disk : List.of("data-2", "data-5")) {
+                Files.move(data.resolve(disk), directory.resolve(disk));
+            }
+
+            assertThat(all(CLIENTS, i -> download(server, 0, moved)))
+                    .as(server::logTail)
+                    .isEmpty();
+
+            long resident = server.peakResidentBytes();
+            Results.of("F4 memory, 4+2, two disks lost")
+                    .with("downloads at once", CLIENTS)
                     .with("each (MiB)", OBJECT_BYTES / MIB)
                     .with("peak resident (MiB)", resident / MIB)
                     .record();

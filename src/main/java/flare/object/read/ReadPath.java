@@ -131,14 +131,14 @@ public final class ReadPath {
             Source<ByteString, NotUsed> bytes =
                     segments.size() == 1 ? first.bytes() : first.bytes().concatLazy(rest);
             ReadGuard guard = new ReadGuard(
-                    lease,
-                    environment.session(),
-                    metrics,
-                    admission::areDownloadsUnderPressure,
-                    ReadGuard.RATE_INTERVAL);
+                    lease, environment.session(), metrics, this::isUnderPressure, ReadGuard.RATE_INTERVAL);
             lease.expireWith(scheduleExpiry(lease));
             return new ObjectRead(info, range, bytes.via(guard));
         });
+    }
+
+    private boolean isUnderPressure() {
+        return admission.areDownloadsUnderPressure() || context.memory().hasWaiters();
     }
 
     private Cancellable scheduleExpiry(ReadLease lease) {

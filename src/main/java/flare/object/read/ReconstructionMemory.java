@@ -62,6 +62,10 @@ final class ReconstructionMemory {
                         + ". Retry later, or give the server a larger heap.");
     }
 
+    synchronized boolean hasWaiters() {
+        return !waiters.isEmpty();
+    }
+
     /** Notifies the queue that memory was released. Waiters continue on another thread, outside the caller's locks. */
     synchronized void onReleased() {
         if (!waiters.isEmpty()) {
