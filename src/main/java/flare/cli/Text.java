@@ -7,6 +7,7 @@ import flare.model.Durations;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.UncheckedIOException;
+import java.math.BigDecimal;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -50,7 +51,7 @@ final class Text {
                                 node.state(),
                                 node.usable() ? "yes" : "no",
                                 node.zone().isEmpty() ? "-" : node.zone(),
-                                Double.toString(node.weight()),
+                                BigDecimal.valueOf(node.weight()).toPlainString(),
                                 Long.toString(node.copies()),
                                 bytes(node.bytes()),
                                 free(node, nodes),
