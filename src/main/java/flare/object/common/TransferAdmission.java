@@ -95,6 +95,10 @@ public final class TransferAdmission {
         return heap.reserved() > PRESSURE_THRESHOLD * (heap.limit() - heapHeadroom(MAX_UPLOAD_BYTES));
     }
 
+    public boolean isCodingUnderPressure() {
+        return coding.reserved() > PRESSURE_THRESHOLD * coding.limit();
+    }
+
     public boolean areDownloadsUnderPressure() {
         return isHeapUnderPressure()
                 || downloads.reserved() > PRESSURE_THRESHOLD * (downloads.limit() - headroom(MAX_DOWNLOAD_BYTES));

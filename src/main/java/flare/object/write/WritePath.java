@@ -221,6 +221,7 @@ public final class WritePath {
     /** Returns true if the number of uploads or their memory use is close to the limit. */
     public boolean isUnderPressure() {
         return admission.isHeapUnderPressure()
+                || admission.isCodingUnderPressure()
                 || metrics.uploads.get()
                         > PRESSURE_THRESHOLD * environment.settings().maxUploads();
     }

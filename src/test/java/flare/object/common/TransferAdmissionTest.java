@@ -97,7 +97,9 @@ class TransferAdmissionTest {
 
         assertThat(admission.tryReserveCoding(1)).isEmpty();
         assertThat(heap.reserved()).isEqualTo(heap.limit() / 4);
+        assertThat(admission.isCodingUnderPressure()).isTrue();
         all.close();
+        assertThat(admission.isCodingUnderPressure()).isFalse();
         assertThat(admission.tryReserveCoding(1)).isPresent();
     }
 
