@@ -122,7 +122,6 @@ final class FsckStripes {
     }
 
     private static String mismatch(String subject, StripeCountsRow recorded, StripeCountsRow counted) {
-        return subject + ": recorded " + StripeTally.of(recorded).toCounts() + ", counted "
-                + StripeTally.of(counted).toCounts();
+        return subject + ": recorded " + StripeTally.of(recorded) + ", counted " + StripeTally.of(counted);
     }
 }

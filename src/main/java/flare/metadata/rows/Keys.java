@@ -228,7 +228,7 @@ public final class Keys {
         return chunk(ByteBuffer.wrap(row, 4, CHUNK_BYTES));
     }
 
-    /** Returns a key of the repair queue. See {@link flare.metadata.Query.RepairItem#rank}. */
+    /** Returns a key of the repair queue. Chunks with a lower rank are repaired first. */
     public static byte[] repair(int rank, ChunkId chunk) {
         return put(ByteBuffer.allocate(4 + CHUNK_BYTES).putInt(rank), chunk.blob())
                 .putInt(chunk.ordinal())

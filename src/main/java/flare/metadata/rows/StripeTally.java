@@ -1,6 +1,5 @@
 package flare.metadata.rows;
 
-import flare.metadata.Query;
 import flare.metadata.codec.CodingCodec;
 import flare.metadata.wire.CountersRow;
 import flare.metadata.wire.StripeCountsRow;
@@ -70,7 +69,17 @@ public final class StripeTally {
         return row.build();
     }
 
-    public Query.StripeCounts toCounts() {
-        return new Query.StripeCounts(bytesByScheme, parityBytes, missingShards, stripesByTolerance);
+    public Map<Coding, Long> bytesByScheme() {
+        return Map.copyOf(bytesByScheme);
+    }
+
+    public Map<Integer, Long> stripesByTolerance() {
+        return Map.copyOf(stripesByTolerance);
+    }
+
+    @Override
+    public String toString() {
+        return "(bytes " + bytesByScheme + ", parity bytes " + parityBytes + ", missing shards " + missingShards
+                + ", stripes by tolerance " + stripesByTolerance + ")";
     }
 }

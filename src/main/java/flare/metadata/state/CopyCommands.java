@@ -16,13 +16,11 @@ import flare.metadata.wire.UsageRow;
 import flare.model.BlobId;
 import flare.model.ChunkId;
 import flare.model.Fault;
-import flare.model.FlareException;
 import flare.model.NodeId;
 import flare.model.NodeState;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
-import org.jspecify.annotations.Nullable;
 
 /** Applies commands that add and remove the copies of chunks (invariant I12). */
 final class CopyCommands {
@@ -43,6 +41,7 @@ final class CopyCommands {
     private final ApplyContext entry;
     private final EntryBatch batch;
     private final ClusterCommands cluster;
+    private final CopyRows rows;
     private final RepairQueue repairs;
     private final StripeRules stripes;
 
@@ -50,13 +49,14 @@ final class CopyCommands {
         this.entry = entry;
         this.batch = entry.batch();
         this.cluster = cluster;
+        this.rows = new CopyRows(batch);
         this.repairs = new RepairQueue(batch);
         this.stripes = new StripeRules(batch);
     }
 
     boolean freeBlob(Command.FreeBlob free) {
         entry.requireTerm(free.term());
-        BlobRow blob = blob(free.blob());
+        BlobRow blob = rows.blob(free.blob());
         byte[] key = Keys.blob(free.blob());
         byte[] row = batch.get(Family.DEAD, key);
         ApplyContext.require(
@@ -88,10 +88,10 @@ final class CopyCommands {
     }
 
     private void freeLocations(ChunkId id, int wanted) {
-        ChunkRow chunk = chunk(id);
+        ChunkRow chunk = rows.chunk(id);
         for (NodeId node : ValueCodec.nodes(chunk.getNodesList())) {
-            changeUsage(node, -1, -chunk.getLength());
-            putFreed(node, id, entry.index(), chunk.getLength());
+            rows.changeUsage(node, -1, -chunk.getLength());
+            rows.putFreed(node, id, entry.index(), chunk.getLength());
         }
         if (!chunk.hasShard()) {
             repairs.requeue(id, chunk.getNodesCount(), 0, wanted);
@@ -130,13 +130,13 @@ final class CopyCommands {
         }
         long adopted = 0;
         for (ChunkId id : adopt.chunks()) {
-            BlobRow blob = blob(id.blob());
+            BlobRow blob = rows.blob(id.blob());
             if (blob != null
                     && blob.getReferences() > 0
                     && id.ordinal() < blob.getChunks()
                     && CopyRecords.status(batch, batch.session(id.blob().session()), adopt.node(), id)
                             == CopyStatus.ORPHAN) {
-                changeTraces(id.blob(), blob, 1);
+                rows.changeTraces(id.blob(), blob, 1);
                 addLocation(id, adopt.node(), blob.getWantedCopies());
                 adopted++;
             }
@@ -148,8 +148,8 @@ final class CopyCommands {
     }
 
     private void addLocation(ChunkId id, NodeId node, int wanted) {
-        ChunkRow chunk = chunk(id);
-        changeUsage(node, 1, chunk.getLength());
+        ChunkRow chunk = rows.chunk(id);
+        rows.changeUsage(node, 1, chunk.getLength());
         ChunkRow.Builder updated = chunk.toBuilder().addNodes(node.value());
         ClusterState state = cluster.cluster();
         if (state != null && state.featureLevel() >= 2) {
@@ -179,10 +179,10 @@ final class CopyCommands {
         if (!cluster.isMember(node) || CopyRecords.recorded(batch, node, chunk) != null) {
             return false;
         }
-        putFreed(node, chunk, entry.index(), length(chunk));
-        BlobRow blob = blob(chunk.blob());
+        rows.putFreed(node, chunk, entry.index(), rows.length(chunk));
+        BlobRow blob = rows.blob(chunk.blob());
         if (blob != null) {
-            changeTraces(chunk.blob(), blob, 1);
+            rows.changeTraces(chunk.blob(), blob, 1);
         }
         return true;
     }
@@ -199,48 +199,16 @@ final class CopyCommands {
                 if (cluster.isLost(copy.node())) {
                     usage.setLeftBehind(usage.getLeftBehind() + 1);
                 }
-                removeTrace(copy.chunk().blob());
+                rows.removeTrace(copy.chunk().blob());
             }
         }
         return new Command.Done();
     }
 
-    /**
-     * Decrements the blob's count of LOCATED, PENDING and FREED copies. If the count reaches 0 and the blob has no
-     * references, deletes the rows of the blob and its chunks (invariant I13). These rows are few enough to delete in
-     * one command, because one command created them.
-     */
-    private void removeTrace(BlobId id) {
-        BlobRow blob = blob(id);
-        if (blob == null) {
-            return;
-        }
-        if (blob.getReferences() > 0 || blob.getTraces() > 1) {
-            changeTraces(id, blob, -1);
-            return;
-        }
-        for (int ordinal = 0; ordinal < blob.getChunks(); ordinal++) {
-            batch.delete(Family.CHUNK, Keys.chunk(id, ordinal));
-        }
-        byte[] key = Keys.blob(id);
-        batch.delete(Family.BLOB, key);
-        batch.space().blob(key, blob, null);
-        batch.counters()
-                .setBlobs(batch.counters().getBlobs() - 1)
-                .setChunks(batch.counters().getChunks() - blob.getChunks());
-    }
-
-    private void changeTraces(BlobId id, BlobRow blob, int change) {
-        batch.put(
-                Family.BLOB,
-                Keys.blob(id),
-                blob.toBuilder().setTraces(blob.getTraces() + change).build());
-    }
-
     long plan(Command.PlanCopy plan) {
         entry.requireTerm(plan.term());
         String state = cluster.node(plan.target()).getState();
-        BlobRow blob = liveBlob(plan.chunk());
+        BlobRow blob = rows.liveBlob(plan.chunk());
         ApplyContext.require(
                 state.equals(NodeState.ACTIVE.name()),
                 Fault.CONFLICT,
@@ -257,33 +225,33 @@ final class CopyCommands {
                 Family.PENDING,
                 Keys.copy(plan.target(), plan.chunk()),
                 CopyRow.newBuilder().setIndex(entry.index()).build());
-        countPending(plan.target(), 1);
-        changeTraces(plan.chunk().blob(), blob, 1);
+        rows.countPending(plan.target(), 1);
+        rows.changeTraces(plan.chunk().blob(), blob, 1);
         return entry.index();
     }
 
     Command.Done commit(Command.CommitCopy commit) {
-        byte[] key = pending(commit.target(), commit.chunk(), commit.pendingIndex());
-        BlobRow blob = liveBlob(commit.chunk());
+        byte[] key = rows.pending(commit.target(), commit.chunk(), commit.pendingIndex());
+        BlobRow blob = rows.liveBlob(commit.chunk());
         if (blob.hasCoding()) {
             stripes.requireSeparateNode(commit.chunk(), blob, commit.target());
         }
         batch.delete(Family.PENDING, key);
-        countPending(commit.target(), -1);
+        rows.countPending(commit.target(), -1);
         addLocation(commit.chunk(), commit.target(), blob.getWantedCopies());
         return new Command.Done();
     }
 
     Command.Done abandon(Command.AbandonCopy abandon) {
-        byte[] key = pending(abandon.target(), abandon.chunk(), abandon.pendingIndex());
+        byte[] key = rows.pending(abandon.target(), abandon.chunk(), abandon.pendingIndex());
         batch.delete(Family.PENDING, key);
-        countPending(abandon.target(), -1);
+        rows.countPending(abandon.target(), -1);
         // A node deletes a copy only if the FREED row's log index is higher than the copy's generation.
-        putFreed(
+        rows.putFreed(
                 abandon.target(),
                 abandon.chunk(),
                 Math.max(entry.index(), abandon.pendingIndex() + 1),
-                length(abandon.chunk()));
+                rows.length(abandon.chunk()));
         return new Command.Done();
     }
 
@@ -299,14 +267,14 @@ final class CopyCommands {
     }
 
     Command.Done dropShard(Command.DropShard drop) {
-        stripes.requireRebuildable(drop, liveBlob(drop.chunk()));
+        stripes.requireRebuildable(drop, rows.liveBlob(drop.chunk()));
         return removeLocation(drop.chunk(), drop.node(), OptionalLong.of(drop.checkedAt()));
     }
 
     /** Requires that the node's copy is not the last one, and that the copies on {@code others} still exist. */
     private void requireOtherCopies(ChunkId id, NodeId node, List<NodeId> others) {
-        liveBlob(id);
-        List<Integer> remaining = without(id, chunk(id), node);
+        rows.liveBlob(id);
+        List<Integer> remaining = without(id, rows.chunk(id), node);
         ApplyContext.require(
                 !remaining.isEmpty(),
                 Fault.CONFLICT,
@@ -321,15 +289,15 @@ final class CopyCommands {
     }
 
     private Command.Done removeLocation(ChunkId id, NodeId node, OptionalLong checkedAt) {
-        int wanted = liveBlob(id).getWantedCopies();
-        ChunkRow chunk = chunk(id);
+        int wanted = rows.liveBlob(id).getWantedCopies();
+        ChunkRow chunk = rows.chunk(id);
         List<Integer> remaining = without(id, chunk, node);
         ApplyContext.require(
                 checkedAt.isEmpty() || chunk.getCopiedAt() <= checkedAt.getAsLong(),
                 Fault.CONFLICT,
                 () -> "Chunk " + id + " received a new copy after the copy on node " + node + " was checked");
-        changeUsage(node, -1, -chunk.getLength());
-        putFreed(node, id, entry.index(), chunk.getLength());
+        rows.changeUsage(node, -1, -chunk.getLength());
+        rows.putFreed(node, id, entry.index(), chunk.getLength());
         update(id, chunk, chunk.toBuilder().clearNodes().addAllNodes(remaining).build(), wanted);
         return new Command.Done();
     }
@@ -349,7 +317,7 @@ final class CopyCommands {
         ClusterState state = cluster.cluster();
         long changed = 0;
         for (ChunkId id : align.chunks()) {
-            BlobRow blob = blob(id.blob());
+            BlobRow blob = rows.blob(id.blob());
             int wanted = state == null ? 0 : state.settings().wantedCopies();
             if (state != null
                     && blob != null
@@ -367,7 +335,7 @@ final class CopyCommands {
     private void align(BlobId id, BlobRow blob, int wanted) {
         for (int ordinal = 0; ordinal < blob.getChunks(); ordinal++) {
             ChunkId chunk = new ChunkId(id, ordinal);
-            int copies = chunk(chunk).getNodesCount();
+            int copies = rows.chunk(chunk).getNodesCount();
             repairs.requeue(chunk, copies, 0, blob.getWantedCopies());
             repairs.requeue(chunk, 0, copies, wanted);
         }
@@ -375,66 +343,5 @@ final class CopyCommands {
                 Family.BLOB,
                 Keys.blob(id),
                 blob.toBuilder().setWantedCopies(wanted).build());
-    }
-
-    @Nullable
-    BlobRow blob(BlobId id) {
-        return batch.read(Family.BLOB, Keys.blob(id), BlobRow.parser());
-    }
-
-    private BlobRow liveBlob(ChunkId chunk) {
-        BlobRow blob = blob(chunk.blob());
-        if (blob == null || blob.getReferences() == 0 || chunk.ordinal() >= blob.getChunks()) {
-            throw new FlareException(Fault.CONFLICT, "Chunk " + chunk + " no longer exists");
-        }
-        return blob;
-    }
-
-    private ChunkRow chunk(ChunkId id) {
-        byte[] row = batch.get(Family.CHUNK, Keys.chunk(id));
-        if (row == null) {
-            throw new IllegalStateException("Chunk " + id + " has no row, although its blob has one");
-        }
-        return EntryBatch.parse(Family.CHUNK, row, ChunkRow.parser());
-    }
-
-    private byte[] pending(NodeId node, ChunkId chunk, long index) {
-        byte[] key = Keys.copy(node, chunk);
-        CopyRow row = batch.read(Family.PENDING, key, CopyRow.parser());
-        ApplyContext.require(
-                row != null && row.getIndex() == index,
-                Fault.CONFLICT,
-                () -> "No copy of chunk " + chunk + " on node " + node + " is pending with index " + index);
-        return key;
-    }
-
-    /** Returns the chunk's length, or 0 if the chunk has no row and its length is therefore unknown. */
-    private long length(ChunkId id) {
-        byte[] row = batch.get(Family.CHUNK, Keys.chunk(id));
-        return row == null
-                ? 0
-                : EntryBatch.parse(Family.CHUNK, row, ChunkRow.parser()).getLength();
-    }
-
-    private void putFreed(NodeId node, ChunkId chunk, long index, long length) {
-        long bytes = batch.space().isStarted() ? length : 0;
-        batch.put(
-                Family.FREED,
-                Keys.copy(node, chunk),
-                CopyRow.newBuilder().setIndex(index).setBytes(bytes).build());
-        batch.counters().setFreed(batch.counters().getFreed() + 1);
-        UsageRow.Builder usage = batch.usage(node);
-        usage.setFreed(usage.getFreed() + 1).setFreedBytes(usage.getFreedBytes() + bytes);
-    }
-
-    private void countPending(NodeId node, int change) {
-        batch.counters().setPending(batch.counters().getPending() + change);
-        UsageRow.Builder usage = batch.usage(node);
-        usage.setPending(usage.getPending() + change);
-    }
-
-    void changeUsage(NodeId node, int copies, long bytes) {
-        UsageRow.Builder usage = batch.usage(node);
-        usage.setCopies(usage.getCopies() + copies).setBytes(usage.getBytes() + bytes);
     }
 }

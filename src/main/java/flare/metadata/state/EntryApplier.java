@@ -56,7 +56,7 @@ final class EntryApplier {
         this.cluster = new ClusterCommands(entry, workers, buckets);
         this.copies = new CopyCommands(entry, cluster);
         this.sessions = new SessionCommands(entry, cluster, copies);
-        this.objects = new ObjectCommands(entry, cluster, sessions, copies, buckets);
+        this.objects = new ObjectCommands(entry, cluster, sessions, buckets);
         this.quotas = new Quotas(entry, buckets);
         this.lifecycles = new LifecycleCommands(entry, buckets, objects);
         this.time = new TimeCommands(entry, lifecycles);

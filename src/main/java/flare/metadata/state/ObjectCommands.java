@@ -49,24 +49,19 @@ final class ObjectCommands {
     private final EntryBatch batch;
     private final ClusterCommands cluster;
     private final SessionCommands sessions;
-    private final CopyCommands copies;
+    private final CopyRows copies;
     private final BucketCommands buckets;
     private final References references;
     private final VersionCommands versions;
 
-    ObjectCommands(
-            ApplyContext entry,
-            ClusterCommands cluster,
-            SessionCommands sessions,
-            CopyCommands copies,
-            BucketCommands buckets) {
+    ObjectCommands(ApplyContext entry, ClusterCommands cluster, SessionCommands sessions, BucketCommands buckets) {
         this.entry = entry;
         this.batch = entry.batch();
         this.cluster = cluster;
         this.sessions = sessions;
-        this.copies = copies;
+        this.copies = new CopyRows(batch);
         this.buckets = buckets;
-        this.references = new References(batch, copies);
+        this.references = new References(batch);
         this.versions = new VersionCommands(entry, references);
     }
 

@@ -18,11 +18,11 @@ import flare.model.BlobId;
 final class References {
 
     private final EntryBatch batch;
-    private final CopyCommands copies;
+    private final CopyRows copies;
 
-    References(EntryBatch batch, CopyCommands copies) {
+    References(EntryBatch batch) {
         this.batch = batch;
-        this.copies = copies;
+        this.copies = new CopyRows(batch);
     }
 
     ExtentsRow extents(long version) {

@@ -11,6 +11,7 @@ import flare.metadata.rows.SpaceTally;
 import flare.metadata.rows.StripeTally;
 import flare.metadata.wire.BucketRow;
 import flare.metadata.wire.CountersRow;
+import flare.metadata.wire.StripeCountsRow;
 import flare.metadata.wire.UsageRow;
 import flare.model.BucketId;
 import flare.model.BucketName;
@@ -24,10 +25,7 @@ final class SpaceQueries {
 
     static final HandlerTable<SpaceQueries> HANDLERS = new HandlerTable<SpaceQueries>()
             .onQuery(Query.GetSpace.class, (queries, query) -> queries.space())
-            .onQuery(
-                    Query.GetStripeCounts.class,
-                    (queries, query) ->
-                            StripeTally.of(queries.counters.getStripes()).toCounts())
+            .onQuery(Query.GetStripeCounts.class, (queries, query) -> queries.stripes())
             .onQuery(Query.ListBucketSpace.class, SpaceQueries::buckets);
 
     private final RowReader rows;
@@ -53,6 +51,13 @@ final class SpaceQueries {
                 ifCounted(counters.getDeadBytes()),
                 ifCounted(counters.getHeldBytes()),
                 freed());
+    }
+
+    private Query.StripeCounts stripes() {
+        StripeCountsRow row = counters.getStripes();
+        StripeTally tally = StripeTally.of(row);
+        return new Query.StripeCounts(
+                tally.bytesByScheme(), row.getParityBytes(), row.getMissingShards(), tally.stripesByTolerance());
     }
 
     /** Returns 0 until counting is complete, because a partial total would be mistaken for the real one. */
