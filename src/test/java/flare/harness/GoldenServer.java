@@ -58,6 +58,8 @@ final class GoldenServer {
     private static final String OLDER = text("older", 30_000);
     private static final String NEWER = text("newer", 200);
     private static final String PUBLIC = text("public", 5_000);
+    /** Long enough to be erasure coded, with a short last data shard. */
+    private static final String CODED = text("coded", 300_000);
 
     /** Files that a start doesn't need: RocksDB's library, its log (which names the machine), and the random reserve file of packs. */
     private static final Pattern LEFT_OUT = Pattern.compile("meta/native.*|.*/LOG(\\.old\\..*)?|.*/packs/spare");
@@ -82,6 +84,7 @@ final class GoldenServer {
                 .set("flare.s3.root-access-key", "root")
                 .set("flare.s3.root-secret-key", ROOT_SECRET)
                 .set("flare.copies", 2)
+                .set("flare.coding", "2+1")
                 .set("flare.chunk-size", CHUNK_BYTES)
                 .set("flare.min-part-size", CHUNK_BYTES)
                 .set("flare.raft.segment-size", "1MiB")
@@ -89,7 +92,10 @@ final class GoldenServer {
             server.start().awaitReady();
             GoldenServer golden = new GoldenServer(server.object("/"));
             golden.write(server.admin("/"));
+            // Written before the bucket is encrypted, because ciphertext would make the archive much larger.
+            golden.put("/open/coded", CODED);
             golden.writeLevel4(server.admin("/"));
+            golden.assertLevel6Intact(server.admin("/"));
             server.kill();
         }
         pack(directory, archive);
@@ -163,6 +169,16 @@ final class GoldenServer {
                 .isEqualTo(403);
         assertThat(answer(Optional.of(ROOT), "PUT", "/object/fifth", "fifth").body())
                 .contains("QuotaExceeded");
+    }
+
+    /** Checks the erasure coded object, its stripe totals and the coding scheme. */
+    void assertLevel6Intact(URI admin) throws Exception {
+        assertThat(read("/open/coded")).isEqualTo(CODED);
+        assertThat(Admin.status(admin).at("/stripes/bytesByScheme/2+1").asInt()).isEqualTo(CODED.length());
+        assertThat(Admin.send(HttpRequest.newBuilder(admin.resolve("/admin/settings")))
+                        .path("coding")
+                        .asText())
+                .isEqualTo("2+1");
     }
 
     private String oldestVersion() throws Exception {

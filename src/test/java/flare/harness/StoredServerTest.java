@@ -23,7 +23,7 @@ class StoredServerTest {
     Path directory;
 
     @ParameterizedTest
-    @CsvSource({"0.1.0, 1", "level-4, 4"})
+    @CsvSource({"0.1.0, 1", "level-4, 4", "level-6, 6"})
     void readsAndWritesDataDirectoriesOfReleasedVersions(String version, int level) throws Exception {
         String archive = "server-" + version + ".zip";
         try (InputStream stored = StoredServerTest.class.getResourceAsStream(archive)) {
@@ -53,6 +53,9 @@ class StoredServerTest {
         server.assertIntact();
         if (writtenAtLevel >= 4) {
             server.assertLevel4Intact();
+        }
+        if (writtenAtLevel >= 6) {
+            server.assertLevel6Intact(flare.admin());
         }
     }
 
