@@ -1,5 +1,6 @@
 package flare.repair;
 
+import flare.chunk.GaloisField;
 import flare.data.DataNode;
 import flare.data.DataNodeException;
 import flare.data.DataNodeException.Kind;
@@ -49,6 +50,10 @@ public final class MemoryNode implements DataNode {
     public UUID process = UUID.randomUUID();
 
     public int trashEmptied;
+    /** If true, the node refuses to reconstruct shards, as an older version does. */
+    public boolean outdated;
+
+    public int reconstructed;
 
     MemoryNode(int number, Map<UUID, MemoryNode> peers, Hooks hooks) {
         this.number = number;
@@ -96,10 +101,7 @@ public final class MemoryNode implements DataNode {
             return new CompletableFuture<>();
         }
         return answer("pull", () -> {
-            MemoryNode source = peers.get(order.sourceUuid());
-            if (source == null || !source.up || cutOff.contains(source.number)) {
-                throw new DataNodeException(Kind.UNREACHABLE, "node " + number + " can't reach its source");
-            }
+            MemoryNode source = reachable(order.sourceUuid());
             CopyReceipt got = source.receipt(chunk);
             if (got.crc32c() != order.crc32c() || got.length() != order.length()) {
                 throw new DataNodeException(Kind.CHECKSUM_MISMATCH, "chunk " + chunk + " from node " + source.number);
@@ -107,6 +109,35 @@ public final class MemoryNode implements DataNode {
             copies.put(chunk, new Copy(order.generation(), got.length(), got.crc32c()));
             return got;
         });
+    }
+
+    /** Treats the four bytes of each checksum as the shard's content. See {@link MemoryStripes}. */
+    @Override
+    public CompletionStage<CopyReceipt> reconstruct(ChunkId shard, ReconstructRequest request) {
+        if (outdated) {
+            return DataNode.super.reconstruct(shard, request);
+        }
+        return answer("reconstruct", () -> {
+            byte[] sum = new byte[Integer.BYTES];
+            for (ShardSource source : request.sources()) {
+                CopyReceipt got = reachable(source.uuid()).receipt(new ChunkId(shard.blob(), source.ordinal()));
+                GaloisField.multiplyAdd(source.factor(), MemoryStripes.content(got.crc32c()), sum, 0);
+            }
+            if (MemoryStripes.checksum(ByteString.fromArray(sum)) != request.crc32c()) {
+                throw new DataNodeException(Kind.CHECKSUM_MISMATCH, "shard " + shard + " on node " + number);
+            }
+            reconstructed++;
+            copies.put(shard, new Copy(request.generation(), request.length(), request.crc32c()));
+            return receipt(shard);
+        });
+    }
+
+    private MemoryNode reachable(UUID peer) {
+        MemoryNode source = peers.get(peer);
+        if (source == null || !source.up || cutOff.contains(source.number)) {
+            throw new DataNodeException(Kind.UNREACHABLE, "node " + number + " can't reach its source");
+        }
+        return source;
     }
 
     private CopyReceipt receipt(ChunkId chunk) {

@@ -11,6 +11,7 @@ import flare.model.FlareException;
 import flare.model.NodeId;
 import flare.model.ObjectKey;
 import flare.model.layout.ChunkRecord;
+import flare.model.layout.Coding;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -18,11 +19,14 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.stream.IntStream;
 
 /** API processes that upload, overwrite, delete, abort, read under pins, renew their sessions and crash. */
 final class SimulatedApis {
 
     static final int WANTED = 2;
+    private static final Coding CODING = new Coding(2, 2);
+
     private static final int KEYS = 12;
 
     /** One API process: its session, uploads in flight, readers and pending reports. */
@@ -50,6 +54,8 @@ final class SimulatedApis {
     private final SimulatedCoordinators coordinators;
     private final List<Api> all = new ArrayList<>();
     private int started;
+    /** If true, about half of the uploads are erasure coded. */
+    boolean coding;
 
     SimulatedApis(Random random, World world, Interleaver interleaver, SimulatedCoordinators coordinators) {
         this.random = random;
@@ -81,10 +87,25 @@ final class SimulatedApis {
         int[] on = up.length == 1 || random.nextInt(4) == 0
                 ? new int[] {up[first]}
                 : new int[] {up[first], up[(first + 1) % up.length]};
-        api.inFlight.put(blob.counter(), world.write(blob, 1 + random.nextInt(3), on));
+        api.inFlight.put(
+                blob.counter(),
+                coding && up.length >= CODING.width() && random.nextBoolean()
+                        ? writeStripes(blob, up, first)
+                        : world.write(blob, 1 + random.nextInt(3), on));
         if (random.nextInt(4) > 0) {
             settle(api, blob.counter());
         }
+    }
+
+    /** Writes one or two stripes, of which the last may be short. Sometimes a shard of each is missing. */
+    private List<ChunkRecord> writeStripes(BlobId blob, int[] up, int first) {
+        int[] on = IntStream.range(0, CODING.width())
+                .map(position -> up[(first + position) % up.length])
+                .toArray();
+        if (random.nextInt(4) == 0) {
+            on[random.nextInt(on.length)] = 0;
+        }
+        return new MemoryStripes(world).write(blob, CODING, 1 + random.nextInt(3), on);
     }
 
     void settleOne() {
@@ -100,16 +121,24 @@ final class SimulatedApis {
         if (random.nextInt(4) == 0) {
             // An abort may report only some of the written copies. The sweep finds the rest.
             if (random.nextBoolean()) {
-                api.abandoned.add(new Command.NewContent.Blob(blob, WANTED, chunks));
+                api.abandoned.add(new Command.NewContent.Blob(blob, WANTED, written(chunks)));
             }
         } else {
             try {
-                world.commit(key(), blob, WANTED, chunks);
+                world.commit(key(), blob, chunks.get(0).shard().isPresent() ? 1 : WANTED, chunks);
                 leaveOver(api, blob, chunks);
             } catch (FlareException refused) {
                 assertThat(refused.fault()).isEqualTo(Fault.UNAVAILABLE);
             }
         }
+    }
+
+    /** Returns the copies on the disks as plain records, which is how an aborted upload reports them. */
+    private static List<ChunkRecord> written(List<ChunkRecord> chunks) {
+        return chunks.stream()
+                .filter(chunk -> !chunk.nodes().isEmpty())
+                .map(chunk -> new ChunkRecord(chunk.id(), chunk.length(), chunk.crc32c(), chunk.nodes()))
+                .toList();
     }
 
     private String key() {

@@ -6,6 +6,7 @@ import flare.model.ChunkId;
 import flare.model.NodeId;
 import flare.model.NodeState;
 import flare.model.layout.ChunkRecord;
+import flare.model.layout.Stripe;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.Random;
@@ -34,16 +35,44 @@ final class SimulatedFaults {
         }
     }
 
-    /** Loses or corrupts a copy of a chunk that has another good copy, and has readers report it. */
-    void damageCopy() {
-        Set<Integer> lost = world.blockingMetadata.read(new Query.ListNodes()).stream()
+    /** Loses or corrupts a shard of a stripe that has a good shard to spare. */
+    void damageShard() {
+        MemoryStripes stripes = new MemoryStripes(world);
+        List<Stripe> all = stripes.all();
+        if (all.isEmpty()) {
+            return;
+        }
+        Stripe stripe = all.get(random.nextInt(all.size()));
+        Set<Integer> lost = lostNodes();
+        // A shard with a bad copy does not count, because a move may be about to drop its good copy.
+        List<ChunkRecord> good = stripe.shards().stream()
+                .filter(shard -> world.good(shard).count() == shard.nodes().size())
+                .filter(shard -> world.good(shard).anyMatch(node -> !lost.contains(node.number)))
+                .toList();
+        if (good.size() > stripe.dataShards()) {
+            ChunkRecord shard = good.get(random.nextInt(good.size()));
+            if (random.nextBoolean()) {
+                world.node(shard.nodes().get(0).value()).copies.remove(shard.id());
+            } else {
+                stripes.corrupt(shard);
+            }
+        }
+    }
+
+    private Set<Integer> lostNodes() {
+        return world.blockingMetadata.read(new Query.ListNodes()).stream()
                 .map(Query.NodeUsage::node)
                 .filter(node -> node.state() == NodeState.LOST)
                 .map(node -> node.id().value())
                 .collect(Collectors.toSet());
+    }
+
+    /** Loses or corrupts a copy of a chunk that has another good copy, and has readers report it. */
+    void damageCopy() {
+        Set<Integer> lost = lostNodes();
         Set<ChunkId> resting = late.resting();
         List<ChunkRecord> records = world.records().stream()
-                .filter(record -> !resting.contains(record.id()))
+                .filter(record -> record.shard().isEmpty() && !resting.contains(record.id()))
                 .filter(record -> world.good(record)
                                 .filter(node -> !lost.contains(node.number))
                                 .count()

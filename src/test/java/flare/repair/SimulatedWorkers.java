@@ -7,6 +7,7 @@ import flare.model.ByteSize;
 import flare.model.ChunkId;
 import flare.model.NodeId;
 import flare.placement.ExcludedNodes;
+import flare.placement.FakePlacement;
 import flare.repair.check.OrphanSweep;
 import flare.repair.check.ReclaimWorker;
 import flare.repair.heal.HealWorker;
@@ -43,7 +44,7 @@ final class SimulatedWorkers {
         this.random = random;
         this.reclaim = reclaim;
         sweep = world.sweep(through);
-        heal = world.heal(through, this::place);
+        heal = world.heal(through, (FakePlacement) this::place);
         rebalance = world.rebalance(through, () -> heal.stats().done());
         watch = world.watch(through, LOST_AFTER, RETURN_AFTER);
         expiry = new SessionExpiry(

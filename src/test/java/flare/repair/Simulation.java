@@ -1,16 +1,24 @@
 package flare.repair;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import flare.metadata.Command;
 import flare.metadata.FeatureLevel;
 import flare.metadata.Metadata;
 import flare.metadata.Query;
 import flare.metadata.WorkerCursor;
 import flare.model.ChunkId;
+import flare.model.Fault;
+import flare.model.FlareException;
 import flare.model.NodeId;
 import flare.model.NodeState;
 import flare.model.layout.ChunkRecord;
+import flare.model.layout.Stripe;
 import flare.repair.check.ReclaimWorker;
+import flare.repair.copies.BadCopyHandler;
+import flare.worker.BlockingMetadata;
 import java.time.Duration;
+import java.util.List;
 import java.util.OptionalLong;
 import java.util.Random;
 import java.util.function.BiFunction;
@@ -19,6 +27,7 @@ import java.util.function.BiFunction;
  * A deterministic, single-threaded cluster simulation. {@link SimulatedApis} write and read, {@link SimulatedFaults}
  * break nodes and copies, {@link SimulatedCoordinators} repair and may be deposed or crash between any two calls, and
  * {@link SimulationRules} check the invariants. Other actions can be interleaved at every call that a worker makes.
+ * Runs with an even seed also write erasure coded blobs.
  */
 final class Simulation implements MemoryNode.Hooks {
 
@@ -32,6 +41,8 @@ final class Simulation implements MemoryNode.Hooks {
     private final SimulatedApis apis;
     private final SimulatedFaults faults;
     private final SimulationRules rules;
+    private final BadCopyHandler badShards;
+
     long deletions;
     long lost;
     long returned;
@@ -51,6 +62,9 @@ final class Simulation implements MemoryNode.Hooks {
         apis = new SimulatedApis(random, world, interleaver, coordinators);
         faults = new SimulatedFaults(random, world, late);
         rules = new SimulationRules(world, apis);
+        badShards =
+                new BadCopyHandler(new BlockingMetadata(interleaved, World.SETTINGS.callTimeout()), world.verifier());
+        apis.coding = seed % 2 == 0;
         apis.start();
         apis.start();
     }
@@ -81,7 +95,7 @@ final class Simulation implements MemoryNode.Hooks {
     }
 
     private void act() {
-        switch (random.nextInt(22)) {
+        switch (random.nextInt(apis.coding ? 24 : 22)) {
             case 0, 1, 2, 3 -> apis.upload();
             case 4 -> apis.settleOne();
             case 5 -> apis.delete();
@@ -94,9 +108,29 @@ final class Simulation implements MemoryNode.Hooks {
             case 14 -> coordinators.elect();
             case 15 -> late.reportOne();
             case 16 -> late.landOne();
+            case 22 -> faults.damageShard();
+            case 23 -> scrubOneStripe();
             default -> coordinators.stepOne();
         }
         rules.everyChunkHasAGoodCopy();
+    }
+
+    private void scrubOneStripe() {
+        List<Stripe> stripes = Stripe.allOf(world.records());
+        if (stripes.isEmpty()) {
+            return;
+        }
+        try {
+            badShards.check(stripes.get(random.nextInt(stripes.size())).shards(), badShards.lostNodes());
+        } catch (FlareException e) {
+            assertThat(e.fault()).isEqualTo(Fault.UNAVAILABLE);
+        } catch (Interleaver.Died died) {
+            coordinators.replace();
+        }
+    }
+
+    long reconstructions() {
+        return world.nodes.stream().mapToLong(node -> node.reconstructed).sum();
     }
 
     private void changeNodes() {
@@ -131,9 +165,10 @@ final class Simulation implements MemoryNode.Hooks {
     }
 
     private void scrub() {
+        Stripe.allOf(world.records()).forEach(stripe -> badShards.check(stripe.shards(), badShards.lostNodes()));
         for (ChunkRecord record : world.records()) {
             for (NodeId node : record.nodes()) {
-                if (!World.isGood(record, world.node(node.value()))) {
+                if (record.shard().isEmpty() && !World.isGood(record, world.node(node.value()))) {
                     late.submit(new Command.DropCopy(record.id(), node, OptionalLong.empty()));
                 }
             }

@@ -9,6 +9,7 @@ import flare.model.ChunkId;
 import flare.model.NodeId;
 import flare.model.NodeState;
 import flare.model.layout.ChunkRecord;
+import flare.model.layout.Stripe;
 import flare.repair.heal.Rebalance;
 import java.util.List;
 
@@ -45,9 +46,23 @@ final class SimulationRules {
     }
 
     void everyChunkHasAGoodCopy() {
-        for (ChunkRecord record : world.records()) {
+        List<ChunkRecord> records = world.records();
+        for (Stripe stripe : Stripe.allOf(records)) {
+            long good = stripe.shards().stream()
+                    .filter(shard -> world.good(shard).findAny().isPresent())
+                    .count();
+            if (good < stripe.dataShards()
+                    && world.blockingMetadata
+                            .read(new Query.GetStripe(stripe.id()))
+                            .isPresent()) {
+                throw new AssertionError("only " + good + " good shards in " + stripe);
+            }
+        }
+        for (ChunkRecord record : records) {
             // A chunk without nodes belongs to a dead blob and is already freed.
-            if (!record.nodes().isEmpty() && world.good(record).findAny().isEmpty()) {
+            if (record.shard().isEmpty()
+                    && !record.nodes().isEmpty()
+                    && world.good(record).findAny().isEmpty()) {
                 throw new AssertionError("no good copy of chunk " + record.id() + " on any of " + record.nodes());
             }
         }
@@ -63,9 +78,11 @@ final class SimulationRules {
         }
         assertThat(world.records()).isNotEmpty();
         for (ChunkRecord record : world.records()) {
-            assertThat(record.nodes()).as("copies of %s", record.id()).hasSize(SimulatedApis.WANTED);
-            assertThat(world.good(record).count()).isEqualTo(SimulatedApis.WANTED);
+            int wanted = record.shard().isPresent() ? 1 : SimulatedApis.WANTED;
+            assertThat(record.nodes()).as("copies of %s", record.id()).hasSize(wanted);
+            assertThat(world.good(record).count()).isEqualTo(wanted);
         }
+        new MemoryStripes(world).assertHealthy();
         assertThat(world.blockingMetadata.read(new Query.ListPending(1))).isEmpty();
         assertThat(world.blockingMetadata.read(new Query.ListDeadBlobs(1))).isEmpty();
         assertThat(leading.sweep.alarm()).isEmpty();

@@ -21,22 +21,28 @@ class SimulationTest {
         Tally all = LongStream.range(FIRST, FIRST + SEEDS)
                 .parallel()
                 .mapToObj(SimulationTest::run)
-                .reduce(new Tally(0, 0, 0), Tally::plus);
+                .reduce(new Tally(0, 0, 0, 0), Tally::plus);
         Results.of("Simulations")
                 .with("first seed", FIRST)
                 .with("seeds", SEEDS)
                 .with("copies deleted", all.deletions)
                 .with("nodes lost", all.lost)
                 .with("nodes returned", all.returned)
+                .with("shards reconstructed", all.reconstructed)
                 .record();
         assertThat(all.deletions).isGreaterThan(16L * SEEDS);
         assertThat(all.lost).isGreaterThan(SEEDS);
         assertThat(all.returned).isGreaterThan(SEEDS / 2);
+        assertThat(all.reconstructed).isGreaterThan(SEEDS);
     }
 
-    private record Tally(long deletions, long lost, long returned) {
+    private record Tally(long deletions, long lost, long returned, long reconstructed) {
         Tally plus(Tally other) {
-            return new Tally(deletions + other.deletions, lost + other.lost, returned + other.returned);
+            return new Tally(
+                    deletions + other.deletions,
+                    lost + other.lost,
+                    returned + other.returned,
+                    reconstructed + other.reconstructed);
         }
     }
 
@@ -47,7 +53,7 @@ class SimulationTest {
         } catch (AssertionError | RuntimeException e) {
             throw new AssertionError("seed " + seed + ": " + e.getMessage(), e);
         }
-        return new Tally(simulation.deletions, simulation.lost, simulation.returned);
+        return new Tally(simulation.deletions, simulation.lost, simulation.returned, simulation.reconstructions());
     }
 
     @Test

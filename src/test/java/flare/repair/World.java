@@ -172,7 +172,7 @@ public final class World {
         return new BadCopyHandler(blockingMetadata, verifier());
     }
 
-    private CopyVerifier verifier() {
+    CopyVerifier verifier() {
         return new CopyVerifier(dataNodes(), node -> true, 2, SETTINGS.callTimeout());
     }
 
@@ -286,7 +286,7 @@ public final class World {
         blockingMetadata.submit(new Command.PutObject(
                 BUCKET,
                 ObjectKey.of(key),
-                (long) chunks.size() * CHUNK_BYTES,
+                chunks.stream().filter(chunk -> !chunk.isParity()).count() * CHUNK_BYTES,
                 "etag",
                 ObjectAttributes.NONE,
                 new Command.NewContent.Blob(blob, wanted, chunks),

@@ -9,6 +9,7 @@ import flare.model.FlareException;
 import flare.model.NodeId;
 import flare.model.NodeState;
 import flare.model.layout.ChunkRecord;
+import flare.model.layout.Stripe;
 import flare.repair.copies.CopyVerifier;
 import flare.repair.copies.CopyVerifier.Verdict;
 import flare.worker.BlockingMetadata;
@@ -16,11 +17,13 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Supplier;
 
 /**
@@ -33,12 +36,10 @@ import java.util.function.Supplier;
  * apparently unrecorded copy is looked up with a linearizable read, and then requested from its node. Only ids are
  * compared; verifying the contents of all copies is the job of scrub.
  *
- * <p>In repair mode, a missing copy is rebuilt if another copy of the chunk is verified to be good.
+ * <p>In repair mode, a missing copy is rebuilt if another copy of the chunk is verified to be good. A missing
+ * shard is rebuilt if enough other shards are.
  */
 public final class DiskFsck {
-
-    /** Maximum number of findings to list. Further findings are only counted. */
-    private static final int MAX_FINDINGS = 1_000;
 
     private static final int MAX_ATTEMPTS = 30;
     private static final Duration PAUSE = Duration.ofSeconds(1);
@@ -56,21 +57,16 @@ public final class DiskFsck {
     private boolean compared;
     private boolean ended;
 
-    private long chunks;
     private long ofChunks;
-    private long copies;
     private long onDisks;
     private long inFlight;
-    private long missing;
     private long repaired;
-    private long lost;
-    private long doubtful;
     private long orphans;
     private long unlocated;
     private long foreign;
     private long unanswered;
-    private final List<String> first = new ArrayList<>();
-    private final LostChunks lostChunks = new LostChunks();
+    private final DiskFindings findings = new DiskFindings();
+    private final Set<NodeId> lostNodes = new HashSet<>();
 
     /** Creates a check that reads {@code batch} chunks per page. If {@code repair} is empty, it only reports. */
     public DiskFsck(
@@ -103,7 +99,7 @@ public final class DiskFsck {
         } else if (!compared) {
             comparePage();
         } else {
-            lostChunks.findReferents(metadata, referents);
+            findings.lostChunks.findReferents(metadata, referents);
             ended = true;
         }
         return true;
@@ -111,21 +107,21 @@ public final class DiskFsck {
 
     public DiskReport report() {
         return new DiskReport(
-                chunks,
+                findings.chunks,
                 ofChunks,
-                copies,
+                findings.copies,
                 onDisks,
                 inFlight,
-                missing,
+                findings.missing,
                 repaired,
-                lost,
-                doubtful,
+                findings.lost,
+                findings.doubtful,
                 orphans,
                 unlocated,
                 foreign,
                 notAsked(),
-                first,
-                lostChunks.referents());
+                findings.first,
+                findings.lostChunks.referents());
     }
 
     private List<String> notAsked() {
@@ -136,34 +132,22 @@ public final class DiskFsck {
                     unanswered + " copies are missing from their node's inventory, and the node did not respond to a "
                             + "second check");
         }
-        lostChunks.failure().ifPresent(notAsked::add);
+        findings.lostChunks.failure().ifPresent(notAsked::add);
         return notAsked;
     }
 
     private void begin() {
         ofChunks = read(new Query.GetCounts()).chunks();
         for (Query.NodeUsage usage : read(new Query.ListNodes())) {
+            if (usage.node().state() == NodeState.LOST) {
+                lostNodes.add(usage.node().id());
+            }
             if (usage.node().state() != NodeState.REMOVED) {
                 walks.add(new InventoryWalk(
                         metadata, usage, dataNodes.find(usage.node().id()), batch));
             }
         }
         begun = true;
-    }
-
-    private static final class SeenChunk {
-        private final ChunkRecord chunk;
-        private int seen;
-        private final List<NodeId> gone = new ArrayList<>();
-        private final List<NodeId> spare = new ArrayList<>();
-
-        private SeenChunk(ChunkRecord chunk) {
-            this.chunk = chunk;
-        }
-
-        private boolean isGone() {
-            return gone.size() == chunk.nodes().size();
-        }
     }
 
     private void comparePage() {
@@ -174,7 +158,13 @@ public final class DiskFsck {
         Map<ChunkId, SeenChunk> page = new LinkedHashMap<>();
         records.forEach(chunk -> page.put(chunk.id(), new SeenChunk(chunk)));
         walks.forEach(walk -> compare(walk, page, last));
-        page.values().forEach(this::count);
+        findings.countPage(page.values());
+        for (Stripe stripe : Stripe.allOf(records)) {
+            List<SeenChunk> shards = stripe.shards().stream()
+                    .map(shard -> Objects.requireNonNull(page.get(shard.id())))
+                    .toList();
+            count(new SeenStripe(stripe, shards, lostNodes));
+        }
         repair.ifPresent(repairer -> repair(
                 repairer,
                 page.values().stream()
@@ -261,16 +251,16 @@ public final class DiskFsck {
             switch (status) {
                 case ORPHAN -> {
                     orphans++;
-                    addFinding("chunk " + chunk + ": orphan copy on node " + node + " (nothing refers to the chunk)");
+                    findings.add("chunk " + chunk + ": orphan copy on node " + node + " (nothing refers to the chunk)");
                 }
                 case UNLOCATED -> {
                     unlocated++;
                     Optional.ofNullable(page.get(chunk)).ifPresent(observed -> observed.spare.add(node));
-                    addFinding("chunk " + chunk + ": node " + node + " has a copy that is not in the chunk's record");
+                    findings.add("chunk " + chunk + ": node " + node + " has a copy that is not in the chunk's record");
                 }
                 case UNKNOWN_SESSION -> {
                     foreign++;
-                    addFinding("chunk " + chunk + ": node " + node
+                    findings.add("chunk " + chunk + ": node " + node
                             + " has a copy from an unknown session; the disk belongs to another cluster, or "
                             + "metadata was lost");
                 }
@@ -312,45 +302,34 @@ public final class DiskFsck {
             DiskRepair.Outcome outcome = withRetry(() -> repairer.repair(missed));
             repaired += outcome.repaired();
             some.stream()
-                    .filter(observed -> !observed.isGone() && outcome.damaged().contains(observed.chunk.id()))
-                    .forEach(observed -> reportLost(observed, "no copy is good; missing on nodes " + observed.gone));
+                    .filter(observed -> outcome.damaged().contains(observed.chunk.id()))
+                    .forEach(this::reportDamaged);
         }
     }
 
-    private void count(SeenChunk observed) {
-        // The node list is empty if the chunk's blob is no longer referenced and its copies are being freed.
-        List<NodeId> recorded = observed.chunk.nodes();
-        chunks++;
-        copies += recorded.size();
-        if (recorded.isEmpty()) {
+    /** Reports a loss that only the verification of the remaining copies or shards has revealed. */
+    private void reportDamaged(SeenChunk observed) {
+        if (observed.chunk.shard().isPresent()) {
+            read(new Query.GetStripe(observed.chunk.id())).ifPresent(stripe -> {
+                List<ChunkRecord> data = stripe.shards().subList(0, stripe.dataShards());
+                findings.reportLost(
+                        stripe, data.stream().map(ChunkRecord::id).toList(), "too few of its shards are good");
+            });
+        } else if (!observed.isGone()) {
+            findings.reportLost(observed, "no copy is good; missing on nodes " + observed.gone);
+        }
+    }
+
+    private void count(SeenStripe observed) {
+        // The shards of a deleted blob have no location either, so check that the stripe is still in use.
+        if (observed.isComplete()
+                || read(new Query.GetStripe(observed.stripe().id())).isEmpty()) {
             return;
         }
-        missing += observed.gone.size();
-        if (observed.isGone()) {
-            reportLost(
-                    observed,
-                    "missing on all of its nodes " + recorded
-                            + (observed.spare.isEmpty()
-                                    ? ""
-                                    : ", but nodes " + observed.spare
-                                            + " have an unrecorded copy, which the orphan sweep will adopt"));
-            return;
-        }
-        doubtful += observed.seen == 0 ? 1 : 0;
-        observed.gone.forEach(
-                node -> addFinding("chunk " + observed.chunk.id() + ": the copy on node " + node + " is missing"));
-    }
-
-    private void reportLost(SeenChunk observed, String why) {
-        lost++;
-        lostChunks.add(observed.chunk.id());
-        addFinding("chunk " + observed.chunk.id() + ": lost, " + why);
-    }
-
-    private void addFinding(String finding) {
-        if (first.size() < MAX_FINDINGS) {
-            first.add(finding);
-        }
+        findings.count(observed);
+        repaired += repair.isPresent() && !observed.isLost()
+                ? observed.withoutLocation().size()
+                : 0;
     }
 
     private <R> R read(Query<R> query) {

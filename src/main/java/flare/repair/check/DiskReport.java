@@ -11,10 +11,11 @@ import java.util.List;
  * @param copies recorded copies of the checked chunks
  * @param onDisks copies found on the disks
  * @param inFlight copies on the disks whose upload has not finished yet
- * @param missing recorded copies that are missing or corrupt
+ * @param missing recorded copies that are missing or corrupt, and shards that have no location
  * @param repaired missing copies that were removed from their records, so that healing replaces them
- * @param lost chunks whose recorded copies are all missing or corrupt
- * @param doubtful chunks for which no copy was found, but at least one node could not be checked
+ * @param lost chunks whose recorded copies are all missing or corrupt, and stripes with too few shards left
+ * @param doubtful chunks without a copy that was found, and stripes with too few such shards, if
+ *     at least one node could not be checked
  * @param orphans copies on the disks that nothing refers to
  * @param unlocated copies of live chunks on nodes that the chunk's record does not list
  * @param foreign copies from unknown sessions

@@ -201,12 +201,20 @@ final class ScrubWorker implements Worker {
         }
         List<ChunkRecord> taken = new ArrayList<>();
         long sum = 0;
-        while (!page.isEmpty() && (taken.isEmpty() || sum < bytes)) {
+        while (!page.isEmpty() && (taken.isEmpty() || sum < bytes || isInsideStripe(page.element()))) {
             ChunkRecord chunk = page.remove();
             taken.add(chunk);
             sum += chunk.length() * chunk.nodes().size();
         }
         return taken;
+    }
+
+    /** A step never ends inside a stripe, because a scan that resumes there would repeat the start of the stripe. */
+    private static boolean isInsideStripe(ChunkRecord next) {
+        int ordinal = next.id().ordinal();
+        return next.shard()
+                .filter(shard -> shard.coding().firstOrdinal(ordinal) != ordinal)
+                .isPresent();
     }
 
     /** Skips newly written chunks if the pass is late, because the pass might otherwise never finish. */

@@ -5,6 +5,7 @@ import flare.metadata.Query;
 import flare.model.ChunkId;
 import flare.model.NodeId;
 import flare.model.layout.ChunkRecord;
+import flare.model.layout.Stripe;
 import flare.repair.copies.CopyVerifier.Verdict;
 import flare.repair.heal.Copier;
 import flare.worker.BlockingMetadata;
@@ -47,7 +48,7 @@ public final class UnlocatedCopies {
      * @param silent nodes to skip; a node that does not respond is added, to avoid further timeouts
      */
     Resolution resolve(List<ChunkId> copies, NodeId on, Set<NodeId> silent) {
-        int wanted = metadata.read(new Query.GetCluster())
+        int wantedCopies = metadata.read(new Query.GetCluster())
                 .orElseThrow(() -> new IllegalStateException("The cluster has chunks but no settings"))
                 .settings()
                 .wantedCopies();
@@ -56,10 +57,14 @@ public final class UnlocatedCopies {
         long bytes = 0;
         for (ChunkId copy : copies) {
             List<ChunkRecord> records = metadata.read(new Query.ListChunks(copy.blob(), copy.ordinal(), 1));
-            if (records.isEmpty() || !records.get(0).id().equals(copy)) {
+            ChunkRecord chunk = records.stream()
+                    .filter(record -> record.id().equals(copy))
+                    .findFirst()
+                    .orElse(null);
+            if (chunk == null) {
                 continue;
             }
-            ChunkRecord chunk = records.get(0);
+            int wanted = chunk.shard().isPresent() ? 1 : wantedCopies;
             int good = 0;
             for (NodeId node : chunk.nodes()) {
                 good += good < wanted && isGoodOn(chunk, node, silent) ? 1 : 0;
@@ -67,7 +72,7 @@ public final class UnlocatedCopies {
             bytes += chunk.length() * (chunk.nodes().size() + 1);
             if (good >= wanted) {
                 spare.add(copy);
-            } else if (isGoodOn(chunk, on, silent)) {
+            } else if (isGoodOn(chunk, on, silent) && mayAdopt(chunk, records, on, needed, silent)) {
                 needed.add(copy);
             }
         }
@@ -81,11 +86,31 @@ public final class UnlocatedCopies {
         return new Resolution(spare, adopted, bytes);
     }
 
+    /**
+     * Returns false if the node already holds or adopts another shard of the chunk's stripe, and the stripe can be
+     * repaired without this copy (invariant E3). The copy then stays on its disk until the shard has been rebuilt.
+     *
+     * @param records the page of the chunk, which for a shard is its stripe
+     */
+    private boolean mayAdopt(
+            ChunkRecord chunk, List<ChunkRecord> records, NodeId on, List<ChunkId> adopting, Set<NodeId> silent) {
+        List<ChunkRecord> others =
+                records.stream().filter(other -> !other.id().equals(chunk.id())).toList();
+        if (others.stream().noneMatch(other -> other.nodes().contains(on) || adopting.contains(other.id()))) {
+            return true;
+        }
+        long good = others.stream()
+                .filter(other -> adopting.contains(other.id())
+                        || other.nodes().stream().anyMatch(node -> isGoodOn(other, node, silent)))
+                .count();
+        return good < new Stripe(records).dataShards();
+    }
+
     private boolean isGoodOn(ChunkRecord chunk, NodeId node, Set<NodeId> silent) {
         if (silent.contains(node)) {
             return false;
         }
-        Verdict found = copier.verifyCopy(chunk, node);
+        Verdict found = copier.checks().verifyCopy(chunk, node);
         if (found == Verdict.NO_RESPONSE) {
             silent.add(node);
         }

@@ -1,5 +1,6 @@
 package flare.repair.copies;
 
+import flare.metadata.Command.ShardLocation;
 import flare.metadata.CopyStatus;
 import flare.metadata.Query;
 import flare.model.ChunkId;
@@ -10,8 +11,11 @@ import flare.model.layout.ChunkRecord;
 import flare.repair.copies.CopyVerifier.Verdict;
 import flare.worker.BlockingMetadata;
 import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
@@ -20,6 +24,9 @@ import org.slf4j.LoggerFactory;
 /**
  * Verifies copies and handles the bad ones. A bad copy is removed from its chunk's record only if another copy has just
  * been verified, and healing then rebuilds it. If no copy is good, the record is left unchanged.
+ *
+ * <p>A bad shard without another good copy is removed only if enough other shards of its stripe have just been verified
+ * to reconstruct it (invariant E6). Otherwise the whole stripe is left unchanged.
  */
 public final class BadCopyHandler {
 
@@ -51,11 +58,19 @@ public final class BadCopyHandler {
         List<ChunkRecord> reachable =
                 chunks.stream().map(chunk -> without(lost, chunk)).toList();
         Map<ChunkId, Map<NodeId, Verdict>> verdicts = verifier.verify(reachable);
+        Round round = new Round(checkedAt, lost, new HashSet<>(reachable), new HashMap<>(verdicts));
         return reachable.stream()
-                .map(chunk ->
-                        new Result(chunk.id(), check(chunk, verdicts.getOrDefault(chunk.id(), Map.of()), checkedAt)))
+                .map(chunk -> new Result(chunk.id(), check(chunk, verdicts.getOrDefault(chunk.id(), Map.of()), round)))
                 .toList();
     }
+
+    /**
+     * The state of one call of {@link #check}. It lets the bad shards of a stripe share the verification of the others.
+     *
+     * @param verified the records, without their LOST nodes, whose results are in {@code verdicts}
+     */
+    private record Round(
+            long checkedAt, Set<NodeId> lost, Set<ChunkRecord> verified, Map<ChunkId, Map<NodeId, Verdict>> verdicts) {}
 
     /** Returns the chunks whose copy on the node is missing, corrupt or could not be verified. */
     public List<ChunkRecord> withoutGoodCopy(NodeId node, List<ChunkRecord> chunks) {
@@ -68,12 +83,11 @@ public final class BadCopyHandler {
     }
 
     private static ChunkRecord without(Set<NodeId> lost, ChunkRecord chunk) {
-        List<NodeId> nodes =
-                chunk.nodes().stream().filter(node -> !lost.contains(node)).toList();
-        return new ChunkRecord(chunk.id(), chunk.length(), chunk.crc32c(), nodes);
+        return chunk.withNodes(
+                chunk.nodes().stream().filter(node -> !lost.contains(node)).toList());
     }
 
-    private ScrubPass check(ChunkRecord chunk, Map<NodeId, Verdict> verdicts, long checkedAt) {
+    private ScrubPass check(ChunkRecord chunk, Map<NodeId, Verdict> verdicts, Round round) {
         List<NodeId> corrupt = located(chunk, verdicts, Verdict.CORRUPT);
         List<NodeId> missing = located(chunk, verdicts, Verdict.MISSING);
         long checked = verdicts.values().stream().filter(Verdict::isKnown).count();
@@ -81,6 +95,9 @@ public final class BadCopyHandler {
         List<NodeId> bad = new ArrayList<>(corrupt);
         bad.addAll(missing);
         boolean anyGood = verdicts.containsValue(Verdict.GOOD);
+        Optional<StripeCheck> stripe =
+                bad.isEmpty() || anyGood || chunk.shard().isEmpty() ? Optional.empty() : checkStripe(chunk, round);
+        Optional<List<ShardLocation>> sources = stripe.flatMap(check -> check.sourcesFor(chunk.id()));
         long kept = 0;
         for (NodeId node : bad) {
             LOG.warn(
@@ -88,11 +105,17 @@ public final class BadCopyHandler {
                     chunk.id(),
                     node,
                     corrupt.contains(node) ? "corrupt" : "missing");
-            kept += anyGood && dropIfStillBad(chunk, node, checkedAt) ? 0 : 1;
+            boolean dropped = sources.isPresent()
+                    ? removal.dropShard(chunk.id(), node, sources.get(), round.checkedAt)
+                    : anyGood && dropIfStillBad(chunk, node, round.checkedAt);
+            kept += dropped ? 0 : 1;
         }
         // Report damage only if every copy is confirmed bad. A copy that has just moved may be good on its new node.
         boolean isDamaged = !bad.isEmpty() && !anyGood && bad.size() == verdicts.size();
-        if (isDamaged) {
+        if (chunk.shard().isPresent()) {
+            isDamaged = stripe.filter(StripeCheck::isUnrecoverable).isPresent();
+            stripe.filter(StripeCheck::isUnrecoverable).ifPresent(check -> logUnrecoverable(chunk, check));
+        } else if (isDamaged) {
             LOG.error(
                     "Chunk {} has no good copy: corrupt on nodes {}, missing on nodes {}. The corrupt "
                             + "copies are kept. Run 'flare fsck --disks' to list objects with lost chunks.",
@@ -110,6 +133,28 @@ public final class BadCopyHandler {
                 kept,
                 isDamaged ? 1 : 0,
                 unanswered);
+    }
+
+    /** Verifies those shards of the chunk's stripe that this round has not verified at their current locations. */
+    private Optional<StripeCheck> checkStripe(ChunkRecord chunk, Round round) {
+        return metadata.read(new Query.GetStripe(chunk.id())).map(stripe -> {
+            List<ChunkRecord> unverified = stripe.shards().stream()
+                    .map(shard -> without(round.lost, shard))
+                    .filter(shard -> !round.verified.contains(shard))
+                    .toList();
+            round.verdicts.putAll(verifier.verify(unverified));
+            round.verified.addAll(unverified);
+            return StripeCheck.of(stripe, round.verdicts);
+        });
+    }
+
+    private static void logUnrecoverable(ChunkRecord shard, StripeCheck check) {
+        LOG.error(
+                "Shard {} cannot be reconstructed: its stripe needs {} good shards, but has {}. All of its "
+                        + "shards are kept. Run 'flare fsck --disks' to list the affected objects.",
+                shard.id(),
+                check.stripe().dataShards(),
+                check.good().size());
     }
 
     /**

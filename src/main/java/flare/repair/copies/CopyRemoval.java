@@ -1,6 +1,7 @@
 package flare.repair.copies;
 
 import flare.metadata.Command;
+import flare.metadata.Command.ShardLocation;
 import flare.metadata.Query;
 import flare.metadata.WorkerCursor;
 import flare.model.ChunkId;
@@ -64,6 +65,16 @@ public final class CopyRemoval {
      */
     public boolean dropBad(ChunkId chunk, NodeId node, long checkedAt) {
         return isDropped(metadata.start(new Command.DropCopy(chunk, node, OptionalLong.of(checkedAt))));
+    }
+
+    /**
+     * Removes a missing or corrupt shard from its node, even if the shard has no other copy. Returns true on success.
+     *
+     * @param verified other shards of the stripe that were just verified, enough to reconstruct it (invariant E6)
+     * @param checkedAt {@link BlockingMetadata#appliedIndex} before the shards were verified
+     */
+    boolean dropShard(ChunkId shard, NodeId node, List<ShardLocation> verified, long checkedAt) {
+        return isDropped(metadata.start(new Command.DropShard(shard, node, verified, checkedAt)));
     }
 
     /**

@@ -69,6 +69,11 @@ public final class CopyVerifier {
 
     /** Returns the verdict for every copy of each chunk. Blocks, and never throws. */
     public Map<ChunkId, Map<NodeId, Verdict>> verify(List<ChunkRecord> chunks) {
+        return start(chunks).join();
+    }
+
+    /** Like {@link #verify}, but does not block. */
+    public CompletableFuture<Map<ChunkId, Map<NodeId, Verdict>>> start(List<ChunkRecord> chunks) {
         Map<ChunkId, Map<NodeId, Verdict>> verdicts = new TreeMap<>();
         Map<NodeId, List<Check>> byNode = new HashMap<>();
         for (ChunkRecord chunk : chunks) {
@@ -91,8 +96,7 @@ public final class CopyVerifier {
                 chains.add(chain);
             }
         });
-        CompletableFuture.allOf(chains.toArray(CompletableFuture[]::new)).join();
-        return verdicts;
+        return CompletableFuture.allOf(chains.toArray(CompletableFuture[]::new)).thenApply(done -> verdicts);
     }
 
     private CompletableFuture<Verdict> verify(ChunkRecord chunk, NodeId id, Set<NodeId> unreachable) {

@@ -13,7 +13,7 @@ import java.util.Map;
  * @param corrupt copies that did not match their record
  * @param missing copies that were not found
  * @param kept corrupt or missing copies that remain recorded because no other copy was known to be good
- * @param damaged chunks whose copies are all corrupt or missing
+ * @param damaged chunks whose copies are all corrupt or missing, except shards that can be reconstructed
  * @param unanswered copies whose node did not respond
  */
 public record ScrubPass(

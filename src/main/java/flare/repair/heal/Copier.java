@@ -1,31 +1,33 @@
 package flare.repair.heal;
 
 import flare.config.RepairSettings;
-import flare.data.DataNode;
-import flare.data.DataNode.CopyReceipt;
 import flare.data.DataNodeException;
 import flare.data.DataNodes;
 import flare.metadata.Command;
+import flare.metadata.Query;
 import flare.model.ChunkId;
 import flare.model.Fault;
 import flare.model.FlareException;
 import flare.model.NodeId;
 import flare.model.NodeInfo;
 import flare.model.layout.ChunkRecord;
-import flare.placement.ExcludedNodes;
+import flare.model.layout.Stripe;
 import flare.placement.Placement;
+import flare.repair.copies.BadCopyHandler;
 import flare.repair.copies.CopyRemoval;
 import flare.repair.copies.CopyRemoval.RedundantCopy;
+import flare.repair.copies.CopyVerifier;
 import flare.repair.copies.CopyVerifier.Verdict;
+import flare.repair.heal.CopyTargets.Target;
 import flare.repair.heal.Pulls.PlannedPull;
 import flare.repair.heal.Pulls.Pulled;
 import flare.repair.heal.Pulls.Started;
 import flare.telemetry.CrashPoint;
 import flare.worker.BlockingMetadata;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -44,6 +46,8 @@ import org.slf4j.LoggerFactory;
  * node after another until the data matches the chunk's record. On success, the new copy is added to the record.
  * Otherwise the PENDING row becomes FREED (invariants I12 and I15). If a source's copy turns out to be missing or
  * corrupt, that copy is removed from the record, but only after another source has supplied good data.
+ *
+ * <p>A shard follows the same steps. If none of its nodes can supply it, the target reconstructs it from other shards.
  */
 public final class Copier {
 
@@ -82,26 +86,29 @@ public final class Copier {
      * @param healthy true for nodes that respond and are not LOST
      * @param leaving true for nodes that are tried last, because their disks may be slow or failing
      */
-    public record Sources(Predicate<NodeId> healthy, Predicate<NodeId> leaving) {}
+    public record Sources(Predicate<NodeId> healthy, Predicate<NodeId> leaving) {
 
-    private record Target(NodeId id, DataNode node) {}
+        Comparator<NodeId> bestFirst() {
+            return Comparator.comparing((NodeId node) -> !healthy.test(node)).thenComparing(leaving::test);
+        }
+    }
 
-    private record Planned(ChunkRecord chunk, Optional<Target> target, Optional<CompletionStage<Long>> generation) {}
+    private record Planned(
+            ChunkRecord chunk,
+            Optional<Stripe> stripe,
+            Optional<Target> target,
+            Optional<CompletionStage<Long>> generation) {}
 
     private record Committing(PlannedPull plan, Pulled pulled, CompletionStage<Command.Done> commit) {}
 
-    /** A request to verify one copy. {@code receipt} is empty if the node is unknown. */
-    private record Verification(ChunkRecord chunk, NodeId node, Optional<CompletionStage<CopyReceipt>> receipt) {}
-
     private final BlockingMetadata metadata;
-    private final DataNodes dataNodes;
-    private final Placement placement;
-    private final Sources sources;
     private final RepairSettings settings;
     private final CopyRemoval removal;
     private final PullTargets pullTargets;
     private final Pulls pulls;
-    private final FailedTargets failedTargets = new FailedTargets();
+    private final CopyTargets targets;
+    private final CopyChecks checks;
+    private final BadCopyHandler badCopies;
     private final long term;
 
     public Copier(
@@ -112,31 +119,47 @@ public final class Copier {
             RepairSettings settings,
             long term) {
         this.metadata = metadata;
-        this.dataNodes = dataNodes;
-        this.placement = placement;
-        this.sources = sources;
         this.settings = settings;
         this.removal = new CopyRemoval(metadata);
         this.pullTargets = new PullTargets(sources.healthy, settings.pullTimeout());
-        this.pulls = new Pulls(pullTargets, chunk -> healthyFirst(chunk.nodes()), settings);
+        CopyVerifier verifier = new CopyVerifier(dataNodes, node -> true, 1, settings.callTimeout());
+        this.pulls = new Pulls(pullTargets, sources, new Reconstructions(pullTargets, sources, verifier), settings);
+        this.targets = new CopyTargets(metadata, dataNodes, placement, pullTargets);
+        this.checks = new CopyChecks(metadata, dataNodes);
+        this.badCopies = new BadCopyHandler(metadata, verifier);
         this.term = term;
     }
 
     /** Copies each chunk to a node chosen by placement. {@code nodes} supplies the sources' ids and addresses. */
     List<Result> copy(List<ChunkRecord> chunks, Map<NodeId, NodeInfo> nodes) {
+        Map<ChunkId, Stripe> stripes = stripesOf(chunks);
+        CopyTargets.Batch batch = targets.newBatch(nodes, !stripes.isEmpty());
         List<Planned> planned = new ArrayList<>();
         for (ChunkRecord chunk : chunks) {
-            planned.add(plan(chunk, target(chunk, Set.of(), nodes)));
+            Optional<Stripe> stripe = Optional.ofNullable(stripes.get(chunk.id()));
+            planned.add(plan(chunk, stripe, batch.choose(chunk, stripe, Set.of())));
         }
-        return copyAll(planned, rejected -> planElsewhere(rejected, nodes), nodes);
+        return copyAll(planned, rejected -> planElsewhere(rejected, batch), nodes);
     }
 
     /** Copies each chunk to the given node and keeps the old copies. */
-    List<Result> copyTo(Map<ChunkRecord, NodeId> targets, Map<NodeId, NodeInfo> nodes) {
+    List<Result> copyTo(Map<ChunkRecord, NodeId> destinations, Map<NodeId, NodeInfo> nodes) {
+        Map<ChunkId, Stripe> stripes = stripesOf(destinations.keySet());
         List<Planned> planned = new ArrayList<>();
-        targets.forEach((chunk, target) ->
-                planned.add(plan(chunk, availableNode(target).map(node -> new Target(target, node)))));
+        destinations.forEach((chunk, node) ->
+                planned.add(plan(chunk, Optional.ofNullable(stripes.get(chunk.id())), targets.available(node))));
         return copyAll(planned, rejected -> Optional.empty(), nodes);
+    }
+
+    /** Returns the current stripe of each shard among the chunks, by the shard's id. Omits deleted shards. */
+    Map<ChunkId, Stripe> stripesOf(Collection<ChunkRecord> chunks) {
+        Map<ChunkId, Stripe> stripes = new HashMap<>();
+        for (ChunkRecord chunk : chunks) {
+            if (chunk.shard().isPresent()) {
+                metadata.read(new Query.GetStripe(chunk.id())).ifPresent(stripe -> stripes.put(chunk.id(), stripe));
+            }
+        }
+        return stripes;
     }
 
     /**
@@ -156,7 +179,7 @@ public final class Copier {
                     CrashPoint.COPY_PLANNED.reached();
                     started.add(pulls.begin(plan.get(), started, nodes));
                 } else {
-                    results.add(Result.failure(one.chunk, "no node can accept a copy of chunk " + one.chunk.id()));
+                    results.add(Result.failure(one.chunk, HealTargets.noTarget(one.chunk)));
                 }
             } catch (FlareException e) {
                 unknown = Optional.of(e);
@@ -173,9 +196,12 @@ public final class Copier {
         return results;
     }
 
-    private Planned plan(ChunkRecord chunk, Optional<Target> target) {
+    private Planned plan(ChunkRecord chunk, Optional<Stripe> stripe, Optional<Target> target) {
         return new Planned(
-                chunk, target, target.map(to -> metadata.start(new Command.PlanCopy(chunk.id(), to.id, term))));
+                chunk,
+                stripe,
+                target,
+                target.map(to -> metadata.start(new Command.PlanCopy(chunk.id(), to.id(), term))));
     }
 
     /** Waits until the PENDING row is committed. Returns empty if there is no target or the row was rejected. */
@@ -186,7 +212,7 @@ public final class Copier {
         try {
             long generation = metadata.await(planned.generation.get());
             Target target = planned.target.get();
-            return Optional.of(new PlannedPull(planned.chunk, target.id, target.node, generation));
+            return Optional.of(new PlannedPull(planned.chunk, planned.stripe, target.id(), target.node(), generation));
         } catch (FlareException e) {
             if (e.fault() != Fault.CONFLICT) {
                 throw e;
@@ -194,20 +220,20 @@ public final class Copier {
             LOG.debug(
                     "Cannot plan a copy of chunk {} on node {}: {}",
                     planned.chunk.id(),
-                    planned.target.get().id,
+                    planned.target.get().id(),
                     e.getMessage());
             return Optional.empty();
         }
     }
 
-    private Optional<PlannedPull> planElsewhere(Planned rejected, Map<NodeId, NodeInfo> nodes) {
+    private Optional<PlannedPull> planElsewhere(Planned rejected, CopyTargets.Batch batch) {
         Set<NodeId> excluded = new LinkedHashSet<>();
         Optional<Target> last = rejected.target;
         // The loop terminates because each iteration excludes one more node.
         while (last.isPresent()) {
-            excluded.add(last.get().id);
-            last = target(rejected.chunk, excluded, nodes);
-            Optional<PlannedPull> plan = awaitPlan(plan(rejected.chunk, last));
+            excluded.add(last.get().id());
+            last = batch.choose(rejected.chunk, rejected.stripe, excluded);
+            Optional<PlannedPull> plan = awaitPlan(plan(rejected.chunk, rejected.stripe, last));
             if (plan.isPresent()) {
                 return plan;
             }
@@ -217,57 +243,21 @@ public final class Copier {
         return excluded.stream()
                 .filter(node -> removal.clearBlockedDeletion(rejected.chunk.id(), node))
                 .findFirst()
-                .flatMap(node ->
-                        awaitPlan(plan(rejected.chunk, availableNode(node).map(to -> new Target(node, to)))));
-    }
-
-    private Optional<Target> target(ChunkRecord chunk, Set<NodeId> rejected, Map<NodeId, NodeInfo> nodes) {
-        Set<NodeId> staying = new HashSet<>(chunk.nodes());
-        // Copies on LOST or DRAINING nodes will be dropped, so the new copy may share a zone with them.
-        staying.removeIf(node -> Evacuation.isLeaving(nodes.get(node)));
-        Set<NodeId> avoided = new HashSet<>(chunk.nodes());
-        avoided.addAll(rejected);
-        Set<NodeId> failed = failedTargets.of(chunk.id());
-        avoided.addAll(failed);
-        while (true) {
-            List<NodeId> targets = metadata.await(placement.place(chunk.id(), 1, new ExcludedNodes(staying, avoided)));
-            if (targets.isEmpty()) {
-                failedTargets.forget(chunk.id());
-                return failed.isEmpty() ? Optional.empty() : target(chunk, rejected, nodes);
-            }
-            NodeId target = targets.get(0);
-            Optional<DataNode> node = availableNode(target);
-            if (node.isPresent()) {
-                return Optional.of(new Target(target, node.get()));
-            }
-            avoided.add(target);
-        }
-    }
-
-    private Optional<DataNode> availableNode(NodeId target) {
-        return pullTargets.isHung(target) ? Optional.empty() : dataNodes.find(target);
-    }
-
-    private List<NodeId> healthyFirst(List<NodeId> nodes) {
-        return nodes.stream()
-                .sorted(Comparator.comparing((NodeId node) -> !sources.healthy.test(node))
-                        .thenComparing(sources.leaving::test))
-                .toList();
+                .flatMap(node -> awaitPlan(plan(rejected.chunk, rejected.stripe, targets.available(node))));
     }
 
     private void commit(Started started, List<Committing> committing, List<Result> results) {
         PlannedPull plan = started.plan();
         try {
-            Pulled pulled = metadata.await(
-                    started.pull(),
-                    settings.pullTimeout().multipliedBy(plan.chunk().nodes().size()));
+            Pulled pulled =
+                    metadata.await(started.pull(), settings.pullTimeout().multipliedBy(plan.maxCalls()));
             CrashPoint.COPY_PULLED.reached();
             committing.add(new Committing(
                     plan,
                     pulled,
                     metadata.start(new Command.CommitCopy(plan.chunk().id(), plan.target(), plan.generation()))));
-        } catch (FlareException | DataNodeException e) {
-            failedTargets.add(plan.chunk().id(), plan.target());
+        } catch (FlareException | DataNodeException | Reconstructions.RefusedException e) {
+            targets.failed(plan.chunk().id(), plan.target(), e);
             results.add(unrecorded(plan, plan.chunk().nodes(), e));
         }
     }
@@ -280,11 +270,13 @@ public final class Copier {
         } catch (FlareException e) {
             return unrecorded(plan, committing.pulled.failed(), e);
         }
-        return onCopied(plan, committing.pulled.failed());
+        Result result = onCopied(plan, committing.pulled.failed());
+        dropBadShards(committing.pulled.suspects());
+        return result;
     }
 
     private Result onCopied(PlannedPull plan, List<NodeId> failed) {
-        failedTargets.forget(plan.chunk().id());
+        targets.succeeded(plan.chunk().id());
         failed.forEach(source -> dropIfBad(plan.chunk(), source));
         return new Result(plan.chunk(), Optional.of(plan.target()), failed, "");
     }
@@ -311,7 +303,7 @@ public final class Copier {
      * transfer finished late, or if the copy is left over from before a node loss or a metadata restore.
      */
     Settled settle(ChunkRecord chunk, NodeId target, long generation) {
-        Verdict found = pullTargets.isHung(target) ? Verdict.NO_RESPONSE : verifyCopy(chunk, target);
+        Verdict found = pullTargets.isHung(target) ? Verdict.NO_RESPONSE : checks.verifyCopy(chunk, target);
         if (!found.isKnown()) {
             return Settled.PENDING;
         }
@@ -345,7 +337,7 @@ public final class Copier {
 
     private void dropIfBad(ChunkRecord chunk, NodeId source) {
         long checkedAt = metadata.appliedIndex();
-        Verdict found = verifyCopy(chunk, source);
+        Verdict found = checks.verifyCopy(chunk, source);
         if (found != Verdict.MISSING && found != Verdict.CORRUPT) {
             return;
         }
@@ -353,51 +345,15 @@ public final class Copier {
         removal.dropBad(chunk.id(), source, checkedAt);
     }
 
-    /** Asks the node to read and verify every byte of its copy, and returns the verdict. */
-    public Verdict verifyCopy(ChunkRecord chunk, NodeId id) {
-        Optional<DataNode> node = dataNodes.find(id);
-        if (node.isEmpty()) {
-            return Verdict.NO_RESPONSE;
-        }
-        try {
-            return metadata.await(node.get().verify(chunk.id())).matches(chunk) ? Verdict.GOOD : Verdict.CORRUPT;
-        } catch (DataNodeException e) {
-            LOG.info("Cannot verify the copy of chunk {} on node {}: {}", chunk.id(), id, e.getMessage());
-            return Verdict.of(e);
-        } catch (FlareException e) {
-            return Verdict.NO_RESPONSE;
+    /** Has the bad sources of a reconstruction dropped, so that they are rebuilt too. */
+    private void dropBadShards(List<ChunkRecord> suspects) {
+        if (!suspects.isEmpty()) {
+            badCopies.check(suspects, badCopies.lostNodes());
         }
     }
 
-    /** Verifies all copies of the chunks in parallel, and returns the nodes with a good copy of each chunk. */
-    Map<ChunkId, Set<NodeId>> goodNodes(List<ChunkRecord> chunks) {
-        List<Verification> verifications = chunks.stream()
-                .flatMap(chunk -> chunk.nodes().stream().map(node -> verify(chunk, node)))
-                .toList();
-        Map<ChunkId, Set<NodeId>> good = new HashMap<>();
-        verifications.stream()
-                .filter(this::isGood)
-                .forEach(one -> good.computeIfAbsent(one.chunk.id(), any -> new HashSet<>())
-                        .add(one.node));
-        return good;
-    }
-
-    private Verification verify(ChunkRecord chunk, NodeId id) {
-        return new Verification(chunk, id, dataNodes.find(id).map(node -> node.verify(chunk.id())));
-    }
-
-    private boolean isGood(Verification verifications) {
-        try {
-            return verifications.receipt.isPresent()
-                    && metadata.await(verifications.receipt.get()).matches(verifications.chunk);
-        } catch (DataNodeException | FlareException e) {
-            LOG.warn(
-                    "Cannot verify the copy of chunk {} on node {}: {}",
-                    verifications.chunk.id(),
-                    verifications.node,
-                    e.getMessage());
-            return false;
-        }
+    public CopyChecks checks() {
+        return checks;
     }
 
     List<RedundantCopy> drop(List<RedundantCopy> spares) {

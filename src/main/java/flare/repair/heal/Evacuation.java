@@ -7,9 +7,11 @@ import flare.model.NodeId;
 import flare.model.NodeInfo;
 import flare.model.NodeState;
 import flare.model.layout.ChunkRecord;
+import flare.model.layout.Stripe;
 import flare.repair.copies.CopyRemoval;
 import flare.worker.BlockingMetadata;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -22,7 +24,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Moves copies off LOST and DRAINING nodes ("leaving" nodes). Scans all chunks repeatedly for as long as such a node
- * has copies. An urgent scan first handles the chunks that have only one copy outside LOST nodes, and a full scan
+ * has copies. An urgent scan first handles the chunks that have only one copy outside LOST nodes and the stripes
+ * that have no spare shard there, and a full scan
  * follows. The scan restarts when another node becomes LOST.
  *
  * <p>The old copy is dropped only after the new one is verified and committed (invariant I15). If no node can accept a
@@ -45,6 +48,10 @@ final class Evacuation {
     private int failedInWalk;
     private int changedInWalk;
     private String obstacle = "";
+    /** A stripe that has too few shards outside LOST nodes, from the current or the last full scan. */
+    private Optional<ChunkId> unrecoverable = Optional.empty();
+
+    private boolean unrecoverableInWalk;
     /** Source nodes that did not respond. The backoff ends when one of them returns. */
     private final Set<NodeId> unreachableSources = new HashSet<>();
 
@@ -75,6 +82,7 @@ final class Evacuation {
         boolean any = usages.stream().anyMatch(usage -> isLeaving(usage.node()) && usage.copies() > 0);
         if (!any) {
             obstacle = "";
+            unrecoverable = Optional.empty();
             beginWalk(true);
             return Moved.NOTHING;
         }
@@ -127,22 +135,26 @@ final class Evacuation {
         atEnd = false;
         List<ChunkRecord> due = new ArrayList<>();
         StepBudget budget = new StepBudget(settings);
+        Map<ChunkId, Stripe> stripes = new HashMap<>();
+        Stripe.allOf(page).forEach(stripe -> stripe.shards().forEach(shard -> stripes.put(shard.id(), stripe)));
         for (ChunkRecord chunk : page) {
             after = Optional.of(chunk.id());
-            if (!isDue(chunk, nodes, enough)) {
-                continue;
-            }
-            Optional<String> blocked = findObstacle(chunk, snapshot);
-            if (blocked.isPresent()) {
-                failedInWalk++;
-                obstacle = blocked.get();
-            } else {
-                due.add(chunk);
-                budget.add(chunk);
-                if (budget.isFull()) {
-                    // Leave the rest of the page to the next step, so that the rate limit applies.
-                    return move(due, nodes, true);
+            Stripe stripe = stripes.get(chunk.id());
+            if (stripe == null ? isDue(chunk, nodes, enough) : isDue(chunk, stripe, nodes)) {
+                Optional<String> blocked =
+                        stripe == null ? findObstacle(chunk, snapshot) : findObstacle(chunk, stripe, snapshot);
+                if (blocked.isPresent()) {
+                    failedInWalk++;
+                    obstacle = blocked.get();
+                } else {
+                    due.add(chunk);
+                    budget.add(chunk);
                 }
+            }
+            // Stop only at the end of a stripe, because the next page would repeat the start of an unfinished stripe.
+            if (budget.isFull() && (stripe == null || isLast(chunk, stripe))) {
+                // Leave the rest of the page to the next step, so that the rate limit applies.
+                return move(due, nodes, true);
             }
         }
         atEnd = page.size() < settings.batch();
@@ -154,7 +166,15 @@ final class Evacuation {
         return obstacle;
     }
 
+    Optional<String> alarm() {
+        return unrecoverable.map(stripe -> "some stripes have too few shards outside LOST nodes, for example " + stripe
+                + ". Bring a LOST node back, or run 'flare fsck --disks' to list the affected objects");
+    }
+
     private void endWalk() {
+        if (!urgentOnly && !unrecoverableInWalk) {
+            unrecoverable = Optional.empty();
+        }
         if (!urgentOnly && failedInWalk == 0) {
             obstacle = "";
         }
@@ -167,6 +187,7 @@ final class Evacuation {
     private void beginWalk(boolean urgent) {
         after = Optional.empty();
         urgentOnly = urgent;
+        unrecoverableInWalk = false;
         failedInWalk = 0;
         changedInWalk = 0;
     }
@@ -181,6 +202,43 @@ final class Evacuation {
         return !urgentOnly || (others <= 1 && others < copies);
     }
 
+    /** A shard that already has a replacement is not due, because healing drops its excess copy. */
+    private boolean isDue(ChunkRecord shard, Stripe stripe, Map<NodeId, NodeInfo> nodes) {
+        if (shard.nodes().isEmpty() || !shard.nodes().stream().allMatch(node -> isLeaving(nodes.get(node)))) {
+            return false;
+        }
+        return !urgentOnly
+                || (spareShards(stripe, nodes) <= 0 && notLost(shard, nodes).isEmpty());
+    }
+
+    /** Returns the number of shards outside LOST nodes beyond those that reconstruction needs. */
+    private static long spareShards(Stripe stripe, Map<NodeId, NodeInfo> nodes) {
+        long left = stripe.shards().stream()
+                .filter(shard -> !notLost(shard, nodes).isEmpty())
+                .count();
+        return left - stripe.dataShards();
+    }
+
+    private static boolean isLast(ChunkRecord shard, Stripe stripe) {
+        return stripe.positionOf(shard.id()) == stripe.shards().size() - 1;
+    }
+
+    private Optional<String> findObstacle(ChunkRecord shard, Stripe stripe, NodeSnapshot snapshot) {
+        if (spareShards(stripe, snapshot.nodes) < 0) {
+            unrecoverable = Optional.of(stripe.id());
+            unrecoverableInWalk = true;
+        }
+        Set<NodeId> sources = new HashSet<>(snapshot.targets.sources());
+        sources.removeAll(lost);
+        Optional<String> found = new HealTargets(sources, snapshot.targets.targets()).obstacle(shard, stripe);
+        if (found.isPresent()) {
+            stripe.nodes().stream()
+                    .filter(node -> !snapshot.targets.sources().contains(node))
+                    .forEach(unreachableSources::add);
+        }
+        return found;
+    }
+
     private Optional<String> findObstacle(ChunkRecord chunk, NodeSnapshot snapshot) {
         List<NodeId> others = notLost(chunk, snapshot.nodes);
         if (others.isEmpty()) {
@@ -191,7 +249,7 @@ final class Evacuation {
             return Optional.of("no node with a copy of chunk " + chunk.id() + " responds");
         }
         return chunk.nodes().containsAll(snapshot.targets.targets())
-                ? Optional.of("no node can accept a copy of chunk " + chunk.id())
+                ? Optional.of(HealTargets.noTarget(chunk))
                 : Optional.empty();
     }
 
@@ -229,6 +287,10 @@ final class Evacuation {
         return chunk.nodes().stream()
                 .filter(node -> !is(nodes.get(node), NodeState.LOST))
                 .toList();
+    }
+
+    static boolean isLost(@Nullable NodeInfo node) {
+        return is(node, NodeState.LOST);
     }
 
     static boolean isLeaving(@Nullable NodeInfo node) {

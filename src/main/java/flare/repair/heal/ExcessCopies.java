@@ -6,14 +6,18 @@ import flare.model.NodeId;
 import flare.model.NodeInfo;
 import flare.model.NodeState;
 import flare.model.layout.ChunkRecord;
+import flare.model.layout.Stripe;
 import flare.placement.RebalancePlan;
 import flare.repair.copies.CopyRemoval;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
@@ -40,11 +44,17 @@ final class ExcessCopies {
 
     /** Verifies all copies in parallel and drops the excess. Returns the chunks that have no excess left. */
     Set<ChunkId> trim(List<RepairItem> items, Map<NodeId, NodeInfo> nodes, RebalancePlan plan) {
-        Map<ChunkId, Set<NodeId>> good =
-                copier.goodNodes(items.stream().map(RepairItem::chunk).toList());
+        List<ChunkRecord> chunks = items.stream().map(RepairItem::chunk).toList();
+        Map<ChunkId, Stripe> stripes = copier.stripesOf(chunks);
+        Map<ChunkId, Set<NodeId>> good = copier.checks().goodNodes(chunks);
         List<CopyRemoval.RedundantCopy> spares = new ArrayList<>();
         for (RepairItem item : items) {
-            spares.addAll(redundantCopies(item, good.getOrDefault(item.chunk().id(), Set.of()), nodes, plan));
+            ChunkRecord chunk = item.chunk();
+            Stripe stripe = stripes.get(chunk.id());
+            Function<List<NodeId>, NodeId> surplus = copies -> stripe == null
+                    ? plan.chooseSurplusCopy(chunk, copies, item.wanted())
+                    : closestToOtherShards(chunk, copies, stripe, nodes);
+            spares.addAll(redundantCopies(item, good.getOrDefault(chunk.id(), Set.of()), nodes, surplus));
         }
         Set<ChunkId> trimmed =
                 spares.stream().map(CopyRemoval.RedundantCopy::chunk).collect(Collectors.toSet());
@@ -54,7 +64,7 @@ final class ExcessCopies {
     }
 
     private static List<CopyRemoval.RedundantCopy> redundantCopies(
-            RepairItem item, Set<NodeId> good, Map<NodeId, NodeInfo> nodes, RebalancePlan plan) {
+            RepairItem item, Set<NodeId> good, Map<NodeId, NodeInfo> nodes, Function<List<NodeId>, NodeId> surplus) {
         ChunkRecord chunk = item.chunk();
         Set<NodeId> leaving = new HashSet<>();
         for (NodeId node : chunk.nodes()) {
@@ -63,7 +73,7 @@ final class ExcessCopies {
                 leaving.add(node);
             }
         }
-        Optional<List<NodeId>> spare = selectForRemoval(item, good, leaving, plan);
+        Optional<List<NodeId>> spare = selectForRemoval(item, good, leaving, surplus);
         List<NodeId> staying = new ArrayList<>(chunk.nodes());
         spare.ifPresent(staying::removeAll);
         return spare.orElse(List.of()).stream()
@@ -73,20 +83,36 @@ final class ExcessCopies {
 
     /**
      * Selects the copies to drop: first bad copies, then copies on nodes that are not ACTIVE, and then copies chosen by
-     * the rebalance plan, which keeps the rest spread across zones. Returns empty if too few good copies would remain.
+     * {@code surplus}, which keeps the rest spread across zones. Returns empty if too few good copies would remain.
      */
     private static Optional<List<NodeId>> selectForRemoval(
-            RepairItem item, Set<NodeId> good, Set<NodeId> leaving, RebalancePlan plan) {
+            RepairItem item, Set<NodeId> good, Set<NodeId> leaving, Function<List<NodeId>, NodeId> surplus) {
         List<NodeId> staying = new ArrayList<>(item.chunk().nodes());
         List<NodeId> spare = new ArrayList<>();
         while (staying.size() > item.wanted()) {
             NodeId next = last(staying, node -> !good.contains(node))
                     .or(() -> last(staying, leaving::contains))
-                    .orElseGet(() -> plan.chooseSurplusCopy(item.chunk(), staying, item.wanted()));
+                    .orElseGet(() -> surplus.apply(staying));
             staying.remove(next);
             spare.add(next);
         }
         return good.containsAll(staying) ? Optional.of(spare) : Optional.empty();
+    }
+
+    /** Returns the copy that shares its node, or else its zone, with the most other shards. A tie goes to the oldest. */
+    private static NodeId closestToOtherShards(
+            ChunkRecord shard, List<NodeId> copies, Stripe stripe, Map<NodeId, NodeInfo> nodes) {
+        List<NodeId> others = stripe.shards().stream()
+                .filter(other -> !other.id().equals(shard.id()))
+                .flatMap(other -> other.nodes().stream())
+                .toList();
+        Function<NodeId, Optional<String>> zone =
+                node -> Optional.ofNullable(nodes.get(node)).map(NodeInfo::zone);
+        List<Optional<String>> zones = others.stream().map(zone).toList();
+        return Collections.max(
+                copies,
+                Comparator.comparingInt((NodeId node) -> Collections.frequency(others, node))
+                        .thenComparingInt(node -> Collections.frequency(zones, zone.apply(node))));
     }
 
     private static Optional<NodeId> last(List<NodeId> copies, Predicate<NodeId> which) {

@@ -21,7 +21,16 @@ final class FailedTargets {
     private final Map<ChunkId, Map<NodeId, Integer>> failures = new LinkedHashMap<>();
 
     void add(ChunkId chunk, NodeId target) {
-        failures.computeIfAbsent(chunk, none -> new HashMap<>()).merge(target, 1, Integer::sum);
+        add(chunk, target, 1);
+    }
+
+    /** Avoids the target after a single failure that a retry would repeat. */
+    void exclude(ChunkId chunk, NodeId target) {
+        add(chunk, target, FAILURES);
+    }
+
+    private void add(ChunkId chunk, NodeId target, int count) {
+        failures.computeIfAbsent(chunk, none -> new HashMap<>()).merge(target, count, Integer::sum);
         if (failures.size() > MAX_CHUNKS) {
             failures.remove(failures.keySet().iterator().next());
         }

@@ -16,6 +16,7 @@ import java.util.function.LongSupplier;
 
 /**
  * Queue of the chunks that have too few or too many copies, ordered so that chunks with the fewest copies come first.
+ * Missing shards are ordered among them by the number of further failures that their stripe can survive.
  *
  * <p>A pass reads the queue page by page and tries each chunk at most once, so that unhealable chunks cannot block the
  * others. A long pass periodically returns to the head of the queue, because more urgent chunks may have arrived there.
@@ -180,7 +181,7 @@ final class HealQueue {
                 pass.after = Optional.of(item);
                 continue;
             }
-            Optional<String> reason = targets.obstacle(item);
+            Optional<String> reason = obstacleOf(item, targets);
             if (reason.isPresent()) {
                 skip(reason.get());
             } else if (deferredUntilNanos.containsKey(item.chunk().id())) {
@@ -194,6 +195,14 @@ final class HealQueue {
             pass.after = Optional.of(item);
         }
         return due;
+    }
+
+    private Optional<String> obstacleOf(RepairItem item, HealTargets targets) {
+        ChunkRecord chunk = item.chunk();
+        if (chunk.shard().isEmpty() || ExcessCopies.hasExcess(item)) {
+            return targets.obstacle(item);
+        }
+        return metadata.read(new Query.GetStripe(chunk.id())).flatMap(stripe -> targets.obstacle(chunk, stripe));
     }
 
     private boolean isFull(StepBudget budget, List<RepairItem> due, RepairItem next) {

@@ -3,6 +3,7 @@ package flare.repair.heal;
 import flare.metadata.Query.RepairItem;
 import flare.model.NodeId;
 import flare.model.layout.ChunkRecord;
+import flare.model.layout.Stripe;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.Optional;
@@ -48,9 +49,32 @@ public record HealTargets(Set<NodeId> sources, Set<NodeId> targets) {
         if (reachable.isEmpty()) {
             return Optional.of("no node with a copy of chunk " + chunk.id() + " responds");
         }
-        return chunk.nodes().containsAll(targets)
-                ? Optional.of("no node can accept a copy of chunk " + chunk.id())
-                : Optional.empty();
+        return chunk.nodes().containsAll(targets) ? Optional.of(noTarget(chunk)) : Optional.empty();
+    }
+
+    /** Returns the reason why the shard can be neither moved nor reconstructed now, or empty if it is worth trying. */
+    Optional<String> obstacle(ChunkRecord shard, Stripe stripe) {
+        long readable = stripe.shards().stream().filter(this::isReadable).count();
+        if (!isReadable(shard) && readable < stripe.dataShards()) {
+            return Optional.of(tooFewShards(shard, readable, stripe.dataShards()));
+        }
+        return stripe.nodes().containsAll(targets) ? Optional.of(noTarget(shard)) : Optional.empty();
+    }
+
+    private boolean isReadable(ChunkRecord chunk) {
+        return chunk.nodes().stream().anyMatch(sources::contains);
+    }
+
+    static String noTarget(ChunkRecord chunk) {
+        return chunk.shard().isEmpty()
+                ? "no node can accept a copy of chunk " + chunk.id()
+                : "no node outside its stripe can accept shard " + chunk.id()
+                        + " now; add a data node if this persists";
+    }
+
+    static String tooFewShards(ChunkRecord shard, long available, int needed) {
+        return "cannot reconstruct shard " + shard.id() + ": it needs " + needed
+                + " other shards of its stripe, but only " + available + " can be read";
     }
 
     boolean hasNewNodesSince(HealTargets before) {

@@ -25,7 +25,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Restores the wanted number of copies of each chunk, starting with the chunks that have the fewest. Also moves copies
+ * Restores the wanted number of copies of each chunk, starting with the chunks that have the fewest. Also
+ * reconstructs missing shards, and moves copies
  * off LOST and DRAINING nodes ({@link Evacuation}).
  *
  * <p>Each step first resolves leftover PENDING rows, which result from a coordinator crash, a late commit or an
@@ -240,8 +241,9 @@ public final class HealWorker implements Worker {
         Strategy strategy = Rebalance.strategy(cluster).orElse(Strategy.ROUND_ROBIN);
         RebalancePlan plan = Rebalance.plan(strategy, usages, node -> true);
         Map<NodeId, NodeInfo> nodes = nodes(usages);
-        List<Query.RepairItem> upToDate =
-                due.stream().filter(item -> item.wanted() >= wanted).toList();
+        List<Query.RepairItem> upToDate = due.stream()
+                .filter(item -> item.chunk().shard().isPresent() || item.wanted() >= wanted)
+                .toList();
         Set<ChunkId> trimmed = excess.trim(upToDate, nodes, plan);
         long bytes = 0;
         for (Query.RepairItem item : due) {
@@ -282,6 +284,6 @@ public final class HealWorker implements Worker {
         String note = Stream.of(queue.obstacle(), staying)
                 .filter(obstacle -> !obstacle.isEmpty())
                 .collect(Collectors.joining("; "));
-        return new Stats(done, queue.left() + copiesOnLeavingNodes, note, alarm);
+        return new Stats(done, queue.left() + copiesOnLeavingNodes, note, alarm.or(evacuation::alarm));
     }
 }

@@ -14,7 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Applies a change of the {@code copies} setting to all chunk records. Healing then adds or removes copies. The scan
+ * Applies a change of the {@code copies} setting to all replicated chunks. Healing then adds or removes copies. The scan
  * restarts whenever the setting changes, or a process commits data that was written with the old setting. A new
  * coordinator resumes from the saved cursor. Updating a chunk twice is harmless.
  */
@@ -62,10 +62,14 @@ public final class PolicyWorker implements Worker {
         }
         List<ChunkRecord> page = metadata.read(new Query.ScanChunks(after, batch));
         List<ChunkId> chunks = page.stream().map(ChunkRecord::id).toList();
-        if (!chunks.isEmpty()) {
-            done += metadata.submit(new Command.AlignChunks(chunks, term));
-            left = Math.max(0, left - chunks.size());
+        List<ChunkId> replicated = page.stream()
+                .filter(chunk -> chunk.shard().isEmpty())
+                .map(ChunkRecord::id)
+                .toList();
+        if (!replicated.isEmpty()) {
+            done += metadata.submit(new Command.AlignChunks(replicated, term));
         }
+        left = Math.max(0, left - chunks.size());
         boolean last = chunks.size() < batch;
         note = last ? "" : "at " + chunks.get(chunks.size() - 1);
         save(last ? "" : chunks.get(chunks.size() - 1).toString(), last ? WALKED : WALKING, state.started());

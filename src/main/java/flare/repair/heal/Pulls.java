@@ -8,9 +8,11 @@ import flare.model.FlareException;
 import flare.model.NodeId;
 import flare.model.NodeInfo;
 import flare.model.layout.ChunkRecord;
+import flare.model.layout.Stripe;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
@@ -19,27 +21,40 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Instructs data nodes to pull chunks from each other, a few at a time. Each pull tries its sources in order. */
+/**
+ * Instructs data nodes to pull chunks from each other, a few at a time. Each pull tries its sources in order. A shard
+ * that no healthy node supplies is reconstructed instead.
+ */
 final class Pulls {
 
     private static final Logger LOG = LoggerFactory.getLogger(Pulls.class);
 
     /** A planned copy. Its PENDING row has been committed, so the pull may start. */
-    record PlannedPull(ChunkRecord chunk, NodeId target, DataNode node, long generation) {}
+    record PlannedPull(ChunkRecord chunk, Optional<Stripe> stripe, NodeId target, DataNode node, long generation) {
 
-    record Pulled(List<NodeId> failed) {}
+        /** Returns the number of consecutive data node calls that the transfer makes in the worst case. */
+        int maxCalls() {
+            return chunk.nodes().size() + (stripe.isPresent() ? Reconstructions.MAX_CALLS : 0);
+        }
+    }
+
+    /**
+     * @param failed nodes that failed to supply their copy of the chunk
+     * @param suspects other shards of the stripe that a reconstruction found to be corrupt or missing
+     */
+    record Pulled(List<NodeId> failed, List<ChunkRecord> suspects) {}
 
     record Started(PlannedPull plan, CompletionStage<Pulled> pull) {}
 
     private final PullTargets targets;
-    /** Returns a chunk's sources, best first. Called when the pull starts. */
-    private final Function<ChunkRecord, List<NodeId>> sources;
-
+    private final Copier.Sources sources;
+    private final Reconstructions reconstructions;
     private final RepairSettings settings;
 
-    Pulls(PullTargets targets, Function<ChunkRecord, List<NodeId>> sources, RepairSettings settings) {
+    Pulls(PullTargets targets, Copier.Sources sources, Reconstructions reconstructions, RepairSettings settings) {
         this.targets = targets;
         this.sources = sources;
+        this.reconstructions = reconstructions;
         this.settings = settings;
     }
 
@@ -61,7 +76,7 @@ final class Pulls {
         return new Started(
                 plan,
                 slot.thenCombine(spread(bytesBefore), (free, due) -> plan.chunk)
-                        .thenCompose(chunk -> pull(plan, sources.apply(chunk), List.of(), nodes)));
+                        .thenCompose(chunk -> transfer(plan, nodes)));
     }
 
     private CompletionStage<Void> spread(long bytes) {
@@ -69,6 +84,28 @@ final class Pulls {
         return millis == 0
                 ? CompletableFuture.completedStage(null)
                 : new CompletableFuture<Void>().completeOnTimeout(null, millis, TimeUnit.MILLISECONDS);
+    }
+
+    /**
+     * Transfers one chunk. A shard on an unhealthy node is pulled only if it cannot be reconstructed, because waiting
+     * for that node would slow down the repair of every shard on it.
+     */
+    private CompletionStage<Pulled> transfer(PlannedPull plan, Map<NodeId, NodeInfo> nodes) {
+        List<NodeId> holders =
+                plan.chunk.nodes().stream().sorted(sources.bestFirst()).toList();
+        if (plan.stripe.isEmpty()) {
+            return pull(plan, holders, List.of(), nodes);
+        }
+        List<NodeId> healthy = holders.stream().filter(sources.healthy()).toList();
+        List<NodeId> unhealthy = holders.stream()
+                .filter(node -> !healthy.contains(node) && !Evacuation.isLost(nodes.get(node)))
+                .toList();
+        return pull(plan, healthy, List.of(), nodes)
+                .exceptionallyCompose(failure -> reconstructions
+                        .run(plan, plan.stripe.get(), nodes)
+                        .thenApply(suspects -> new Pulled(healthy, suspects)))
+                .exceptionallyCompose(failure -> pull(plan, unhealthy, healthy, nodes)
+                        .exceptionallyCompose(again -> CompletableFuture.failedStage(failure)));
     }
 
     private CompletionStage<Pulled> pull(
@@ -87,7 +124,7 @@ final class Pulls {
         return targets.withTimeout(plan.target, pullFrom(plan, nodes.get(source)))
                 .<CompletionStage<Pulled>>handle((receipt, failure) -> {
                     if (failure == null && receipt.matches(plan.chunk)) {
-                        return CompletableFuture.completedStage(new Pulled(failed));
+                        return CompletableFuture.completedStage(new Pulled(failed, List.of()));
                     }
                     LOG.warn(
                             "Failed to copy chunk {} from node {} to node {}: {}",

@@ -1,0 +1,26 @@
+package flare.repair.check;
+
+import flare.model.NodeId;
+import flare.model.layout.ChunkRecord;
+import java.util.ArrayList;
+import java.util.List;
+
+/** The findings of {@link DiskFsck} about the copies of one chunk. */
+final class SeenChunk {
+
+    final ChunkRecord chunk;
+    /** The number of recorded copies that were found. */
+    int seen;
+    /** Nodes that are confirmed to lack their recorded copy. */
+    final List<NodeId> gone = new ArrayList<>();
+    /** Nodes that have an unrecorded copy. */
+    final List<NodeId> spare = new ArrayList<>();
+
+    SeenChunk(ChunkRecord chunk) {
+        this.chunk = chunk;
+    }
+
+    boolean isGone() {
+        return gone.size() == chunk.nodes().size();
+    }
+}
