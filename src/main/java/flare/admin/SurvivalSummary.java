@@ -69,7 +69,7 @@ final class SurvivalSummary {
         return Optional.of(
                 voters == 2
                         ? "the metadata needs both of its 2 voters"
-                        : "the metadata needs voters that run on one machine and may share a disk");
+                        : "too many of the metadata's voters run on one machine, where they may share a disk");
     }
 
     private static List<String> dataNotes(Survival survival) {

@@ -10,6 +10,7 @@ import flare.metadata.Query;
 import flare.metadata.WorkerCursor;
 import flare.model.Machine;
 import flare.model.NodeState;
+import flare.model.layout.Coding;
 import flare.model.layout.CodingChoice;
 import flare.model.layout.CodingPolicy;
 import flare.model.layout.FailureDomain;
@@ -35,6 +36,7 @@ final class InitialCoding {
 
     private static final Logger LOG = LoggerFactory.getLogger(InitialCoding.class);
     private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
+    private static final int MIN_NODES = Coding.MIN_DATA + 1;
 
     private final Settings settings;
     private final BlockingMetadata metadata;
@@ -92,6 +94,10 @@ final class InitialCoding {
                         "coding=auto with the failure domain zone needs data nodes in " + CodingChange.MIN_ZONES
                                 + " zones. Start them, or run 'flare settings set coding=auto failure-domain=disk'");
             }
+            if (choice.auto() && lacksNodesOfPeers()) {
+                return waitingFor(
+                        "coding=auto is waiting for the data nodes of the other peers. Start them, or run 'flare settings set coding=auto' to store copies until then");
+            }
             metadata.await(administration.changeCoding(new CodingChange(Optional.of(choice), initialDomain())));
         } else if (pending) {
             metadata.submit(new Command.ControlWorker(WorkerCursor.INITIAL_CODING, Command.WorkerAction.RESUME));
@@ -135,6 +141,13 @@ final class InitialCoding {
                 .distinct()
                 .count();
         return initialDomain().equals(Optional.of(FailureDomain.ZONE)) && zones < CodingChange.MIN_ZONES;
+    }
+
+    /** Returns true if the peers can be expected to bring enough data nodes for a scheme, but have not done so yet. */
+    private boolean lacksNodesOfPeers() {
+        return settings.node().isData()
+                && settings.raft().peers().size() >= MIN_NODES
+                && nodes.map().nodes().size() < MIN_NODES;
     }
 
     private CodingPolicy storedPolicy() {

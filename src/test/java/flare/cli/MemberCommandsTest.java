@@ -114,9 +114,10 @@ class MemberCommandsTest extends FlareCommandFixture {
                 {"id":"c","epoch":1,"featureLevel":1,"wantedCopies":3,"chunkBytes":8388608,"placementStrategy":"round-robin"}""";
         assertThat(run("settings", "show")).isZero();
         assertThat(out.toString())
-                .contains("copies         3")
-                .contains("chunk size     8.0 MiB")
-                .contains("feature level  1");
+                .contains("copies          3")
+                .contains("coding          off")
+                .contains("chunk size      8.0 MiB")
+                .contains("feature level   1");
         assertThat(run("settings", "set", "copies=3", "strategy=round-robin")).isZero();
         assertThat(requests)
                 .containsExactly("GET /admin/settings null", "POST /admin/settings?copies=3&strategy=round-robin null");
