@@ -345,7 +345,7 @@ public final class Copier {
         removal.dropBad(chunk.id(), source, checkedAt);
     }
 
-    /** Has the bad sources of a reconstruction dropped, so that they are rebuilt too. */
+    /** Checks and drops the bad sources of a reconstruction, so that they are rebuilt too. */
     private void dropBadShards(List<ChunkRecord> suspects) {
         if (!suspects.isEmpty()) {
             badCopies.check(suspects, badCopies.lostNodes());

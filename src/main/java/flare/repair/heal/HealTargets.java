@@ -68,8 +68,7 @@ public record HealTargets(Set<NodeId> sources, Set<NodeId> targets) {
     static String noTarget(ChunkRecord chunk) {
         return chunk.shard().isEmpty()
                 ? "no node can accept a copy of chunk " + chunk.id()
-                : "no node outside its stripe can accept shard " + chunk.id()
-                        + " now; add a data node if this persists";
+                : "no node can accept a copy of shard " + chunk.id() + ", which needs a node outside its stripe";
     }
 
     static String tooFewShards(ChunkRecord shard, long available, int needed) {

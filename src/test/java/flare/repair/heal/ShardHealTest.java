@@ -120,7 +120,7 @@ class ShardHealTest {
         List<ChunkRecord> before = world.records();
         repair();
         assertThat(world.records()).isEqualTo(before);
-        assertThat(heal.stats().note()).contains("no node outside its stripe can accept shard " + shard(1).id());
+        assertThat(heal.stats().note()).contains("no node can accept a copy of shard " + shard(1).id());
 
         world.node(7).up = true;
         World.untilIdle(heal);
