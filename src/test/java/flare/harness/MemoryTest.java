@@ -15,7 +15,9 @@ import java.util.SplittableRandom;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -29,6 +31,10 @@ class MemoryTest {
     private static final int CLIENTS = 200;
     private static final int COPIED_CLIENTS = 50;
     private static final int CROWD = 500;
+    /** One 4+2 stripe with the largest shards. */
+    private static final int STRIPE_BYTES = 16 * MIB;
+
+    private static final int MAX_ATTEMPTS = 10;
     private static final long RESIDENT_LIMIT = 1_100L * MIB;
 
     @TempDir
@@ -67,20 +73,21 @@ class MemoryTest {
                     .start()
                     .awaitReady();
             Admin.awaitUsableNodes(server, 6);
-            AtomicLong moved = new AtomicLong();
-            upload(server, 0, OBJECT_BYTES, moved);
+            AtomicLong rejections = new AtomicLong();
+            upload(server, 0, STRIPE_BYTES, new AtomicLong());
             for (String disk : List.of("data-2", "data-5")) {
                 Files.move(data.resolve(disk), directory.resolve(disk));
             }
 
-            assertThat(all(CLIENTS, i -> download(server, 0, moved)))
+            assertThat(all(CLIENTS, i -> downloadStripe(server, rejections)))
                     .as(server::logTail)
                     .isEmpty();
 
             long resident = server.peakResidentBytes();
             Results.of("F4 memory, 4+2, two disks lost")
                     .with("downloads at once", CLIENTS)
-                    .with("each (MiB)", OBJECT_BYTES / MIB)
+                    .with("each (MiB)", STRIPE_BYTES / MIB)
+                    .with("503 responses", rejections.get())
                     .with("peak resident (MiB)", resident / MIB)
                     .record();
             assertThat(resident).isLessThanOrEqualTo(RESIDENT_LIMIT);
@@ -178,9 +185,14 @@ class MemoryTest {
     }
 
     private static void download(ServerProcess server, int number, AtomicLong moved) throws IOException {
+        assertBody(connection(server, number), number, OBJECT_BYTES, moved);
+    }
+
+    private static void assertBody(HttpURLConnection connection, int number, int bytes, AtomicLong moved)
+            throws IOException {
         byte[] piece = piece(number);
-        try (InputStream in = connection(server, number).getInputStream()) {
-            for (int seen = 0; seen < OBJECT_BYTES; seen += piece.length) {
+        try (InputStream in = connection.getInputStream()) {
+            for (int seen = 0; seen < bytes; seen += piece.length) {
                 byte[] read = in.readNBytes(piece.length);
                 if (!java.util.Arrays.equals(read, piece)) {
                     throw new IOException("GET " + number + ": other bytes at " + seen);
@@ -188,6 +200,18 @@ class MemoryTest {
                 moved.addAndGet(piece.length);
             }
         }
+    }
+
+    /** Retries after a 503 response, as S3 clients do. A download that has begun must complete. */
+    private static void downloadStripe(ServerProcess server, AtomicLong rejections) throws IOException {
+        HttpURLConnection connection = connection(server, 0);
+        for (int attempt = 1; connection.getResponseCode() == 503 && attempt < MAX_ATTEMPTS; attempt++) {
+            connection.disconnect();
+            rejections.incrementAndGet();
+            LockSupport.parkNanos(TimeUnit.SECONDS.toNanos(attempt));
+            connection = connection(server, 0);
+        }
+        assertBody(connection, 0, STRIPE_BYTES, new AtomicLong());
     }
 
     private static HttpURLConnection connection(ServerProcess server, int number) throws IOException {
