@@ -26,6 +26,7 @@ import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.IntStream;
+import org.apache.pekko.pattern.Patterns;
 import org.apache.pekko.stream.javadsl.Sink;
 import org.apache.pekko.stream.javadsl.SinkQueueWithCancel;
 import org.apache.pekko.util.ByteString;
@@ -269,6 +270,28 @@ class DegradedReadTest extends StripeFixture {
         IntStream.rangeClosed(1, 3).forEach(node -> markAsLagging(flare, node));
         assertRange(flare, CONTENT, 0, CONTENT.length);
         assertThat(reconstructions(flare, "ok")).isEqualTo(1);
+    }
+
+    @Test
+    void readAheadDoesNotHedgeReconstructionThatHasNotStarted() {
+        ObjectFixture flare = storedInStripes(NEVER, 100);
+        // One read may be the trial that tests whether the node has recovered.
+        await().until(() -> {
+            markAsLagging(flare, 2);
+            int before = flare.node(2).readsStarted.get();
+            CompletableFuture<Void> clientReads = new CompletableFuture<>();
+            CompletionStage<?> download = flare.open(Optional.of(new ByteRange(0, 2L * CHUNK_BYTES)))
+                    .bytes()
+                    .mapAsync(1, bytes -> clientReads.thenApply(ready -> bytes))
+                    .runWith(Sink.ignore(), flare.system);
+            // This timer shares its scheduler with the hedge timer, and expires after it.
+            Duration pause = flare.environment.settings().readHedgeAfter().multipliedBy(6);
+            ObjectFixture.await(Patterns.after(pause, flare.system, () -> CompletableFuture.completedFuture(pause)));
+            boolean avoided = flare.node(2).readsStarted.get() == before;
+            clientReads.complete(null);
+            ObjectFixture.await(download);
+            return avoided;
+        });
     }
 
     private static void markAsLagging(ObjectFixture flare, int node) {

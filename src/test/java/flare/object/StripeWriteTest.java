@@ -124,19 +124,7 @@ class StripeWriteTest {
     @CsvSource({"5, false", "8, false", "16, false", "5, true", "8, true", "16, true"})
     void partsUseAtMostTwoPercentMoreSpaceThanTheScheme(int mebibytes, boolean encrypted) {
         MultipartService uploads = ((StreamingObjectService) flare.service).multipart();
-        BucketId bucket = new BucketId(1);
-        UploadRef upload = new UploadRef(
-                bucket,
-                KEY,
-                await(uploads.create(new MultipartService.CreateRequest(
-                        bucket,
-                        KEY,
-                        ObjectAttributes.NONE,
-                        ObjectExtras.NONE,
-                        Optional.empty(),
-                        Checksum.Type.FULL_OBJECT,
-                        encrypted ? Optional.of(Encryption.SSE_S3) : Optional.empty(),
-                        WriteCondition.NONE))));
+        UploadRef upload = beginUpload(uploads, encrypted);
         int size = mebibytes * MIB;
 
         await(uploads.putPart(
@@ -192,6 +180,50 @@ class StripeWriteTest {
         }
         assertThat(chunks(flare)).hasSize(12).allMatch(shard -> shard.length() == 512 * KIB);
         assertEncodes(flare, bytes);
+    }
+
+    @Test
+    void copyReservesParityFirstAndReconstructsItsSourceOnAFullHeap() {
+        byte[] bytes = Arrays.copyOf(RANDOM, 4 * MIB);
+        flare.put(bytes);
+        await().until(() -> heap.reserved() == 0);
+        ChunkRecord lost = chunks(flare).get(1);
+        StripeFixture.holder(flare, lost).failReadAt = 0;
+        MemoryDataNode first = StripeFixture.holder(flare, chunks(flare).get(0));
+        first.opensAfter = new CompletableFuture<>();
+        MultipartService uploads = ((StreamingObjectService) flare.service).multipart();
+        BucketId bucket = new BucketId(1);
+        UploadRef upload = beginUpload(uploads, true);
+        ObjectService.CopySource source =
+                new ObjectService.CopySource(bucket, KEY, Optional.empty(), info -> {}, Optional.empty());
+
+        CompletionStage<MultipartService.CopiedPart> copy = uploads.copyPart(
+                new MultipartService.CopyPartRequest(upload, 1, source, info -> Optional.empty(), Optional.empty()));
+
+        await().until(() -> first.readsStarted.get() > 0);
+        // The upload and the download reserve about 1 MiB each, and the parity at least another 1 MiB.
+        assertThat(heap.reserved()).isGreaterThan(3L * MIB);
+        MemoryBudget.Reservation others = heap.reserve(heap.limit());
+        first.opensAfter.complete(null);
+        assertThat(await(copy).part().size()).isEqualTo(bytes.length);
+        assertThat(StripeFixture.reconstructions(flare, "ok")).isPositive();
+        others.close();
+    }
+
+    private static UploadRef beginUpload(MultipartService uploads, boolean encrypted) {
+        BucketId bucket = new BucketId(1);
+        return new UploadRef(
+                bucket,
+                KEY,
+                await(uploads.create(new MultipartService.CreateRequest(
+                        bucket,
+                        KEY,
+                        ObjectAttributes.NONE,
+                        ObjectExtras.NONE,
+                        Optional.empty(),
+                        Checksum.Type.FULL_OBJECT,
+                        encrypted ? Optional.of(Encryption.SSE_S3) : Optional.empty(),
+                        WriteCondition.NONE))));
     }
 
     /** Starts an upload, and exhausts the heap budget as soon as the upload has been admitted. */

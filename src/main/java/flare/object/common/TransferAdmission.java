@@ -37,17 +37,14 @@ public final class TransferAdmission {
     /** Large transfers must leave 1/16 of the heap budget free for small requests and for sending error responses. */
     private static final int CONNECTION_SHARE_DIVISOR = 16;
 
-    /** Parity buffers and reconstruction buffers may use a quarter of the heap budget. */
-    private static final int CODING_SHARE_DIVISOR = 4;
-
     private final MemoryBudget heap;
     private final MemoryBudget downloads;
-    private final MemoryBudget coding;
+    private final CodingMemory coding;
 
     public TransferAdmission(MemoryBudget heap, ByteSize downloadLimit) {
         this.heap = heap;
         this.downloads = heap.child(downloadLimit);
-        this.coding = heap.child(new ByteSize(heap.limit() / CODING_SHARE_DIVISOR));
+        this.coding = new CodingMemory(heap, heap.limit() / CONNECTION_SHARE_DIVISOR);
     }
 
     /** Reserves memory for an upload, or throws SLOW_DOWN. An upload of unknown length counts as a large one. */
@@ -71,24 +68,13 @@ public final class TransferAdmission {
         return reservation;
     }
 
-    /**
-     * Reserves memory for the erasure coding buffers of a transfer that is already admitted. Returns empty if the share
-     * for coding or the heap budget is exhausted. While no coding memory is reserved, any request within the share
-     * succeeds, so that transfers that fill the heap budget cannot all wait for each other.
-     */
-    public Optional<Reservation> tryReserveCoding(long bytes) {
-        boolean fitsHeap = heap.available() - bytes >= heap.limit() / CONNECTION_SHARE_DIVISOR;
-        return fitsHeap || coding.reserved() == 0 ? coding.tryReserve(bytes, 0) : Optional.empty();
+    public CodingMemory coding() {
+        return coding;
     }
 
-    /** Returns the number of bytes that are not reserved in the share for coding. */
-    public long availableForCoding() {
-        return Math.min(coding.available(), heap.available());
-    }
-
-    /** Returns the SLOW_DOWN error for a transfer that cannot get memory from {@link #tryReserveCoding}. */
+    /** Returns the SLOW_DOWN error for an upload that cannot get memory for its parity. */
     public FlareException codingExhausted() {
-        return exhausted("erasure-coded transfers", coding, "available for coding in the server's heap");
+        return exhausted("erasure-coded transfers", coding.share(), "available for coding in the server's heap");
     }
 
     public boolean isHeapUnderPressure() {
@@ -96,7 +82,7 @@ public final class TransferAdmission {
     }
 
     public boolean isCodingUnderPressure() {
-        return coding.reserved() > PRESSURE_THRESHOLD * coding.limit();
+        return coding.isFullerThan(PRESSURE_THRESHOLD);
     }
 
     public boolean areDownloadsUnderPressure() {

@@ -160,9 +160,14 @@ final class ChunkRangeRead {
         if (obsolete != null) {
             obsolete.close();
         }
-        CompletionStage<Void> start = reached;
-        start.thenRun(next::attempt);
+        whenReached(next::attempt);
         return next;
+    }
+
+    /** Runs the action as soon as the download has reached this range, which may be at once. */
+    void whenReached(Runnable action) {
+        CompletionStage<Void> start = reached;
+        start.thenRun(action);
     }
 
     synchronized Optional<Origin> takeNext() {

@@ -58,8 +58,11 @@ final class HedgedOpening {
         long startNanos = read.hedging().nanos();
         CompletionStage<OpenRange> opening =
                 origin instanceof Origin.Copy copy ? read.openCopy(copy, offset) : reconstruct(origin);
-        if (!opening.toCompletableFuture().isDone()) {
+        if (origin instanceof Origin.Copy) {
             scheduleHedge(origin, opening.toCompletableFuture());
+        } else {
+            // A prefetched reconstruction cannot be overdue before it has started.
+            read.whenReached(() -> scheduleHedge(origin, opening.toCompletableFuture()));
         }
         opening.whenComplete((copy, failure) -> {
             read.recordLatency(origin, read.hedging().nanos() - startNanos);
@@ -81,6 +84,9 @@ final class HedgedOpening {
     }
 
     private void scheduleHedge(Origin origin, CompletableFuture<OpenRange> opening) {
+        if (opening.isDone()) {
+            return;
+        }
         read.hedgeDelayNanos().ifPresent(delay -> {
             Cancellable armed = read.hedging().schedule(delay, () -> onOverdue(origin, opening));
             synchronized (this) {

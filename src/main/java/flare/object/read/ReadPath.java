@@ -58,7 +58,7 @@ public final class ReadPath {
         this.admission = admission;
         CopyReader reader = new CopyReader(environment, new Hedging(environment, metrics));
         ReconstructionMemory memory = new ReconstructionMemory(
-                admission::tryReserveCoding,
+                admission.coding(),
                 environment.materializer().system(),
                 environment.settings().readStallTimeout());
         this.context = new ReadContext(environment, metrics, reader, damage, memory);

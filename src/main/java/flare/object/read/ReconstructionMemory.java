@@ -5,19 +5,20 @@ import flare.data.DataNodeException.Kind;
 import flare.memory.MemoryBudget.Reservation;
 import flare.model.ByteSize;
 import flare.model.Durations;
+import flare.object.common.CodingMemory;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.LongFunction;
 import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.actor.Cancellable;
 
 /**
  * A first-in, first-out queue of reconstructions that wait for memory (E11). Each admitted download has at most one
- * entry, and holds no other reconstruction's memory while it waits, so the queue is bounded and cannot deadlock.
- * Thread-safe.
+ * entry, so the queue is bounded. A download holds no other reconstruction's memory while it waits, and
+ * {@link CodingMemory} admits one reconstruction however much memory the uploads hold, so the first entry waits only for
+ * running downloads. Thread-safe.
  */
 final class ReconstructionMemory {
 
@@ -26,13 +27,13 @@ final class ReconstructionMemory {
 
     private record Waiter(long bytes, CompletableFuture<Reservation> granted) {}
 
-    private final LongFunction<Optional<Reservation>> budget;
+    private final CodingMemory budget;
     private final ActorSystem system;
     private final Duration timeout;
     private final ArrayDeque<Waiter> waiters = new ArrayDeque<>();
     private boolean polling;
 
-    ReconstructionMemory(LongFunction<Optional<Reservation>> budget, ActorSystem system, Duration timeout) {
+    ReconstructionMemory(CodingMemory budget, ActorSystem system, Duration timeout) {
         this.budget = budget;
         this.system = system;
         this.timeout = timeout;
@@ -42,11 +43,13 @@ final class ReconstructionMemory {
     CompletableFuture<Reservation> reserve(long bytes) {
         CompletableFuture<Reservation> granted = new CompletableFuture<>();
         synchronized (this) {
-            Optional<Reservation> immediate = waiters.isEmpty() ? budget.apply(bytes) : Optional.empty();
+            Optional<Reservation> immediate =
+                    waiters.isEmpty() ? budget.tryReserveReconstruction(bytes) : Optional.empty();
             if (immediate.isPresent()) {
                 return CompletableFuture.completedFuture(immediate.get());
             }
             waiters.add(new Waiter(bytes, granted));
+            budget.setReconstructionsWaiting(true);
             pollLater();
         }
         Cancellable timer = schedule(timeout, () -> granted.completeExceptionally(timeoutError(bytes)));
@@ -82,12 +85,13 @@ final class ReconstructionMemory {
                 if (first == null) {
                     return;
                 }
-                reservation = budget.apply(first.bytes());
+                reservation = budget.tryReserveReconstruction(first.bytes());
                 if (reservation.isEmpty() && !first.granted().isDone()) {
                     pollLater();
                     return;
                 }
                 waiters.remove();
+                budget.setReconstructionsWaiting(!waiters.isEmpty());
             }
             if (reservation.isPresent() && !first.granted().complete(reservation.get())) {
                 reservation.get().close();

@@ -33,6 +33,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import org.apache.pekko.NotUsed;
@@ -124,9 +125,17 @@ final class ServerSideCopy {
                 BodyChecks.NONE.orStoring(algorithm),
                 request.encryption(),
                 request.condition());
-        return checksums
-                .read(request.source(), sourceInfo, Optional.empty())
-                .thenCompose(read -> writes.put(put, bytes(read)));
+        return writes.put(put, readOnDemand(request.source(), sourceInfo, Optional.empty()));
+    }
+
+    /**
+     * Opens the source only when the upload asks for its first byte, and therefore has its memory. A source that was
+     * opened earlier could hold the memory of a reconstruction while the upload waits for that same memory.
+     */
+    private Source<ByteString, ?> readOnDemand(CopySource source, ObjectInfo sourceInfo, Optional<ByteRange> range) {
+        return Source.lazyCompletionStageSource(
+                        () -> checksums.read(source, sourceInfo, range).thenApply(ServerSideCopy::bytes))
+                .mapError(CompletionException.class, FlareException::unwrap);
     }
 
     private static Source<ByteString, NotUsed> bytes(ObjectRead read) {
@@ -226,9 +235,7 @@ final class ServerSideCopy {
                 Optional.empty(),
                 upload.algorithm().map(BodyChecks.NONE::orStoring).orElse(BodyChecks.NONE),
                 request.customerKey());
-        return checksums
-                .read(request.source(), sourceInfo, Optional.of(range))
-                .thenCompose(read -> writes.putPart(part, bytes(read)))
+        return writes.putPart(part, readOnDemand(request.source(), sourceInfo, Optional.of(range)))
                 .thenApply(created -> new CopiedPart(
                         created, sourceInfo, upload.extras().encryption().map(WrappedKey::mode)));
     }

@@ -10,6 +10,7 @@ import flare.model.layout.ChunkRecord;
 import flare.model.layout.Coding;
 import flare.model.layout.CodingPolicy;
 import flare.model.layout.Stripe;
+import flare.object.common.CodingMemory;
 import flare.object.common.TransferAdmission;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -70,8 +71,10 @@ final class StripeWriter {
 
     private static CompletionStage<StripeWriter> reserve(
             UploadContext upload, TransferAdmission admission, Coding coding, long deadlineNanos) {
-        StripeLayout layout = StripeLayout.choose(coding, storedBytes(upload), admission.availableForCoding());
-        Optional<Reservation> memory = admission.tryReserveCoding(layout.memoryBytes());
+        CodingMemory budget = admission.coding();
+        StripeLayout layout =
+                StripeLayout.choose(coding, storedBytes(upload), budget.availableForParity(), budget.parityLimit());
+        Optional<Reservation> memory = budget.tryReserveParity(layout.memoryBytes());
         if (memory.isPresent()) {
             return CompletableFuture.completedFuture(new StripeWriter(upload, layout, memory.get()));
         }
@@ -129,8 +132,10 @@ final class StripeWriter {
 
     private CompletionStage<Void> startStripe(ChunkId first) {
         Coding coding = layout.coding();
+        int stripe = first.ordinal() / coding.width();
+        layout.requireStripeAllowed(stripe);
         int dataShards = storedBytes(upload)
-                .map(bytes -> layout.dataShards(first.ordinal() / coding.width(), bytes))
+                .map(bytes -> layout.dataShards(stripe, bytes))
                 .orElse(coding.data());
         int shards = dataShards + coding.parity();
         int allowedMissing = allowedMissing(upload, coding);

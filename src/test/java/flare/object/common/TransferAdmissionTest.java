@@ -91,28 +91,6 @@ class TransferAdmissionTest {
         assertThat(admission.downloadBytes()).isZero();
     }
 
-    @Test
-    void codingUsesAtMostAQuarterOfTheHeapBudget() {
-        Reservation all = admission.tryReserveCoding(heap.limit() / 4).orElseThrow();
-
-        assertThat(admission.tryReserveCoding(1)).isEmpty();
-        assertThat(heap.reserved()).isEqualTo(heap.limit() / 4);
-        assertThat(admission.isCodingUnderPressure()).isTrue();
-        all.close();
-        assertThat(admission.isCodingUnderPressure()).isFalse();
-        assertThat(admission.tryReserveCoding(1)).isPresent();
-    }
-
-    @Test
-    void aFullHeapBudgetAllowsOneCodingBufferAtATime() {
-        heap.reserve(heap.limit());
-        Reservation first = admission.tryReserveCoding(LARGE_UPLOAD_MEMORY).orElseThrow();
-
-        assertThat(admission.tryReserveCoding(LARGE_UPLOAD_MEMORY)).isEmpty();
-        first.close();
-        assertThat(admission.tryReserveCoding(LARGE_UPLOAD_MEMORY)).isPresent();
-    }
-
     /** Returns how many transfers are admitted before one is rejected. */
     private static int count(Runnable take) {
         for (int taken = 0; ; taken++) {
