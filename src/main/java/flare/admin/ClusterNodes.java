@@ -129,7 +129,7 @@ public final class ClusterNodes {
                 rejectIfReadable(usage);
             } else if (usage.node().id().equals(id) && state == NodeState.DRAINING) {
                 rejectIfNeededForWrites(usage.node(), recorded.wantedCopies());
-                rejectIfNeededForStripes(usage.node(), recorded);
+                rejectIfNeededForStripes(usage, recorded);
             } else if (usage.node().id().equals(id) && state == NodeState.REMOVED) {
                 rejectIfRepairWouldStop(recorded.nodes(), usage.node());
             }
@@ -191,24 +191,41 @@ public final class ClusterNodes {
         }
     }
 
-    /** Rejects a drain of a readable node if the other active nodes could not hold a full stripe. */
-    private void rejectIfNeededForStripes(NodeInfo node, Recorded recorded) {
+    /** Rejects a drain of a readable node if the other active nodes could not hold a stored or a new stripe. */
+    private void rejectIfNeededForStripes(Query.NodeUsage usage, Recorded recorded) {
+        NodeInfo node = usage.node();
         NodeHealth found = healthByNode().get(node.id());
-        Optional<Coding> scheme = recorded.coding().scheme();
-        if (scheme.isEmpty() || node.state() != NodeState.ACTIVE || found == null || !found.readable()) {
+        if (node.state() != NodeState.ACTIVE || found == null || !found.readable()) {
             return;
         }
         List<String> zones = active(recorded)
                 .filter(other -> !other.id().equals(node.id()))
                 .map(NodeInfo::zone)
                 .toList();
-        int slots = recorded.coding().slots(scheme.get(), zones);
-        if (slots < scheme.get().width()) {
+        CodingPolicy policy = recorded.coding();
+        String addNode = policy.auto()
+                ? "Add a node, and repeat the drain before coding=auto widens the scheme"
+                        + " (flare.repair.widen-coding-after, 1 hour by default)"
+                : "Add a node first";
+        // The zone limit does not apply here, because repair exceeds it if there is no other place for a shard.
+        Optional<Coding> stored =
+                recorded.widestStoredScheme().filter(scheme -> usage.copies() > 0 && zones.size() < scheme.width());
+        if (stored.isPresent()) {
             throw new FlareException(
                     Fault.CONFLICT,
-                    "Cannot drain node " + node.id() + ": a stripe of coding " + scheme.get() + " has "
-                            + scheme.get().width() + " shards, and the other active nodes can hold only " + slots
-                            + ". Add a node first, set a narrower scheme, or use --force");
+                    "Cannot drain node " + node.id() + ": the stored " + stored.get() + " stripes need "
+                            + stored.get().width() + " active nodes, one per shard, and only " + zones.size()
+                            + " would remain. " + addNode + ". With --force, the drain starts now, but it cannot move"
+                            + " the shards of full stripes until you add a node");
+        }
+        Optional<Coding> current = policy.scheme().filter(scheme -> policy.slots(scheme, zones) < scheme.width());
+        if (current.isPresent()) {
+            throw new FlareException(
+                    Fault.CONFLICT,
+                    "Cannot drain node " + node.id() + ": a stripe of coding " + current.get() + " has "
+                            + current.get().width() + " shards, and the other active nodes can hold only "
+                            + policy.slots(current.get(), zones) + ". " + addNode
+                            + ". Alternatively, set a narrower scheme or coding=off, or use --force");
         }
     }
 

@@ -6,23 +6,25 @@ import flare.metadata.FeatureLevel;
 import flare.model.ByteSize;
 import flare.model.Fault;
 import flare.model.FlareException;
+import flare.model.NodeId;
+import flare.model.NodeState;
+import flare.model.layout.ActiveDisks;
 import flare.model.layout.Coding;
 import flare.model.layout.CodingChoice;
 import flare.model.layout.CodingPolicy;
+import flare.model.layout.CopyIncrease;
 import flare.model.layout.FailureDomain;
 import flare.model.layout.StripeCapacity;
 import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /** A request to change the erasure coding settings. An empty component is not specified by the request. */
 public record CodingChange(Optional<CodingChoice> choice, Optional<FailureDomain> domain) {
 
     /** The number of zones from which a cluster spreads its stripes over zones by default. */
     public static final int MIN_ZONES = 3;
-
-    /** The size to assume if no node has reported one. The choice of a scheme depends only on relative sizes. */
-    private static final long ASSUMED_DISK_BYTES = 1L << 40;
 
     /**
      * Returns the policy to store. Fails with CONFLICT, and a message that names the remedy, if the cluster cannot use
@@ -43,16 +45,15 @@ public record CodingChange(Optional<CodingChoice> choice, Optional<FailureDomain
                 .toList();
         CodingChoice wanted = choice.orElse(CodingChoice.of(current));
         FailureDomain resolved = resolveDomain(current, wanted, members);
-        // A lost node is not counted, because the automatic scheme would stay too wide after its replacement.
-        List<StripeCapacity.Disk> disks = disks(
-                members.stream().filter(node -> node.state().equals("active")).toList());
-        Optional<Coding> scheme = wanted.auto() ? StripeCapacity.bestScheme(disks, resolved) : wanted.scheme();
+        ActiveDisks disks = disks(nodes);
+        Optional<Coding> scheme = wanted.auto() ? autoScheme(disks, resolved) : wanted.scheme();
         CodingPolicy policy = new CodingPolicy(scheme, wanted.auto(), resolved);
         if (scheme.isPresent()) {
             requireSlots(policy, scheme.get(), members);
             if (resolved == FailureDomain.ZONE && current.domain() != resolved) {
                 requireSpace(
-                        StripeCapacity.usableBytes(disks, scheme.get(), policy.zoneLimit(scheme.get())), storedBytes);
+                        StripeCapacity.usableBytes(disks.sizes(), scheme.get(), policy.zoneLimit(scheme.get())),
+                        storedBytes);
             }
         } else if (wanted.auto() && choice.isEmpty() && current.scheme().isPresent()) {
             throw conflict("No coding scheme fits the data nodes with this failure domain: the cluster has "
@@ -60,6 +61,27 @@ public record CodingChange(Optional<CodingChoice> choice, Optional<FailureDomain
                     + ". Add nodes, or assign zones with 'flare node set ID --zone NAME'");
         }
         return policy;
+    }
+
+    private static Optional<Coding> autoScheme(ActiveDisks disks, FailureDomain domain) {
+        Optional<NodeId> unhealthy = disks.unhealthyNode();
+        if (unhealthy.isPresent()) {
+            throw conflict("Cannot choose a scheme for coding=auto while the active node " + unhealthy.get()
+                    + " is not healthy. Wait until it is healthy, run 'flare node lost " + unhealthy.get()
+                    + "' if it will not return, or set a fixed scheme");
+        }
+        return disks.bestScheme(domain);
+    }
+
+    /** Fails with CONFLICT if the copies that a scheme adds to the existing data would not fit. */
+    static void requireSpaceForCopies(Coding scheme, CopyIncrease increase, List<NodeStatus> nodes) {
+        ActiveDisks disks = disks(nodes);
+        if (!disks.canHold(increase)) {
+            throw conflict("Coding " + scheme + " " + increase.describe() + ". The healthy data nodes have "
+                    + new ByteSize(disks.availableBytes()).format() + " available and cannot hold " + increase.to()
+                    + " copies on different nodes. Add disks, delete data, or use --force, which can fill the disks"
+                    + " and stop all writes");
+        }
     }
 
     /** The default domain is chosen when coding is turned on. It never changes by itself afterward. */
@@ -96,17 +118,18 @@ public record CodingChange(Optional<CodingChoice> choice, Optional<FailureDomain
         }
     }
 
-    /** Returns one disk per node. A node that has not reported its size counts as a disk of average size. */
-    private static List<StripeCapacity.Disk> disks(List<NodeStatus> members) {
-        List<StripeCapacity.Disk> known = Volumes.of(members).disks(Volumes.Volume::totalBytes);
-        long average = (long)
-                known.stream().mapToLong(StripeCapacity.Disk::bytes).average().orElse(ASSUMED_DISK_BYTES);
-        return Stream.concat(
-                        known.stream(),
-                        members.stream()
-                                .filter(node -> node.totalBytes() < 0)
-                                .map(node -> new StripeCapacity.Disk(node.zone(), average)))
-                .toList();
+    static ActiveDisks disks(List<NodeStatus> nodes) {
+        return new ActiveDisks(nodes.stream()
+                .map(node -> new ActiveDisks.Node(
+                        new NodeId(node.id()),
+                        node.zone(),
+                        NodeState.valueOf(node.state().toUpperCase(Locale.ROOT)),
+                        node.readable(),
+                        Objects.requireNonNullElse(node.volume(), ""),
+                        node.totalBytes(),
+                        node.freeBytes() - node.reserveBytes(),
+                        node.bytes()))
+                .toList());
     }
 
     private static long zones(List<NodeStatus> nodes) {

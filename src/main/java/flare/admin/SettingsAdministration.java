@@ -2,6 +2,7 @@ package flare.admin;
 
 import flare.admin.json.NodeStatus;
 import flare.admin.json.Status;
+import flare.metadata.ClusterSettings;
 import flare.metadata.ClusterState;
 import flare.metadata.Command;
 import flare.metadata.CommitLimit;
@@ -13,11 +14,15 @@ import flare.model.FlareException;
 import flare.model.layout.Coding;
 import flare.model.layout.CodingChoice;
 import flare.model.layout.CodingPolicy;
+import flare.model.layout.CopyIncrease;
+import flare.model.layout.StripeCapacity;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
 
 /** Reads and changes the cluster-wide settings. */
 public final class SettingsAdministration {
@@ -50,20 +55,44 @@ public final class SettingsAdministration {
     /**
      * Changes how new objects are stored. Fails with CONFLICT if the feature level is too low or the nodes cannot hold
      * a stripe. A new cluster no longer waits for its configured scheme after {@code coding} has been set.
+     * Unless {@code forced} is set, the change also fails if it raises the number of copies and the existing data would
+     * then not fit.
      */
-    public CompletionStage<Status.Cluster> changeCoding(CodingChange change) {
+    public CompletionStage<Status.Cluster> changeCoding(CodingChange change, boolean forced) {
         CompletableFuture<ClusterState> cluster = readCluster();
         CompletableFuture<List<NodeStatus>> nodes = dataNodes.list();
         CompletableFuture<Query.Space> space = reader.read(new Query.GetSpace());
-        return CompletableFuture.allOf(cluster, nodes, space)
-                .thenApply(read -> change.resolve(
-                        cluster.join(), nodes.join(), space.join().blobBytes()))
-                .thenCompose(policy ->
-                        CommitLimit.submitAdmin(reader.metadata(), new Command.SetCoding(policy, OptionalLong.empty())))
-                .thenCompose(changed -> change.choice().isEmpty()
-                        ? CompletableFuture.completedStage(changed)
-                        : clearInitialCoding().thenApply(done -> changed))
-                .thenApply(SettingsAdministration::toJson);
+        CompletableFuture<Query.StripeCounts> stripes = reader.read(new Query.GetStripeCounts());
+        return CompletableFuture.allOf(cluster, nodes, space, stripes).thenCompose(read -> {
+            int copies = cluster.join().settings().wantedCopies();
+            long storedBytes = space.join().counted()
+                    ? space.join().blobBytes()
+                    : CodingChange.disks(nodes.join()).estimateLogicalBytes(copies);
+            CodingPolicy policy = change.resolve(cluster.join(), nodes.join(), storedBytes);
+            Optional<CopyIncrease> increase = policy.scheme()
+                    .flatMap(scheme -> CopyIncrease.of(
+                            copies, scheme, storedBytes, stripes.join().bytesByScheme()));
+            if (increase.isPresent() && !forced) {
+                CodingChange.requireSpaceForCopies(policy.scheme().orElseThrow(), increase.get(), nodes.join());
+            }
+            return CommitLimit.submitAdmin(reader.metadata(), new Command.SetCoding(policy, OptionalLong.empty()))
+                    .thenCompose(changed -> change.choice().isEmpty()
+                            ? CompletableFuture.completedStage(changed)
+                            : clearInitialCoding().thenApply(done -> changed))
+                    .thenApply(changed -> toJson(changed, warning(changed.settings(), increase)));
+        });
+    }
+
+    private static @Nullable String warning(ClusterSettings settings, Optional<CopyIncrease> increase) {
+        Optional<Coding> scheme = settings.coding().scheme();
+        if (scheme.isPresent()) {
+            return increase.map(added -> "Coding " + scheme.get() + " " + added.describe() + ".")
+                    .orElse(null);
+        }
+        return settings.coding().auto() && settings.wantedCopies() <= StripeCapacity.AUTO_PARITY
+                ? "When there are enough data nodes for a scheme, Flare raises copies to as many as "
+                        + (StripeCapacity.AUTO_PARITY + 1) + ", also for existing data, provided that the data fits."
+                : null;
     }
 
     private CompletionStage<Command.Done> clearInitialCoding() {
@@ -95,6 +124,10 @@ public final class SettingsAdministration {
     }
 
     static Status.Cluster toJson(ClusterState cluster) {
+        return toJson(cluster, null);
+    }
+
+    private static Status.Cluster toJson(ClusterState cluster, @Nullable String warning) {
         CodingPolicy coding = cluster.settings().coding();
         return new Status.Cluster(
                 cluster.clusterId().toString(),
@@ -105,6 +138,7 @@ public final class SettingsAdministration {
                 cluster.settings().placementStrategy(),
                 CodingChoice.of(coding).toString(),
                 coding.scheme().map(Coding::toString).orElse(null),
-                coding.domain().name().toLowerCase(Locale.ROOT));
+                coding.domain().name().toLowerCase(Locale.ROOT),
+                warning);
     }
 }

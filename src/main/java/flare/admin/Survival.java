@@ -20,8 +20,9 @@ import java.util.stream.Collectors;
  * @param recordedTolerance the number of nodes that the weakest stripe or replicated chunk can lose, by its recorded
  *     locations, including locations on unavailable nodes
  * @param holders the data nodes on which copies or shards are recorded
+ * @param nodes all data nodes, including empty and unavailable ones. Their volumes show which hosts share a machine.
  */
-record Survival(int recordedTolerance, List<Holder> holders, List<Voter> voters) {
+record Survival(int recordedTolerance, List<Holder> holders, List<Holder> nodes, List<Voter> voters) {
 
     /** @param volume the id of the node's file system, as "boot id/device", or empty if it is unknown */
     record Holder(int id, Machine machine, String volume, boolean available) {}
@@ -38,6 +39,7 @@ record Survival(int recordedTolerance, List<Holder> holders, List<Voter> voters)
 
     Survival {
         holders = List.copyOf(holders);
+        nodes = List.copyOf(nodes);
         voters = List.copyOf(voters);
     }
 
@@ -101,7 +103,7 @@ record Survival(int recordedTolerance, List<Holder> holders, List<Voter> voters)
     private Map<Machine, String> machineIds() {
         Map<Machine, String> ids = new HashMap<>();
         Map<String, Machine> firstHostOfBoot = new HashMap<>();
-        for (Holder holder : available()) {
+        for (Holder holder : nodes) {
             if (!holder.volume().isEmpty()) {
                 Machine first =
                         firstHostOfBoot.computeIfAbsent(holder.volume().split("/", 2)[0], boot -> holder.machine());

@@ -52,8 +52,14 @@ final class SurvivalReader {
                                         scan,
                                         queue))));
         return CompletableFuture.allOf(nodes, stripes, voters, copies)
-                .thenApply(done -> new Survival(
-                        recordedTolerance(copies.join(), stripes.join()), holders(nodes.join()), voters.join()));
+                .thenApply(done ->
+                        survival(recordedTolerance(copies.join(), stripes.join()), nodes.join(), voters.join()));
+    }
+
+    static Survival survival(int recordedTolerance, List<NodeStatus> nodes, List<Survival.Voter> voters) {
+        List<NodeStatus> withData =
+                nodes.stream().filter(node -> node.copies() > 0).toList();
+        return new Survival(recordedTolerance, holders(withData), holders(nodes), voters);
     }
 
     static int recordedTolerance(int fewestCopies, Query.StripeCounts stripes) {
@@ -83,7 +89,6 @@ final class SurvivalReader {
 
     private static List<Survival.Holder> holders(List<NodeStatus> nodes) {
         return nodes.stream()
-                .filter(node -> node.copies() > 0)
                 .map(node -> new Survival.Holder(
                         node.id(),
                         Machine.of(URI.create(node.url())),

@@ -109,7 +109,9 @@ final class NodeCommand extends CommandGroup {
             @Parameters(paramLabel = "ID", description = NUMBER) int id,
             @Option(
                             names = "--force",
-                            description = "Drain even if too few nodes would remain for writes. All writes then fail.")
+                            description =
+                                    "Drain even if too few nodes would remain. Writes may then fail, and the drain "
+                                            + "may not finish.")
                     boolean force,
             @Option(
                             names = "--wait",

@@ -8,6 +8,7 @@ import java.util.Objects;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 @Command(
@@ -46,11 +47,16 @@ final class SettingsCommand extends CommandGroup {
                             arity = "1..*",
                             description = "copies=NUMBER, coding=off|auto|DATA+PARITY, failure-domain=disk|zone, "
                                     + "strategy=round-robin|consistent-hash or " + "feature-level=NUMBER.")
-                    Map<String, String> changes) {
+                    Map<String, String> changes,
+            @Option(
+                            names = "--force",
+                            description =
+                                    "Set the coding scheme even if the copies that it adds to existing data do not fit.")
+                    boolean force) {
         String query = changes.entrySet().stream()
                 .map(change -> Text.encoded(change.getKey()) + "=" + Text.encoded(change.getValue()))
                 .collect(Collectors.joining("&"));
-        server.post(PATH + "?" + query, Status.Cluster.class, SettingsCommand::print);
+        server.post(PATH + "?" + query + (force ? "&force=true" : ""), Status.Cluster.class, SettingsCommand::print);
     }
 
     private static void print(Status.Cluster cluster, PrintWriter out) {
@@ -64,6 +70,9 @@ final class SettingsCommand extends CommandGroup {
                         List.of("strategy", cluster.placementStrategy()),
                         List.of("chunk size", Text.bytes(cluster.chunkBytes())),
                         List.of("feature level", Integer.toString(cluster.featureLevel()))));
+        if (cluster.warning() != null) {
+            out.println("Warning: " + cluster.warning());
+        }
     }
 
     /** Describes the coding setting, including the scheme that {@code auto} has chosen. */

@@ -18,7 +18,8 @@ public record RepairSettings(
         Duration lostAfter,
         Duration drainAfter,
         Duration returnAfter,
-        Duration finishUpgradeAfter) {
+        Duration finishUpgradeAfter,
+        Duration widenCodingAfter) {
 
     public RepairSettings {
         Allowed.positive("interval", interval);
@@ -35,5 +36,6 @@ public record RepairSettings(
         Allowed.positive("drain-after", drainAfter);
         Allowed.positive("return-after", returnAfter);
         Allowed.positive("finish-upgrade-after", finishUpgradeAfter);
+        Allowed.positive("widen-coding-after", widenCodingAfter);
     }
 }

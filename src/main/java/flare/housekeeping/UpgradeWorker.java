@@ -4,6 +4,7 @@ import flare.metadata.ClusterState;
 import flare.metadata.Command;
 import flare.metadata.FeatureLevel;
 import flare.metadata.Query;
+import flare.metadata.WorkerCursor;
 import flare.model.Fault;
 import flare.model.FlareException;
 import flare.worker.BlockingMetadata;
@@ -25,6 +26,9 @@ import org.slf4j.LoggerFactory;
  * the configured time. Until then, a downgrade is possible. An operator can finish earlier with
  * {@code flare settings set feature-level=…}. Time is measured on this process's monotonic clock from the moment it
  * became leader.
+ *
+ * <p>A new cluster that waits for its initial coding scheme gets the level for erasure coding without the delay, because
+ * it is not ready until then and has no older version to downgrade to.
  */
 public final class UpgradeWorker implements Worker {
 
@@ -88,8 +92,10 @@ public final class UpgradeWorker implements Worker {
                 supportedSinceNanos.remove(newer);
             }
         }
+        int immediateUpTo = metadata.isPaused(WorkerCursor.INITIAL_CODING) ? FeatureLevel.ERASURE_CODING : 0;
         int next = level + 1;
-        while (next <= FeatureLevel.SUPPORTED && isDue(next, now) && raise(next)) {
+        while (next <= FeatureLevel.SUPPORTED
+                && raiseIfDue(next, next <= immediateUpTo ? Duration.ZERO : finishAfter, now)) {
             next++;
         }
         if (next <= FeatureLevel.SUPPORTED && note.isEmpty()) {
@@ -106,9 +112,9 @@ public final class UpgradeWorker implements Worker {
                 older, FeatureLevel.votersWithout(level, voters.get(), live).size());
     }
 
-    private boolean isDue(int level, long now) {
+    private boolean raiseIfDue(int level, Duration delay, long now) {
         Long since = supportedSinceNanos.get(level);
-        return since != null && now - since >= finishAfter.toNanos();
+        return since != null && now - since >= delay.toNanos() && raise(level, delay);
     }
 
     private String describeWait(int level, List<Query.SessionInfo> live, long now) {
@@ -127,10 +133,10 @@ public final class UpgradeWorker implements Worker {
                 + " min, or immediately with 'flare settings set feature-level=" + level + "'";
     }
 
-    private boolean raise(int next) {
+    private boolean raise(int next, Duration delay) {
         try {
             metadata.submit(new Command.RaiseFeatureLevel(next));
-            if (!finishAfter.isZero()) {
+            if (!delay.isZero()) {
                 LOG.info(
                         "Raised the cluster's feature level to {}. Flare versions that do not support this "
                                 + "level can no longer start.",

@@ -98,7 +98,7 @@ final class InitialCoding {
                 return waitingFor(
                         "coding=auto is waiting for the data nodes of the other peers. Start them, or run 'flare settings set coding=auto' to store copies until then");
             }
-            metadata.await(administration.changeCoding(new CodingChange(Optional.of(choice), initialDomain())));
+            metadata.await(administration.changeCoding(new CodingChange(Optional.of(choice), initialDomain()), false));
         } else if (pending) {
             metadata.submit(new Command.ControlWorker(WorkerCursor.INITIAL_CODING, Command.WorkerAction.RESUME));
         }

@@ -277,7 +277,7 @@ public final class Repair {
                                 new RebalanceWorker(metadata, copier, balance, settings, nanoTime, term)),
                         RepairControl.REPAIR_PAUSE),
                 new PolicyWorker(metadata, settings.interval(), settings.batch(), term),
-                new AutoCodingWorker(metadata, dependencies.nodeMap()::find, settings.interval(), term),
+                new AutoCodingWorker(metadata, dependencies.nodeMap()::find, settings, nanoTime, term),
                 new SpaceWorker(metadata, settings.batch(), term),
                 scrub.worker(metadata, term),
                 new RestartCheck(

@@ -10,8 +10,11 @@ import flare.metadata.FeatureLevel;
 import flare.model.layout.Coding;
 import flare.model.layout.CodingChoice;
 import flare.model.layout.CodingPolicy;
+import flare.model.layout.CopyIncrease;
 import flare.model.layout.FailureDomain;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.stream.IntStream;
@@ -41,6 +44,28 @@ class CodingChangeTest {
     void autoWaitsForEnoughNodes() {
         assertThat(coding("auto").resolve(cluster(CodingPolicy.OFF), nodes("aa"), 0))
                 .isEqualTo(new CodingPolicy(Optional.empty(), true, FailureDomain.DISK));
+    }
+
+    @Test
+    void autoDoesNotCountAFailedDiskAndItsReplacementAsTwo() {
+        List<NodeStatus> nodes = new ArrayList<>(nodes("aaaaaa"));
+        nodes.add(node(7, "a", "lost", false));
+        assertThat(coding("auto").resolve(cluster(ON_DISKS), nodes, 0).scheme()).contains(new Coding(4, 2));
+
+        nodes.set(6, node(7, "a", "active", false));
+        assertThatThrownBy(() -> coding("auto").resolve(cluster(ON_DISKS), nodes, 0))
+                .hasMessageContaining("node 7 is not healthy");
+    }
+
+    @Test
+    void additionalCopiesMustFitOnDifferentNodes() {
+        Coding scheme = new Coding(2, 2);
+        CopyIncrease increase = CopyIncrease.of(1, scheme, 3 * DISK_BYTES, Map.of(new Coding(2, 1), 2 * DISK_BYTES))
+                .orElseThrow();
+        assertThat(increase.additionalBytes()).isEqualTo(2 * DISK_BYTES);
+        CodingChange.requireSpaceForCopies(scheme, increase, nodes("aaa"));
+        assertThatThrownBy(() -> CodingChange.requireSpaceForCopies(scheme, increase, nodes("aa")))
+                .hasMessageContaining("cannot hold 3 copies on different nodes");
     }
 
     @Test
@@ -88,25 +113,29 @@ class CodingChangeTest {
     /** Returns one node with its own disk for each letter. The letter is the node's zone. */
     private static List<NodeStatus> nodes(String zones) {
         return IntStream.range(0, zones.length())
-                .mapToObj(i -> new NodeStatus(
-                        i + 1,
-                        "u",
-                        "http://h",
-                        zones.substring(i, i + 1),
-                        1,
-                        "active",
-                        true,
-                        true,
-                        null,
-                        null,
-                        null,
-                        0,
-                        0,
-                        DISK_BYTES,
-                        DISK_BYTES,
-                        0,
-                        0,
-                        "v" + i))
+                .mapToObj(i -> node(i + 1, zones.substring(i, i + 1), "active", true))
                 .toList();
+    }
+
+    private static NodeStatus node(int id, String zone, String state, boolean healthy) {
+        return new NodeStatus(
+                id,
+                "u",
+                "http://h",
+                zone,
+                1,
+                state,
+                healthy,
+                healthy,
+                null,
+                null,
+                null,
+                0,
+                0,
+                DISK_BYTES,
+                DISK_BYTES,
+                0,
+                0,
+                "v" + id);
     }
 }

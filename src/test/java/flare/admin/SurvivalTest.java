@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import flare.admin.Survival.Holder;
 import flare.admin.Survival.Tolerance;
 import flare.admin.Survival.Voter;
+import flare.admin.json.NodeStatus;
 import flare.metadata.Query;
 import flare.metadata.WorkerCursor;
 import flare.model.BlobId;
@@ -117,6 +118,7 @@ class SurvivalTest {
         return new Survival(
                 SurvivalReader.recordedTolerance(SurvivalReader.fewestCopies(6, NO_SCAN, queue), counts),
                 holders,
+                holders,
                 voters.stream()
                         .map(voter -> new Voter(host(voter.machine()), voter.up()))
                         .toList());
@@ -174,14 +176,46 @@ class SurvivalTest {
         List<Holder> holders = IntStream.range(0, 3)
                 .mapToObj(id -> new Holder(id + 1, host(id), "boot/" + id, true))
                 .toList();
-        Survival survival = new Survival(2, holders, voters(0, 1, 2));
+        Survival survival = new Survival(2, holders, holders, voters(0, 1, 2));
         assertThat(survival.data()).contains(new Tolerance(2, 0));
         assertThat(survival.metadata()).isEqualTo(new Tolerance(0, 0));
     }
 
     @Test
+    void emptyAndUnavailableNodesShowThatVotersShareAMachine() {
+        for (boolean up : List.of(true, false)) {
+            List<NodeStatus> nodes = IntStream.range(0, 3)
+                    .mapToObj(i -> new NodeStatus(
+                            i + 1,
+                            "u",
+                            "http://host-" + i + ":9000",
+                            "",
+                            1,
+                            "active",
+                            up,
+                            up,
+                            null,
+                            null,
+                            null,
+                            0,
+                            0,
+                            1,
+                            1,
+                            0,
+                            0,
+                            "boot/" + i))
+                    .toList();
+            assertThat(SurvivalReader.survival(2, nodes, voters(0, 1, 2)).overall())
+                    .isEqualTo(new Tolerance(0, 0));
+        }
+        assertThat(SurvivalReader.survival(2, List.of(), voters(0, 1, 2)).overall())
+                .isEqualTo(new Tolerance(1, 1));
+    }
+
+    @Test
     void promisesNothingIfTheVotersAreUnknown() {
-        assertThat(new Survival(2, holders(6, 1), List.of()).overall()).isEqualTo(new Tolerance(0, 0));
+        assertThat(new Survival(2, holders(6, 1), holders(6, 1), List.of()).overall())
+                .isEqualTo(new Tolerance(0, 0));
     }
 
     @Test
@@ -213,7 +247,7 @@ class SurvivalTest {
     }
 
     private static String summary(int recordedTolerance, List<Holder> holders, List<Voter> voters) {
-        return SurvivalSummary.toJson(new Survival(recordedTolerance, holders, voters))
+        return SurvivalSummary.toJson(new Survival(recordedTolerance, holders, holders, voters))
                 .summary();
     }
 

@@ -123,5 +123,11 @@ class MemberCommandsTest extends FlareCommandFixture {
                 .containsExactly("GET /admin/settings null", "POST /admin/settings?copies=3&strategy=round-robin null");
         assertThat(run("settings", "set", "copies")).isEqualTo(2);
         assertThat(run("settings", "set")).isEqualTo(2);
+
+        response = """
+                {"id":"c","placementStrategy":"round-robin","warning":"More copies."}""";
+        assertThat(run("settings", "set", "coding=auto", "--force")).isZero();
+        assertThat(requests).endsWith("POST /admin/settings?coding=auto&force=true null");
+        assertThat(out.toString()).contains("Warning: More copies.");
     }
 }

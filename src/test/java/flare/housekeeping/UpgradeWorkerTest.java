@@ -13,6 +13,7 @@ import flare.metadata.Command;
 import flare.metadata.FeatureLevel;
 import flare.metadata.InMemoryMetadata;
 import flare.metadata.Query;
+import flare.metadata.WorkerCursor;
 import flare.model.NodeId;
 import flare.repair.World;
 import flare.worker.BlockingMetadata;
@@ -65,6 +66,16 @@ class UpgradeWorkerTest {
         pass(0);
         pass(24);
         assertThat(level()).isEqualTo(FeatureLevel.SUPPORTED).isGreaterThan(2);
+    }
+
+    @Test
+    void doesNotDelayANewClusterThatWaitsForItsCodingScheme() {
+        ask.submit(new Command.ControlWorker(WorkerCursor.INITIAL_CODING, Command.WorkerAction.PAUSE));
+        pass(0);
+        assertThat(level()).as("while a voter is missing").isEqualTo(1);
+        join("api-2", FeatureLevel.SUPPORTED);
+        pass(0);
+        assertThat(level()).isEqualTo(FeatureLevel.ERASURE_CODING);
     }
 
     @Test

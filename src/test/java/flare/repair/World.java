@@ -103,7 +103,8 @@ public final class World {
                 lostAfter,
                 Duration.ofMinutes(1),
                 returnAfter,
-                Duration.ofDays(1));
+                Duration.ofDays(1),
+                Duration.ofHours(1));
     }
 
     public MemoryNode node(int number) {

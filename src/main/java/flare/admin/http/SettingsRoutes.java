@@ -30,8 +30,8 @@ final class SettingsRoutes extends AdminRoutes {
 
     private Route showOrChange(HttpMethod method) {
         return method.equals(HttpMethods.POST)
-                ? withQuery(query -> json(
-                        change(query.allowOnly("copies", "coding", "failure-domain", "strategy", "feature-level"))))
+                ? withQuery(query -> json(change(
+                        query.allowOnly("copies", "coding", "failure-domain", "strategy", "feature-level", "force"))))
                 : getOrHead(() -> json(settings.get()));
     }
 
@@ -49,7 +49,7 @@ final class SettingsRoutes extends AdminRoutes {
                         Fault.INVALID_ARGUMENT,
                         "The settings coding and failure-domain cannot be combined with other settings; change them separately");
             }
-            return settings.changeCoding(new CodingChange(coding, domain));
+            return settings.changeCoding(new CodingChange(coding, domain), query.getBoolean("force"));
         }
         if (copies.isEmpty() && strategy.isEmpty()) {
             return settings.raiseFeatureLevel(level.orElseThrow(() -> new FlareException(

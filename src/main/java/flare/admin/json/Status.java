@@ -1,5 +1,6 @@
 package flare.admin.json;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -69,6 +70,7 @@ public record Status(
      * @param coding the setting: off, auto or a scheme such as 4+2
      * @param codingScheme the scheme for new objects, or null if they are stored as copies
      * @param failureDomain disk or zone
+     * @param warning a side effect of a change; present only in the response to that change
      */
     public record Cluster(
             String id,
@@ -79,7 +81,10 @@ public record Status(
             String placementStrategy,
             @Nullable String coding,
             @Nullable String codingScheme,
-            @Nullable String failureDomain) {}
+            @Nullable String failureDomain,
+
+            @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable
+            String warning) {}
 
     /**
      * This process's view of the Raft group.

@@ -18,7 +18,8 @@ public final class StripeCapacity {
     /** The limit on data shards in an automatic scheme. Wider stripes save little space and are slower to rebuild. */
     private static final int MAX_AUTO_DATA = 8;
 
-    private static final int AUTO_PARITY = 2;
+    /** The highest number of parity shards in an automatic scheme. */
+    public static final int AUTO_PARITY = 2;
 
     public record Disk(String zone, long bytes) {
         public Disk {

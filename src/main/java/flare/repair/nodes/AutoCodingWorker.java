@@ -1,28 +1,37 @@
 package flare.repair.nodes;
 
+import flare.cluster.DiskSpace;
 import flare.cluster.NodeView;
+import flare.config.RepairSettings;
+import flare.metadata.ClusterSettings;
+import flare.metadata.ClusterState;
 import flare.metadata.Command;
 import flare.metadata.Query;
 import flare.model.NodeId;
 import flare.model.NodeInfo;
 import flare.model.NodeState;
+import flare.model.layout.ActiveDisks;
 import flare.model.layout.Coding;
 import flare.model.layout.CodingPolicy;
-import flare.model.layout.StripeCapacity;
+import flare.model.layout.CopyIncrease;
 import flare.worker.BlockingMetadata;
 import flare.worker.Worker;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Stores the best scheme for the ACTIVE nodes while the coding policy is {@code auto}. It never narrows the scheme, so a
- * wrong choice would be permanent. It therefore widens the scheme only while all ACTIVE nodes are healthy. Otherwise a
- * failed disk and its replacement would count as two disks.
+ * wrong choice would be permanent. It therefore widens the scheme only while all ACTIVE nodes are healthy, and after the
+ * nodes have been unchanged for a while, with none draining. Otherwise a disk and its replacement would count as two
+ * disks. Time is measured on this process's monotonic clock, so the delay starts again when the leader changes.
  */
 public final class AutoCodingWorker implements Worker {
 
@@ -31,15 +40,25 @@ public final class AutoCodingWorker implements Worker {
     private final BlockingMetadata metadata;
     private final Function<NodeId, Optional<NodeView>> views;
     private final Duration interval;
+    private final Duration widenAfter;
+    private final LongSupplier nanoTime;
     private final long term;
+    private Map<NodeId, NodeState> lastStates = Map.of();
+    private long unchangedSinceNanos;
     private long changes;
     private String note = "";
 
     public AutoCodingWorker(
-            BlockingMetadata metadata, Function<NodeId, Optional<NodeView>> views, Duration interval, long term) {
+            BlockingMetadata metadata,
+            Function<NodeId, Optional<NodeView>> views,
+            RepairSettings settings,
+            LongSupplier nanoTime,
+            long term) {
         this.metadata = metadata;
         this.views = views;
-        this.interval = interval;
+        this.interval = settings.interval();
+        this.widenAfter = settings.widenCodingAfter();
+        this.nanoTime = nanoTime;
         this.term = term;
     }
 
@@ -52,46 +71,85 @@ public final class AutoCodingWorker implements Worker {
     public Step step() {
         note = "";
         metadata.read(new Query.GetCluster())
-                .map(cluster -> cluster.settings().coding())
-                .filter(CodingPolicy::auto)
+                .map(ClusterState::settings)
+                .filter(settings -> settings.coding().auto())
                 .ifPresent(this::widen);
         return new Step.Idle(interval);
     }
 
-    private void widen(CodingPolicy policy) {
-        List<NodeInfo> active = metadata.read(new Query.ListNodes()).stream()
-                .map(Query.NodeUsage::node)
-                .filter(node -> node.state() == NodeState.ACTIVE)
-                .toList();
-        DiskSizes sizes = new DiskSizes();
-        for (NodeInfo node : active) {
-            Optional<NodeView> view = views.apply(node.id()).filter(AutoCodingWorker::isHealthy);
-            if (view.isEmpty()) {
-                note = "waiting until node " + node.id() + " is healthy or no longer active";
-                return;
-            }
-            sizes.add(view.get());
+    private void widen(ClusterSettings settings) {
+        CodingPolicy policy = settings.coding();
+        List<Query.NodeUsage> nodes = metadata.read(new Query.ListNodes());
+        trackChanges(nodes);
+        ActiveDisks disks = new ActiveDisks(nodes.stream().map(this::toDisk).toList());
+        Optional<NodeId> unhealthy = disks.unhealthyNode();
+        if (unhealthy.isPresent()) {
+            note = "waiting until node " + unhealthy.get() + " is healthy or no longer active";
+            return;
         }
-        List<StripeCapacity.Disk> disks = active.stream()
-                .map(node -> new StripeCapacity.Disk(node.zone(), sizes.of(node.uuid())))
-                .toList();
-        Optional<Coding> best = StripeCapacity.bestScheme(disks, policy.domain());
-        if (best.isPresent()
-                && policy.scheme().map(current -> isWider(best.get(), current)).orElse(true)) {
-            metadata.submit(
-                    new Command.SetCoding(new CodingPolicy(best, true, policy.domain()), OptionalLong.of(term)));
-            changes++;
-            LOG.info(
-                    "New writes use the coding scheme {}, which fits the {} active data nodes best",
-                    best.get(),
-                    active.size());
-        } else if (policy.scheme().isEmpty()) {
+        Optional<Coding> best = disks.bestScheme(policy.domain());
+        if (policy.scheme().isEmpty()) {
             note = "too few data nodes or zones for erasure coding; new objects are replicated";
+            best.ifPresent(first -> store(first, settings, disks));
+        } else if (best.isPresent() && isWider(best.get(), policy.scheme().get())) {
+            reasonToDelay(best.get())
+                    .ifPresentOrElse(reason -> note = reason, () -> store(best.get(), settings, disks));
         }
     }
 
-    private static boolean isHealthy(NodeView view) {
-        return view.health() == NodeView.Health.HEALTHY && !view.diskFailed();
+    private void trackChanges(List<Query.NodeUsage> nodes) {
+        Map<NodeId, NodeState> states =
+                nodes.stream().map(Query.NodeUsage::node).collect(Collectors.toMap(NodeInfo::id, NodeInfo::state));
+        if (!states.equals(lastStates)) {
+            lastStates = states;
+            unchangedSinceNanos = nanoTime.getAsLong();
+        }
+    }
+
+    private Optional<String> reasonToDelay(Coding wider) {
+        if (lastStates.containsValue(NodeState.DRAINING)) {
+            return Optional.of("the scheme is not widened to " + wider + " until the draining nodes are removed");
+        }
+        Duration left = widenAfter.minusNanos(nanoTime.getAsLong() - unchangedSinceNanos);
+        return left.isNegative() || left.isZero()
+                ? Optional.empty()
+                : Optional.of("the scheme widens to " + wider + " in " + left.toMinutes()
+                        + " min, or immediately with 'flare settings set coding=auto'");
+    }
+
+    private void store(Coding scheme, ClusterSettings settings, ActiveDisks disks) {
+        Query.Space space = metadata.read(new Query.GetSpace());
+        Optional<CopyIncrease> increase = CopyIncrease.of(
+                settings.wantedCopies(),
+                scheme,
+                space.counted() ? space.blobBytes() : disks.estimateLogicalBytes(settings.wantedCopies()),
+                metadata.read(new Query.GetStripeCounts()).bytesByScheme());
+        if (increase.isPresent() && !disks.canHold(increase.get())) {
+            note = "coding " + scheme + " " + increase.get().describe()
+                    + ", which do not fit. Add disks, or run 'flare settings set coding=auto --force'";
+            return;
+        }
+        metadata.submit(new Command.SetCoding(
+                new CodingPolicy(Optional.of(scheme), true, settings.coding().domain()), OptionalLong.of(term)));
+        note = "";
+        changes++;
+        LOG.info("New writes use the coding scheme {}, which fits the active data nodes best", scheme);
+        increase.ifPresent(added -> LOG.info("Coding {} {}", scheme, added.describe()));
+    }
+
+    private ActiveDisks.Node toDisk(Query.NodeUsage usage) {
+        NodeInfo node = usage.node();
+        Optional<NodeView> view = views.apply(node.id());
+        Optional<DiskSpace> space = view.map(NodeView::space);
+        return new ActiveDisks.Node(
+                node.id(),
+                node.zone(),
+                node.state(),
+                view.filter(DiskSizes::isHealthy).isPresent(),
+                space.map(DiskSpace::volume).orElse(""),
+                space.map(DiskSpace::totalBytes).orElse(0L),
+                space.map(known -> known.freeBytes() - known.reserveBytes()).orElse(0L),
+                usage.bytes());
     }
 
     private static boolean isWider(Coding next, Coding current) {

@@ -1,13 +1,17 @@
 package flare.repair.nodes;
 
 import flare.cluster.NodeView;
+import flare.data.DataNode.DiskState;
 import flare.data.DataNode.NodeHealth;
 import flare.model.NodeState;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.UUID;
 
-/** The reported disk sizes of data nodes. Nodes on the same file system get equal parts of its size. */
+/**
+ * The reported disk sizes of healthy data nodes. Nodes on the same file system get equal parts of its size. Other nodes
+ * are skipped, because a replacement disk may have the same volume id as the failed disk.
+ */
 final class DiskSizes {
 
     private record Report(long totalBytes, String volume) {}
@@ -15,13 +19,19 @@ final class DiskSizes {
     private final Map<UUID, Report> reports = new HashMap<>();
 
     void add(NodeHealth health) {
-        add(health.uuid(), health.totalBytes(), health.volume());
+        if (health.disk() != DiskState.FAILED) {
+            add(health.uuid(), health.totalBytes(), health.volume());
+        }
     }
 
     void add(NodeView view) {
-        if (view.node().state() != NodeState.REMOVED) {
+        if (view.node().state() != NodeState.REMOVED && isHealthy(view)) {
             add(view.node().uuid(), view.space().totalBytes(), view.space().volume());
         }
+    }
+
+    static boolean isHealthy(NodeView view) {
+        return view.health() == NodeView.Health.HEALTHY && !view.diskFailed();
     }
 
     /** Returns the node's size in bytes, or 0 if it is unknown. */

@@ -8,7 +8,10 @@ import flare.metadata.Query;
 import flare.model.NodeId;
 import flare.model.NodeState;
 import flare.model.layout.Coding;
+import flare.model.layout.CodingPolicy;
+import flare.model.layout.FailureDomain;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
@@ -69,6 +72,35 @@ class ClusterNodesTest extends AdminPortFixture {
 
         assertThat(json(setState("draining")).path("stuck").asText())
                 .contains("full 2+2 stripes: they need 4 active nodes, one per shard, but the cluster has 3");
+    }
+
+    @Test
+    void rejectsDrainThatStoredStripesWouldBlockAlthoughCodingIsOff() {
+        metadata.nodes = 4;
+        health.set(2, healthy(3));
+        metadata.stripes = new Query.StripeCounts(Map.of(new Coding(2, 2), 8L), 8, 0, Map.of(2, 1L));
+
+        assertThat(json(setState("draining")).path("error").asText())
+                .contains("the stored 2+2 stripes need 4 active nodes", "Add a node first")
+                .doesNotContain("narrower");
+        assertThat(metadata.submitted).isEmpty();
+
+        metadata.nodes = 5;
+        assertThat(setState("draining").status().intValue()).isEqualTo(200);
+    }
+
+    @Test
+    void suggestsANarrowerSchemeOnlyIfTheStoredStripesFit() {
+        metadata.nodes = 4;
+        health.set(2, healthy(3));
+        metadata.setCoding(3, new CodingPolicy(Optional.of(new Coding(2, 2)), true, FailureDomain.DISK));
+        metadata.stripes = new Query.StripeCounts(Map.of(new Coding(2, 1), 8L), 4, 0, Map.of(1, 1L));
+        assertThat(json(setState("draining")).path("error").asText()).contains("set a narrower scheme");
+
+        metadata.stripes = new Query.StripeCounts(Map.of(new Coding(2, 2), 8L), 8, 0, Map.of(2, 1L));
+        assertThat(json(setState("draining")).path("error").asText())
+                .contains("repeat the drain before coding=auto widens the scheme")
+                .doesNotContain("narrower");
     }
 
     @Test

@@ -3,6 +3,7 @@ package flare.admin.http;
 import flare.metadata.ClusterSettings;
 import flare.metadata.ClusterState;
 import flare.metadata.Command;
+import flare.metadata.FeatureLevel;
 import flare.metadata.FsckReport;
 import flare.metadata.Metadata;
 import flare.metadata.Query;
@@ -20,6 +21,7 @@ import flare.model.FlareException;
 import flare.model.NodeId;
 import flare.model.NodeInfo;
 import flare.model.NodeState;
+import flare.model.layout.CodingPolicy;
 import java.net.URI;
 import java.time.Duration;
 import java.time.Instant;
@@ -52,6 +54,7 @@ final class FixedMetadata implements Metadata {
     /** True if deletion is suspended, as it is after a restore. */
     boolean restored;
 
+    ClusterState cluster = CLUSTER;
     int nodes = 3;
     Query.StripeCounts stripes = Query.StripeCounts.NONE;
     Set<String> voters = Set.of("api-1", "api-2", "api-3");
@@ -71,10 +74,22 @@ final class FixedMetadata implements Metadata {
         if (command instanceof Command.SetNodeState set) {
             states.put(set.node(), set.state());
         }
+        if (command instanceof Command.SetCoding set) {
+            setCoding(cluster.settings().wantedCopies(), set.policy());
+            return (CompletionStage<R>) CompletableFuture.completedStage(cluster);
+        }
         if (command instanceof Command.SetClusterSettings) {
             return (CompletionStage<R>) CompletableFuture.completedStage(CLUSTER);
         }
         return (CompletionStage<R>) CompletableFuture.completedStage(new Command.Done());
+    }
+
+    void setCoding(int copies, CodingPolicy policy) {
+        cluster = new ClusterState(
+                CLUSTER.clusterId(),
+                FeatureLevel.ERASURE_CODING,
+                2,
+                new ClusterSettings(copies, 1 << 23, "round-robin", policy));
     }
 
     @Override
@@ -116,7 +131,7 @@ final class FixedMetadata implements Metadata {
 
     private Object execute(Query<?> query) {
         if (query instanceof Query.GetCluster) {
-            return Optional.of(CLUSTER);
+            return Optional.of(cluster);
         }
         if (query instanceof Query.ListNodes) {
             return IntStream.rangeClosed(1, nodes).mapToObj(this::usage).toList();

@@ -33,7 +33,8 @@ class AutoCodingWorkerTest {
     private final AutoCodingWorker worker = new AutoCodingWorker(
             world.blockingMetadata,
             node -> Optional.ofNullable(views.get(node)),
-            Duration.ofSeconds(2),
+            World.SETTINGS,
+            () -> world.nowNanos,
             world.metadata.term());
 
     @Test
@@ -102,6 +103,61 @@ class AutoCodingWorkerTest {
     }
 
     @Test
+    void choosesTheFirstSchemeAtOnceAndWidensItAfterTheLastChange() {
+        setAuto(FailureDomain.DISK);
+        add("", 8, 8, 8, 8, 8, 8);
+        assertThat(stepAfter(0)).isEqualTo("4+2");
+        add("", 8);
+        assertThat(stepAfter(600)).isEqualTo("4+2");
+        add("", 8);
+        assertThat(stepAfter(59)).isEqualTo("4+2");
+        assertThat(stepAfter(59)).isEqualTo("4+2");
+        assertThat(worker.stats().note()).contains("widens to 6+2 in 1 min");
+        assertThat(stepAfter(1)).isEqualTo("6+2");
+    }
+
+    @Test
+    void doesNotWidenWhileWorkingDisksAreReplaced() {
+        setAuto(FailureDomain.DISK);
+        add("", 8, 8, 8, 8, 8, 8);
+        assertThat(step()).isEqualTo("4+2");
+        add("", 8, 8);
+        assertThat(stepAfter(0)).isEqualTo("4+2");
+        for (int id = 1; id <= 2; id++) {
+            assertThat(stepAfter(30)).isEqualTo("4+2");
+            world.blockingMetadata.submit(new Command.SetNodeState(new NodeId(id), NodeState.DRAINING));
+            assertThat(step()).isEqualTo("4+2");
+            world.blockingMetadata.submit(new Command.SetNodeState(new NodeId(id), NodeState.REMOVED));
+        }
+        assertThat(step()).isEqualTo("4+2");
+    }
+
+    @Test
+    void waitsUntilTheAdditionalCopiesFit() {
+        World stored = new World(3, 1);
+        stored.put("key", 3, 1, 1);
+        stored.blockingMetadata.submit(new Command.SetCoding(
+                new CodingPolicy(Optional.empty(), true, FailureDomain.DISK), OptionalLong.empty()));
+        AutoCodingWorker auto = new AutoCodingWorker(
+                stored.blockingMetadata,
+                node -> Optional.ofNullable(views.get(node)),
+                World.SETTINGS,
+                () -> 0,
+                stored.metadata.term());
+        for (long free : new long[] {0, 1L << 30}) {
+            for (Query.NodeUsage usage : stored.blockingMetadata.read(new Query.ListNodes())) {
+                DiskSpace space = new DiskSpace(free, 1L << 30, 0, 0, "");
+                views.put(
+                        usage.node().id(),
+                        new NodeView(usage.node(), NodeView.Health.HEALTHY, true, Probe.Disk.OK, "", space));
+            }
+            auto.step();
+            assertThat(auto.stats().done()).isEqualTo(free == 0 ? 0 : 1);
+            assertThat(auto.stats().note().contains("do not fit")).isEqualTo(free == 0);
+        }
+    }
+
+    @Test
     void changesNothingUnlessThePolicyIsAuto() {
         add("", 8, 8, 8, 8, 8, 8);
         assertThat(step()).isEqualTo("none");
@@ -109,7 +165,14 @@ class AutoCodingWorkerTest {
         assertThat(step()).isEqualTo("2+1");
     }
 
+    /** Runs the worker until the delay for widening has passed, and returns the scheme. */
     private String step() {
+        stepAfter(0);
+        return stepAfter(60);
+    }
+
+    private String stepAfter(int minutes) {
+        world.nowNanos += Duration.ofMinutes(minutes).toNanos();
         worker.step();
         return settings().coding().scheme().map(Coding::toString).orElse("none");
     }

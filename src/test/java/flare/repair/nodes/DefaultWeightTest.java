@@ -91,6 +91,19 @@ class DefaultWeightTest {
         assertThat(weights()).containsExactly(2.0, 3.0, 9.0, 3.0, 3.0);
     }
 
+    @Test
+    void replacementDoesNotShareTheVolumeIdOfTheDeadDisk() {
+        enableCoding();
+        URI dead = attach(8, "boot/1");
+        discover(8);
+        down.add(dead);
+        admission
+                .admit(attach(8, "boot/1"), "", Optional.empty())
+                .toCompletableFuture()
+                .join();
+        assertThat(weights()).containsExactly(8.0, 8.0, 8.0);
+    }
+
     private void enableCoding() {
         CodingPolicy auto = new CodingPolicy(Optional.empty(), true, FailureDomain.DISK);
         world.blockingMetadata.submit(new Command.SetCoding(auto, OptionalLong.empty()));
@@ -128,7 +141,14 @@ class DefaultWeightTest {
                 .map(node -> {
                     NodeHealth disk = Objects.requireNonNull(disks.get(node.url()));
                     DiskSpace space = new DiskSpace(0, disk.totalBytes(), 0, 0, disk.volume());
-                    return new NodeView(node, NodeView.Health.HEALTHY, true, Probe.Disk.OK, "", space);
+                    boolean up = !down.contains(node.url());
+                    return new NodeView(
+                            node,
+                            up ? NodeView.Health.HEALTHY : NodeView.Health.UNHEALTHY,
+                            up,
+                            Probe.Disk.OK,
+                            "",
+                            space);
                 })
                 .toList();
     }
