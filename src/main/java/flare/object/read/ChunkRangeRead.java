@@ -52,6 +52,7 @@ final class ChunkRangeRead {
     private boolean anyUnreachable;
     private boolean completed;
     private boolean closed;
+    private volatile boolean responseBegun;
     private @Nullable CompletionStage<OpenRange> opening;
     private @Nullable Reconstruction reconstruction;
     /** Completes when the download has reached this range. */
@@ -91,6 +92,12 @@ final class ChunkRangeRead {
             opening = started;
         }
         return started;
+    }
+
+    /** Returns the first copy for a download whose response has begun. */
+    CompletionStage<OpenRange> openForStream() {
+        responseBegun = true;
+        return open();
     }
 
     /** Returns the first copy, whose bytes are needed now. */
@@ -160,7 +167,7 @@ final class ChunkRangeRead {
         if (obsolete != null) {
             obsolete.close();
         }
-        whenReached(next::attempt);
+        whenReached(() -> next.start(responseBegun));
         return next;
     }
 

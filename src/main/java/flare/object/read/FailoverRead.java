@@ -94,7 +94,7 @@ final class FailoverRead extends GraphStage<SourceShape<ByteString>> {
                     waitingSinceNanos = nanos.getAsLong();
                     if (!started) {
                         started = true;
-                        await(read.open());
+                        await(read.openForStream());
                     } else if (inlet != null) {
                         inlet.pull();
                         armHedge();

@@ -60,6 +60,7 @@ final class Reconstruction {
     /** The verified bytes that have not been emitted yet. */
     private ByteString remaining = ByteString.emptyByteString();
 
+    private volatile boolean begun;
     private volatile boolean lookedUpAgain;
 
     Reconstruction(ReadContext context, Origin origin, ChunkRange range) {
@@ -78,8 +79,14 @@ final class Reconstruction {
         return result;
     }
 
+    /** Starts the work. {@code responseBegun} is true if the download has already sent its response headers. */
+    void start(boolean responseBegun) {
+        begun = responseBegun;
+        attempt();
+    }
+
     /** Makes one attempt with the best sources that are left. */
-    void attempt() {
+    private void attempt() {
         if (result.isDone()) {
             return;
         }
@@ -143,7 +150,7 @@ final class Reconstruction {
     }
 
     private CompletionStage<Reservation> reserve(long bytes) {
-        CompletableFuture<Reservation> requested = context.memory().reserve(bytes);
+        CompletableFuture<Reservation> requested = context.memory().reserve(bytes, begun);
         boolean isClosed;
         synchronized (this) {
             memory = requested;

@@ -15,10 +15,13 @@ import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.actor.Cancellable;
 
 /**
- * A first-in, first-out queue of reconstructions that wait for memory (E11). Each admitted download has at most one
- * entry, so the queue is bounded. A download holds no other reconstruction's memory while it waits, and
- * {@link CodingMemory} admits one reconstruction however much memory the uploads hold, so the first entry waits only for
- * running downloads. Thread-safe.
+ * The queue of reconstructions that wait for memory (E11). Downloads whose response has begun go first and keep their
+ * place without a timeout, because failing would break their connections. {@link ReadGuard} limits their wait. New
+ * downloads time out and get an error that clients retry.
+ *
+ * <p>Each admitted download has at most one entry, so the queue is bounded. A download holds no other reconstruction's
+ * memory while it waits, and {@link CodingMemory} admits one reconstruction however much memory the uploads hold, so the
+ * first entry waits only for running downloads. Thread-safe.
  */
 final class ReconstructionMemory {
 
@@ -30,7 +33,8 @@ final class ReconstructionMemory {
     private final CodingMemory budget;
     private final ActorSystem system;
     private final Duration timeout;
-    private final ArrayDeque<Waiter> waiters = new ArrayDeque<>();
+    private final ArrayDeque<Waiter> begunDownloads = new ArrayDeque<>();
+    private final ArrayDeque<Waiter> newDownloads = new ArrayDeque<>();
     private boolean polling;
 
     ReconstructionMemory(CodingMemory budget, ActorSystem system, Duration timeout) {
@@ -39,22 +43,31 @@ final class ReconstructionMemory {
         this.timeout = timeout;
     }
 
-    /** Reserves memory, or fails with BUSY after the timeout. Canceling the future withdraws the request. */
-    CompletableFuture<Reservation> reserve(long bytes) {
+    /**
+     * Reserves memory. Canceling the future withdraws the request.
+     *
+     * @param begun true if the download's response has begun. Otherwise the request fails with BUSY after the timeout.
+     */
+    CompletableFuture<Reservation> reserve(long bytes, boolean begun) {
         CompletableFuture<Reservation> granted = new CompletableFuture<>();
         synchronized (this) {
-            Optional<Reservation> immediate =
-                    waiters.isEmpty() ? budget.tryReserveReconstruction(bytes) : Optional.empty();
+            Optional<Reservation> immediate = hasWaiters() ? Optional.empty() : budget.tryReserveReconstruction(bytes);
             if (immediate.isPresent()) {
                 return CompletableFuture.completedFuture(immediate.get());
             }
-            waiters.add(new Waiter(bytes, granted));
+            // Requests that have timed out would otherwise pile up while downloads that have begun keep going first.
+            while (!newDownloads.isEmpty() && newDownloads.element().granted().isDone()) {
+                newDownloads.remove();
+            }
+            (begun ? begunDownloads : newDownloads).add(new Waiter(bytes, granted));
             budget.setReconstructionsWaiting(true);
             pollLater();
         }
-        Cancellable timer = schedule(timeout, () -> granted.completeExceptionally(timeoutError(bytes)));
-        CompletionStage<Reservation> outcome = granted;
-        outcome.whenComplete((reservation, failure) -> timer.cancel());
+        if (!begun) {
+            Cancellable timer = schedule(timeout, () -> granted.completeExceptionally(timeoutError(bytes)));
+            CompletionStage<Reservation> outcome = granted;
+            outcome.whenComplete((reservation, failure) -> timer.cancel());
+        }
         return granted;
     }
 
@@ -66,12 +79,12 @@ final class ReconstructionMemory {
     }
 
     synchronized boolean hasWaiters() {
-        return !waiters.isEmpty();
+        return !begunDownloads.isEmpty() || !newDownloads.isEmpty();
     }
 
     /** Notifies the queue that memory was released. Waiters continue on another thread, outside the caller's locks. */
     synchronized void onReleased() {
-        if (!waiters.isEmpty()) {
+        if (hasWaiters()) {
             system.dispatcher().execute(this::grant);
         }
     }
@@ -81,6 +94,7 @@ final class ReconstructionMemory {
             Waiter first;
             Optional<Reservation> reservation;
             synchronized (this) {
+                ArrayDeque<Waiter> waiters = begunDownloads.isEmpty() ? newDownloads : begunDownloads;
                 first = waiters.peek();
                 if (first == null) {
                     return;
@@ -91,7 +105,7 @@ final class ReconstructionMemory {
                     return;
                 }
                 waiters.remove();
-                budget.setReconstructionsWaiting(!waiters.isEmpty());
+                budget.setReconstructionsWaiting(hasWaiters());
             }
             if (reservation.isPresent() && !first.granted().complete(reservation.get())) {
                 reservation.get().close();
