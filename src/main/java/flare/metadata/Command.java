@@ -618,8 +618,8 @@ public sealed interface Command<R> {
     record PlanCopy(ChunkId chunk, NodeId target, long term) implements Command<Long> {}
 
     /**
-     * Adds a new copy to the chunk's record and removes its PENDING row, once the copy is durable and verified. Fails
-     * with CONFLICT if the target has adopted another shard of the same stripe in the meantime (invariant E3).
+     * Adds a new copy to the chunk's record and removes its PENDING row, once the copy is durable and verified. A
+     * shard that then shares its node or exceeds the zone limit is accepted, and a rebalance is requested (invariant E4).
      */
     record CommitCopy(ChunkId chunk, NodeId target, long pendingIndex) implements Command<Done> {}
 

@@ -15,6 +15,12 @@ public record WorkerCursor(String position, Map<String, Long> numbers) {
     /** The name of the worker that is restarted when the node map changes. */
     public static final String REBALANCE = "rebalance";
 
+    /**
+     * The name of the worker that counts node recoveries. Its start number is raised when a shard is recorded beyond
+     * the node or zone limit of its stripe. Both events request another rebalance scan after the current one.
+     */
+    public static final String RETURN_WATCH = "return-watch";
+
     /** The name of the worker that is restarted when the wanted number of copies changes. */
     public static final String POLICY = "policy";
 

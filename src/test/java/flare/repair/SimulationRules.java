@@ -4,13 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import flare.metadata.CopyStatus;
 import flare.metadata.Query;
-import flare.metadata.WorkerCursor;
 import flare.model.ChunkId;
 import flare.model.NodeId;
 import flare.model.NodeState;
 import flare.model.layout.ChunkRecord;
 import flare.model.layout.Stripe;
 import flare.repair.heal.Rebalance;
+import flare.repair.heal.RebalanceReport;
 import java.util.List;
 
 /** The invariants that are checked at each deletion, after each step, and at the end of the simulation. */
@@ -86,8 +86,10 @@ final class SimulationRules {
         assertThat(world.blockingMetadata.read(new Query.ListPending(1))).isEmpty();
         assertThat(world.blockingMetadata.read(new Query.ListDeadBlobs(1))).isEmpty();
         assertThat(leading.sweep.alarm()).isEmpty();
-        assertThat(Rebalance.isBalanced(world.blockingMetadata.read(new Query.GetWorker(WorkerCursor.REBALANCE)), 0))
-                .isTrue();
+        assertThat(world.blockingMetadata
+                        .await(new Rebalance(world.metadata).report())
+                        .state())
+                .isEqualTo(RebalanceReport.State.BALANCED);
         assertThat(world.blockingMetadata.read(new Query.ListNodes()))
                 .allMatch(usage -> usage.node().state() == NodeState.ACTIVE);
     }

@@ -41,14 +41,16 @@ final class CopyCommands {
     private final ApplyContext entry;
     private final EntryBatch batch;
     private final ClusterCommands cluster;
+    private final WorkerCommands workers;
     private final CopyRows rows;
     private final RepairQueue repairs;
     private final StripeRules stripes;
 
-    CopyCommands(ApplyContext entry, ClusterCommands cluster) {
+    CopyCommands(ApplyContext entry, ClusterCommands cluster, WorkerCommands workers) {
         this.entry = entry;
         this.batch = entry.batch();
         this.cluster = cluster;
+        this.workers = workers;
         this.rows = new CopyRows(batch);
         this.repairs = new RepairQueue(batch);
         this.stripes = new StripeRules(batch);
@@ -156,6 +158,9 @@ final class CopyCommands {
             updated.setCopiedAt(entry.index());
         }
         update(id, chunk, updated.build(), wanted);
+        if (chunk.hasShard() && stripes.isMisplaced(id, node, cluster)) {
+            workers.shardMisplaced();
+        }
     }
 
     /** Stores the new locations of a chunk that is in use, and updates the repair queue. */
@@ -233,9 +238,8 @@ final class CopyCommands {
     Command.Done commit(Command.CommitCopy commit) {
         byte[] key = rows.pending(commit.target(), commit.chunk(), commit.pendingIndex());
         BlobRow blob = rows.liveBlob(commit.chunk());
-        if (blob.hasCoding()) {
-            stripes.requireSeparateNode(commit.chunk(), blob, commit.target());
-        }
+        // Accept a shard even if the target has adopted another shard of its stripe since the copy was planned. A
+        // rejected copy would be deleted, although the stripe may be unreadable without it.
         batch.delete(Family.PENDING, key);
         rows.countPending(commit.target(), -1);
         addLocation(commit.chunk(), commit.target(), blob.getWantedCopies());

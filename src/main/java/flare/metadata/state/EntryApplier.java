@@ -54,7 +54,7 @@ final class EntryApplier {
         this.workers = new WorkerCommands(entry);
         this.buckets = new BucketCommands(entry);
         this.cluster = new ClusterCommands(entry, workers, buckets);
-        this.copies = new CopyCommands(entry, cluster);
+        this.copies = new CopyCommands(entry, cluster, workers);
         this.sessions = new SessionCommands(entry, cluster, copies);
         this.objects = new ObjectCommands(entry, cluster, sessions, buckets);
         this.quotas = new Quotas(entry, buckets);

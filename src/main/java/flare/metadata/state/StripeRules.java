@@ -1,5 +1,6 @@
 package flare.metadata.state;
 
+import flare.metadata.ClusterState;
 import flare.metadata.Command;
 import flare.metadata.codec.CodingCodec;
 import flare.metadata.rows.EntryBatch;
@@ -9,17 +10,21 @@ import flare.metadata.rows.StripeRows;
 import flare.metadata.rows.StripeTally;
 import flare.metadata.wire.BlobRow;
 import flare.metadata.wire.ChunkRow;
+import flare.metadata.wire.NodeRow;
 import flare.metadata.wire.StripeCountsRow;
 import flare.model.ChunkId;
 import flare.model.Fault;
 import flare.model.NodeId;
+import flare.model.NodeState;
 import flare.model.layout.ChunkRecord;
 import flare.model.layout.Stripe;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
- * The additional rules for the chunks of erasure coded blobs. Checks invariants E3 and E6, and keeps the repair queue
+ * The additional rules for the chunks of erasure coded blobs. Checks invariants E3, E4 and E6, and keeps the repair queue
  * and the stripe totals consistent with the locations of the shards (invariant E2).
  */
 final class StripeRules {
@@ -76,6 +81,40 @@ final class StripeRules {
                     () -> "Cannot store shard " + shard + " on node " + target + ", which holds or is fetching shard "
                             + other.id() + " of the same stripe");
         }
+    }
+
+    /**
+     * Returns true if the shard's new location shares a node with another shard, or exceeds the zone limit (invariant
+     * E4). Ignores the shard's older copies and nodes that are not ACTIVE, because healing removes those copies.
+     */
+    boolean isMisplaced(ChunkId shard, NodeId node, ClusterCommands cluster) {
+        Optional<String> zone = activeZone(cluster.node(node));
+        if (zone.isEmpty()) {
+            return false;
+        }
+        BlobRow blob = Objects.requireNonNull(batch.read(Family.BLOB, Keys.blob(shard.blob()), BlobRow.parser()));
+        Stripe stripe = stripe(shard, blob);
+        int othersInZone = 0;
+        for (ChunkRecord other : stripe.shards()) {
+            if (other.id().equals(shard)) {
+                continue;
+            }
+            if (other.nodes().contains(node)) {
+                return true;
+            }
+            if (other.nodes().stream()
+                    .anyMatch(holder -> activeZone(cluster.find(holder)).equals(zone))) {
+                othersInZone++;
+            }
+        }
+        ClusterState state = cluster.cluster();
+        return state != null && othersInZone >= state.settings().coding().zoneLimit(stripe.coding());
+    }
+
+    private static Optional<String> activeZone(@Nullable NodeRow node) {
+        return node != null && node.getState().equals(NodeState.ACTIVE.name())
+                ? Optional.of(node.getZone())
+                : Optional.empty();
     }
 
     /** Rejects the command unless the verified shards are enough to rebuild the dropped shard (invariant E6). */

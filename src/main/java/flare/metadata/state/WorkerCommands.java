@@ -46,6 +46,11 @@ public final class WorkerCommands {
         }
     }
 
+    /** Requests another rebalance scan. Unlike {@link #nodesChanged}, this does not interrupt a running scan. */
+    void shardMisplaced() {
+        put(WorkerCursor.RETURN_WATCH, row(WorkerCursor.RETURN_WATCH).setStarted(entry.version()));
+    }
+
     void copiesChanged() {
         put(WorkerCursor.POLICY, row(WorkerCursor.POLICY).setStarted(entry.version()));
     }

@@ -34,6 +34,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import org.slf4j.Logger;
@@ -59,11 +60,37 @@ public final class Copier {
      * @param target the node of the new copy; empty if none was created
      * @param failed sources that failed before one succeeded
      * @param reason the reason if no copy was created; otherwise empty
+     * @param verifiedBytes the bytes of other shards that were read to find good sources for a reconstruction
+     * @param unrecoverable true if the chunk is a shard whose stripe has too few good shards to reconstruct it
      */
-    record Result(ChunkRecord chunk, Optional<NodeId> target, List<NodeId> failed, String reason) {
+    record Result(
+            ChunkRecord chunk,
+            Optional<NodeId> target,
+            List<NodeId> failed,
+            String reason,
+            long verifiedBytes,
+            boolean unrecoverable) {
 
         static Result failure(ChunkRecord chunk, String cause) {
-            return new Result(chunk, Optional.empty(), List.of(), cause);
+            return new Result(chunk, Optional.empty(), List.of(), cause, 0, false);
+        }
+
+        static Result failure(PlannedPull plan, RuntimeException cause) {
+            boolean unrecoverable = plan.stripe().isPresent()
+                    && cause instanceof FlareException error
+                    && error.fault() == Fault.DATA_DAMAGED;
+            return new Result(
+                    plan.chunk(),
+                    Optional.empty(),
+                    List.of(),
+                    String.valueOf(cause.getMessage()),
+                    plan.verifiedBytes().get(),
+                    unrecoverable);
+        }
+
+        /** Returns the bytes that count against the repair rate. */
+        long bytes() {
+            return verifiedBytes + (succeeded() ? chunk.length() : 0);
         }
 
         boolean succeeded() {
@@ -212,7 +239,8 @@ public final class Copier {
         try {
             long generation = metadata.await(planned.generation.get());
             Target target = planned.target.get();
-            return Optional.of(new PlannedPull(planned.chunk, planned.stripe, target.id(), target.node(), generation));
+            return Optional.of(new PlannedPull(
+                    planned.chunk, planned.stripe, target.id(), target.node(), generation, new AtomicLong()));
         } catch (FlareException e) {
             if (e.fault() != Fault.CONFLICT) {
                 throw e;
@@ -233,6 +261,22 @@ public final class Copier {
         while (last.isPresent()) {
             excluded.add(last.get().id());
             last = batch.choose(rejected.chunk, rejected.stripe, excluded);
+            Optional<NodeId> original = last.flatMap(next -> findOriginalNode(rejected, next.id(), excluded, batch));
+            if (original.isPresent()) {
+                ChunkId shard = rejected.chunk.id();
+                batch.reserve(shard, original.get());
+                if (removal.clearBlockedDeletion(shard, original.get())) {
+                    Optional<PlannedPull> plan =
+                            awaitPlan(plan(rejected.chunk, rejected.stripe, targets.available(original.get())));
+                    if (plan.isPresent()) {
+                        return plan;
+                    }
+                } else if (batch.hasSpareShard(rejected.stripe.orElseThrow()) && targets.tryWait(shard)) {
+                    // Reclaim is about to delete the old copy, so the next attempt can probably use that node.
+                    return Optional.empty();
+                }
+                batch.reserve(shard, last.orElseThrow().id());
+            }
             Optional<PlannedPull> plan = awaitPlan(plan(rejected.chunk, rejected.stripe, last));
             if (plan.isPresent()) {
                 return plan;
@@ -244,6 +288,22 @@ public final class Copier {
                 .filter(node -> removal.clearBlockedDeletion(rejected.chunk.id(), node))
                 .findFirst()
                 .flatMap(node -> awaitPlan(plan(rejected.chunk, rejected.stripe, targets.available(node))));
+    }
+
+    /**
+     * Returns a rejected node that is a better target for a shard than {@code next}, because only {@code next} would
+     * exceed the zone limit. Such a node has a FREED row for the shard, usually because its bad copy was dropped.
+     */
+    private Optional<NodeId> findOriginalNode(
+            Planned planned, NodeId next, Set<NodeId> rejected, CopyTargets.Batch batch) {
+        ChunkId shard = planned.chunk.id();
+        return planned.stripe
+                .filter(stripe -> batch.exceedsZoneLimit(shard, stripe, next))
+                .flatMap(stripe -> rejected.stream()
+                        .filter(node -> !batch.exceedsZoneLimit(shard, stripe, node)
+                                && metadata.read(new Query.FindFreed(node, shard))
+                                        .isPresent())
+                        .findFirst());
     }
 
     private void commit(Started started, List<Committing> committing, List<Result> results) {
@@ -278,7 +338,13 @@ public final class Copier {
     private Result onCopied(PlannedPull plan, List<NodeId> failed) {
         targets.succeeded(plan.chunk().id());
         failed.forEach(source -> dropIfBad(plan.chunk(), source));
-        return new Result(plan.chunk(), Optional.of(plan.target()), failed, "");
+        return new Result(
+                plan.chunk(),
+                Optional.of(plan.target()),
+                failed,
+                "",
+                plan.verifiedBytes().get(),
+                false);
     }
 
     private Result unrecorded(PlannedPull plan, List<NodeId> failed, RuntimeException cause) {
@@ -287,7 +353,7 @@ public final class Copier {
         return pullTargets.isAvailable(plan.target())
                         && settle(plan.chunk(), plan.target(), plan.generation()) == Settled.RECORDED
                 ? onCopied(plan, failed)
-                : Result.failure(plan.chunk(), String.valueOf(cause.getMessage()));
+                : Result.failure(plan, cause);
     }
 
     enum Settled {

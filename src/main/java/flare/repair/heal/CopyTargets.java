@@ -15,6 +15,7 @@ import flare.placement.Placement;
 import flare.worker.BlockingMetadata;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -23,9 +24,12 @@ import java.util.stream.Stream;
 
 /**
  * Chooses the node for each new copy. A shard goes to a node outside its stripe (invariant E3). It stays within the
- * zone limit if possible, but exceeds the limit rather than wait, because rebalancing can move it later.
+ * zone limit if possible, but exceeds the limit rather than wait, because rebalancing can move it later. The only
+ * exception is one short wait for a node that is deleting its old copy of the shard.
  */
 final class CopyTargets {
+
+    private static final int MAX_WAITING = 5_000;
 
     record Target(NodeId id, DataNode node) {}
 
@@ -34,6 +38,8 @@ final class CopyTargets {
     private final Placement placement;
     private final PullTargets pullTargets;
     private final FailedTargets failedTargets = new FailedTargets();
+    /** Shards that have already waited for the deletion of their old copy, oldest first. */
+    private final Set<ChunkId> waited = new LinkedHashSet<>();
 
     CopyTargets(BlockingMetadata metadata, DataNodes dataNodes, Placement placement, PullTargets pullTargets) {
         this.metadata = metadata;
@@ -62,6 +68,16 @@ final class CopyTargets {
 
     void succeeded(ChunkId chunk) {
         failedTargets.forget(chunk);
+        waited.remove(chunk);
+    }
+
+    /** Returns true if the shard may wait until its next attempt. Each shard may wait only once per repair. */
+    boolean tryWait(ChunkId shard) {
+        if (waited.size() < MAX_WAITING) {
+            return waited.add(shard);
+        }
+        waited.remove(waited.iterator().next());
+        return false;
     }
 
     /** The choices for one batch of chunks, which may contain several shards of the same stripe. */
@@ -99,6 +115,39 @@ final class CopyTargets {
                 }
                 avoided.add(placed.get(0));
             }
+        }
+
+        /** Returns true if the target's zone already has as many other shards of the stripe as it may hold. */
+        boolean exceedsZoneLimit(ChunkId shard, Stripe stripe, NodeId target) {
+            Set<NodeId> others = new HashSet<>();
+            for (ChunkRecord other : stripe.shards()) {
+                if (!other.id().equals(shard)) {
+                    NodeId moved = chosen.get(other.id());
+                    others.addAll(moved == null ? other.nodes() : List.of(moved));
+                }
+            }
+            long inZone = others.stream()
+                    .filter(node ->
+                            !Evacuation.isLeaving(nodes.get(node)) && zone(node).equals(zone(target)))
+                    .count();
+            return inZone >= policy.zoneLimit(stripe.coding());
+        }
+
+        /** Replaces the target that {@link #choose} returned for the shard. */
+        void reserve(ChunkId shard, NodeId target) {
+            chosen.put(shard, target);
+        }
+
+        /** Returns true if the stripe can lose another shard and still be reconstructed. */
+        boolean hasSpareShard(Stripe stripe) {
+            long healthy = stripe.shards().stream()
+                    .filter(shard -> shard.nodes().stream().anyMatch(pullTargets::isAvailable))
+                    .count();
+            return healthy > stripe.dataShards();
+        }
+
+        private Optional<String> zone(NodeId node) {
+            return Optional.ofNullable(nodes.get(node)).map(NodeInfo::zone);
         }
 
         private Set<NodeId> occupied(Stripe stripe) {

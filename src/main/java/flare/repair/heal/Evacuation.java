@@ -39,6 +39,7 @@ final class Evacuation {
 
     private final BlockingMetadata metadata;
     private final Copier copier;
+    private final UnrecoverableShards unrecoverableShards;
     private final RepairSettings settings;
     private final WalkBackoff<NodeSnapshot> backoff;
     private Optional<ChunkId> after = Optional.empty();
@@ -48,16 +49,22 @@ final class Evacuation {
     private int failedInWalk;
     private int changedInWalk;
     private String obstacle = "";
-    /** A stripe that has too few shards outside LOST nodes, from the current or the last full scan. */
+    /** A stripe that has too few available shards, from the current or the last full scan. */
     private Optional<ChunkId> unrecoverable = Optional.empty();
 
     private boolean unrecoverableInWalk;
     /** Source nodes that did not respond. The backoff ends when one of them returns. */
     private final Set<NodeId> unreachableSources = new HashSet<>();
 
-    Evacuation(BlockingMetadata metadata, Copier copier, RepairSettings settings, LongSupplier nanoTime) {
+    Evacuation(
+            BlockingMetadata metadata,
+            Copier copier,
+            UnrecoverableShards unrecoverableShards,
+            RepairSettings settings,
+            LongSupplier nanoTime) {
         this.metadata = metadata;
         this.copier = copier;
+        this.unrecoverableShards = unrecoverableShards;
         this.settings = settings;
         this.backoff = new WalkBackoff<>(settings.interval().multipliedBy(BLOCKED_INTERVALS), nanoTime);
     }
@@ -140,7 +147,7 @@ final class Evacuation {
         for (ChunkRecord chunk : page) {
             after = Optional.of(chunk.id());
             Stripe stripe = stripes.get(chunk.id());
-            if (stripe == null ? isDue(chunk, nodes, enough) : isDue(chunk, stripe, nodes)) {
+            if (stripe == null ? isDue(chunk, nodes, enough) : isDue(chunk, stripe, snapshot)) {
                 Optional<String> blocked =
                         stripe == null ? findObstacle(chunk, snapshot) : findObstacle(chunk, stripe, snapshot);
                 if (blocked.isPresent()) {
@@ -167,8 +174,10 @@ final class Evacuation {
     }
 
     Optional<String> alarm() {
-        return unrecoverable.map(stripe -> "some stripes have too few shards outside LOST nodes, for example " + stripe
-                + ". Bring a LOST node back, or run 'flare fsck --disks' to list the affected objects");
+        return unrecoverable.map(stripe ->
+                "some stripes have too few shards outside LOST nodes and unreachable DRAINING nodes, for example "
+                        + stripe
+                        + ". Bring one of these nodes back, or run 'flare fsck --disks' to list the affected objects");
     }
 
     private void endWalk() {
@@ -203,20 +212,42 @@ final class Evacuation {
     }
 
     /** A shard that already has a replacement is not due, because healing drops its excess copy. */
-    private boolean isDue(ChunkRecord shard, Stripe stripe, Map<NodeId, NodeInfo> nodes) {
-        if (shard.nodes().isEmpty() || !shard.nodes().stream().allMatch(node -> isLeaving(nodes.get(node)))) {
+    private boolean isDue(ChunkRecord shard, Stripe stripe, NodeSnapshot snapshot) {
+        if (shard.nodes().isEmpty() || !shard.nodes().stream().allMatch(node -> isLeaving(snapshot.nodes.get(node)))) {
             return false;
         }
-        return !urgentOnly
-                || (spareShards(stripe, nodes) <= 0 && notLost(shard, nodes).isEmpty());
+        return !urgentOnly || (spareShards(stripe, snapshot) <= 0 && isGone(shard, snapshot));
     }
 
-    /** Returns the number of shards outside LOST nodes beyond those that reconstruction needs. */
-    private static long spareShards(Stripe stripe, Map<NodeId, NodeInfo> nodes) {
+    /** Returns the number of shards that are not gone, beyond those that reconstruction needs. */
+    private static long spareShards(Stripe stripe, NodeSnapshot snapshot) {
         long left = stripe.shards().stream()
-                .filter(shard -> !notLost(shard, nodes).isEmpty())
+                .filter(shard -> !isGone(shard, snapshot))
                 .count();
         return left - stripe.dataShards();
+    }
+
+    /** Returns true if the shard is missing, or is only on LOST nodes and on DRAINING nodes that do not respond. */
+    private static boolean isGone(ChunkRecord shard, NodeSnapshot snapshot) {
+        return notLost(shard, snapshot.nodes).stream()
+                .allMatch(node -> is(snapshot.nodes.get(node), NodeState.DRAINING)
+                        && !snapshot.targets.sources().contains(node));
+    }
+
+    /** Returns true if the stripe's gone shards can be reconstructed, and need all nodes that could accept a shard. */
+    private boolean needsAllTargets(Stripe stripe, NodeSnapshot snapshot, HealTargets available) {
+        long waiting = stripe.shards().stream()
+                .filter(shard -> isGone(shard, snapshot)
+                        && !unrecoverableShards.contains(shard.id())
+                        && available.obstacle(shard, stripe).isEmpty())
+                .count();
+        if (waiting == 0) {
+            return false;
+        }
+        Set<NodeId> free = new HashSet<>(available.targets());
+        free.removeAll(stripe.nodes());
+        free.removeIf(node -> isLeaving(snapshot.nodes.get(node)));
+        return free.size() <= waiting;
     }
 
     private static boolean isLast(ChunkRecord shard, Stripe stripe) {
@@ -224,13 +255,18 @@ final class Evacuation {
     }
 
     private Optional<String> findObstacle(ChunkRecord shard, Stripe stripe, NodeSnapshot snapshot) {
-        if (spareShards(stripe, snapshot.nodes) < 0) {
+        if (spareShards(stripe, snapshot) < 0) {
             unrecoverable = Optional.of(stripe.id());
             unrecoverableInWalk = true;
         }
         Set<NodeId> sources = new HashSet<>(snapshot.targets.sources());
         sources.removeAll(lost);
-        Optional<String> found = new HealTargets(sources, snapshot.targets.targets()).obstacle(shard, stripe);
+        HealTargets available = new HealTargets(sources, snapshot.targets.targets());
+        Optional<String> found = available.obstacle(shard, stripe);
+        if (found.isEmpty() && !isGone(shard, snapshot) && needsAllTargets(stripe, snapshot, available)) {
+            return Optional.of(
+                    "shard " + shard.id() + " stays on its node until the lost shards of its stripe are rebuilt");
+        }
         if (found.isPresent()) {
             stripe.nodes().stream()
                     .filter(node -> !snapshot.targets.sources().contains(node))
@@ -258,9 +294,10 @@ final class Evacuation {
         List<CopyRemoval.RedundantCopy> replaced = new ArrayList<>();
         for (Copier.Result result : copier.copy(chunks, nodes)) {
             ChunkRecord chunk = result.chunk();
+            bytes += result.bytes();
+            unrecoverableShards.update(result);
             if (result.succeeded()) {
                 changedInWalk++;
-                bytes += chunk.length();
                 leavingNode(chunk, nodes).flatMap(result::replacedCopy).ifPresent(replaced::add);
             } else {
                 failedInWalk++;

@@ -31,10 +31,13 @@ final class HealQueue {
 
     private static final int MAX_ROWS = 10_000;
 
+    /** Maximum backoff after a pass, as a multiple of the repair interval. New urgent chunks wait for the backoff. */
+    private static final int MAX_BACKOFF_INTERVALS = 60;
+
     /**
      * Limits the time wasted on failed repairs and on scans that find no work. A pass returns to the head of the queue
      * only when its time on successful repairs exceeds the wasted time multiplied by this factor. The backoff after a
-     * pass is at least this factor times the duration of the scans that found no work.
+     * pass is this factor times the duration of the scans that found no work, up to {@link #MAX_BACKOFF_INTERVALS}.
      */
     private static final int WASTED_TIME_FACTOR = 4;
 
@@ -66,6 +69,11 @@ final class HealQueue {
         long healedNanos;
         long failedNanos;
         long scanNanos;
+        /** The value of {@link #scanNanos} at which the first page is checked again. */
+        long headDueNanos;
+        /** True if the last batch came from that check. */
+        boolean atHead;
+
         boolean healed;
         boolean skipped;
         boolean deferralsOverflowed;
@@ -89,7 +97,7 @@ final class HealQueue {
         } else if (shouldReturnToHead()) {
             pass = new Pass(targets);
         }
-        List<RepairItem> due = List.of();
+        List<RepairItem> due = checkHead(targets);
         for (int rows = 0; due.isEmpty() && !pass.ended && rows < MAX_ROWS; rows += settings.batch()) {
             due = readPage(targets);
         }
@@ -103,6 +111,10 @@ final class HealQueue {
     void healed() {
         tried();
         pass.healed = true;
+        if (pass.atHead) {
+            // Keep working at the head for as long as that makes progress.
+            pass.headDueNanos = pass.scanNanos;
+        }
         left--;
     }
 
@@ -148,6 +160,32 @@ final class HealQueue {
     private boolean shouldReturnToHead() {
         long wastedNanos = pass.failedNanos + pass.scanNanos;
         return pass.healedNanos >= settings.interval().toNanos() + WASTED_TIME_FACTOR * wastedNanos;
+    }
+
+    /**
+     * Periodically returns the work on the first page without moving the cursor. A scan of many blocked shards is slow,
+     * because it reads each shard's stripe, and chunks that have become urgent must not wait for it.
+     */
+    private List<RepairItem> checkHead(HealTargets targets) {
+        pass.atHead = false;
+        if (pass.scanNanos < pass.headDueNanos) {
+            return List.of();
+        }
+        pass.headDueNanos = pass.scanNanos + deferral().toNanos();
+        Optional<RepairItem> cursor = pass.after;
+        if (cursor.isEmpty()) {
+            return List.of();
+        }
+        List<RepairItem> page = metadata.read(new Query.ListRepairs(Optional.empty(), settings.batch()));
+        try {
+            List<RepairItem> due =
+                    due(page.stream().filter(item -> item.wanted() > 0).toList(), targets);
+            pass.atHead = !due.isEmpty();
+            pass.handedOutNanos = nanoTime.getAsLong();
+            return due;
+        } finally {
+            pass.after = cursor;
+        }
     }
 
     private List<RepairItem> readPage(HealTargets targets) {
@@ -231,7 +269,9 @@ final class HealQueue {
             }
         }
         long backoffNanos = Math.max(
-                WASTED_TIME_FACTOR * pass.scanNanos,
+                Math.min(
+                        WASTED_TIME_FACTOR * pass.scanNanos,
+                        MAX_BACKOFF_INTERVALS * settings.interval().toNanos()),
                 pass.deferralsOverflowed ? deferral().toNanos() : 0);
         backoffUntilNanos = nanoTime.getAsLong() + backoffNanos;
         pass.ended = true;

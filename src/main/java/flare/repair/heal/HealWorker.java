@@ -53,6 +53,7 @@ public final class HealWorker implements Worker {
     private final RepairSettings settings;
     private final HealTargets.NodeChecks checks;
     private final HealQueue queue;
+    private final UnrecoverableShards unrecoverable;
     private final LongSupplier nanoTime;
 
     private long leftoversDueNanos;
@@ -74,7 +75,8 @@ public final class HealWorker implements Worker {
             LongSupplier nanoTime) {
         this.metadata = metadata;
         this.copier = copier;
-        this.evacuation = new Evacuation(metadata, copier, settings, nanoTime);
+        this.unrecoverable = new UnrecoverableShards(metadata);
+        this.evacuation = new Evacuation(metadata, copier, unrecoverable, settings, nanoTime);
         this.excess = new ExcessCopies(copier);
         this.settings = settings;
         this.checks = checks;
@@ -94,6 +96,7 @@ public final class HealWorker implements Worker {
         List<Query.NodeUsage> usages = metadata.read(new Query.ListNodes());
         Map<NodeId, NodeInfo> nodes = nodes(usages);
         HealTargets targets = checks.of(nodes.keySet());
+        unrecoverable.refresh(nodes);
         if (resolveLeftovers(nodes, targets)) {
             return new Step.Busy(0);
         }
@@ -218,13 +221,14 @@ public final class HealWorker implements Worker {
         return alarm.isPresent();
     }
 
-    /** Creates the missing copies and returns the bytes moved. */
+    /** Creates the missing copies and returns the bytes that were moved or verified. */
     private long copy(List<Query.RepairItem> due, Map<NodeId, NodeInfo> nodes) {
         long bytes = 0;
         List<ChunkRecord> chunks = due.stream().map(Query.RepairItem::chunk).toList();
         for (Copier.Result result : copier.copy(chunks, nodes)) {
+            bytes += result.bytes();
+            unrecoverable.update(result);
             if (result.succeeded()) {
-                bytes += result.chunk().length();
                 done++;
                 queue.healed();
             } else {
@@ -284,6 +288,10 @@ public final class HealWorker implements Worker {
         String note = Stream.of(queue.obstacle(), staying)
                 .filter(obstacle -> !obstacle.isEmpty())
                 .collect(Collectors.joining("; "));
-        return new Stats(done, queue.left() + copiesOnLeavingNodes, note, alarm.or(evacuation::alarm));
+        return new Stats(
+                done,
+                queue.left() + copiesOnLeavingNodes,
+                note,
+                alarm.or(evacuation::alarm).or(unrecoverable::alarm));
     }
 }

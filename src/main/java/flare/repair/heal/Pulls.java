@@ -16,6 +16,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -29,8 +30,18 @@ final class Pulls {
 
     private static final Logger LOG = LoggerFactory.getLogger(Pulls.class);
 
-    /** A planned copy. Its PENDING row has been committed, so the pull may start. */
-    record PlannedPull(ChunkRecord chunk, Optional<Stripe> stripe, NodeId target, DataNode node, long generation) {
+    /**
+     * A planned copy. Its PENDING row has been committed, so the pull may start.
+     *
+     * @param verifiedBytes counts the bytes that a reconstruction verifies, whether or not it succeeds
+     */
+    record PlannedPull(
+            ChunkRecord chunk,
+            Optional<Stripe> stripe,
+            NodeId target,
+            DataNode node,
+            long generation,
+            AtomicLong verifiedBytes) {
 
         /** Returns the number of consecutive data node calls that the transfer makes in the worst case. */
         int maxCalls() {

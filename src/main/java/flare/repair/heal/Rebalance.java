@@ -72,9 +72,10 @@ public final class Rebalance {
     }
 
     /**
-     * Returns true if no rebalance was requested and no node has recovered since the last completed scan began.
+     * Returns true if no rebalance was requested, no node has recovered and no shard was misplaced since the last
+     * completed scan began.
      *
-     * @param returns the current number of node recoveries, as counted by {@link ReturnWatch}
+     * @param returns the current number from {@link ReturnWatch}, which grows with recoveries and misplaced shards
      */
     public static boolean isBalanced(Query.WorkerState stored, long returns) {
         return stored.cursor().number(BALANCED) == latestRequest(stored)

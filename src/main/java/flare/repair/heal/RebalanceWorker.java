@@ -271,6 +271,7 @@ public final class RebalanceWorker implements Worker {
             Optional<CopyRemoval.RedundantCopy> old =
                     Optional.ofNullable(sources.get(result.chunk())).flatMap(result::replacedCopy);
             old.ifPresent(replaced::add);
+            bytes += result.verifiedBytes();
             if (result.succeeded()) {
                 bytes += result.chunk().length();
             }

@@ -111,6 +111,9 @@ final class Reconstructions {
             for (Location location : candidates) {
                 Verdict verdict = verdicts.getOrDefault(location.shard.id(), Map.of())
                         .getOrDefault(location.node.id(), Verdict.UNKNOWN);
+                if (verdict == Verdict.GOOD || verdict == Verdict.CORRUPT) {
+                    plan.verifiedBytes().addAndGet(location.shard.length());
+                }
                 if (verdict == Verdict.GOOD) {
                     good.add(location);
                 } else if (verdict.isKnown()) {

@@ -23,7 +23,7 @@ import java.util.stream.Collectors;
  */
 public final class ReturnWatch implements Worker {
 
-    static final String NAME = "return-watch";
+    static final String NAME = WorkerCursor.RETURN_WATCH;
 
     private static final String RETURNS = "returns";
     private static final int MAX_TRACKED_NODES = 500;
@@ -47,7 +47,12 @@ public final class ReturnWatch implements Worker {
         return returns(metadata.read(new Query.GetWorker(NAME)));
     }
 
+    /** Returns a number that grows when a node recovers, and when the state machine records a misplaced shard. */
     static long returns(Query.WorkerState stored) {
+        return recoveries(stored) + stored.started();
+    }
+
+    private static long recoveries(Query.WorkerState stored) {
         return stored.cursor().number(RETURNS);
     }
 
@@ -85,7 +90,7 @@ public final class ReturnWatch implements Worker {
         away = away.stream().limit(MAX_TRACKED_NODES).collect(Collectors.toCollection(TreeSet::new));
         if (isBack || !away.equals(before)) {
             WorkerCursor cursor =
-                    new WorkerCursor(String.join(" ", away), Map.of(RETURNS, returns(stored) + (isBack ? 1 : 0)));
+                    new WorkerCursor(String.join(" ", away), Map.of(RETURNS, recoveries(stored) + (isBack ? 1 : 0)));
             metadata.submit(new Command.SaveCursor(NAME, cursor, term));
         }
         return new Step.Idle(interval);

@@ -4,12 +4,15 @@ import flare.metadata.ClusterSettings;
 import flare.metadata.ClusterState;
 import flare.metadata.Command;
 import flare.model.BucketName;
+import flare.model.ChunkId;
 import flare.model.Fault;
 import flare.model.FlareException;
+import flare.model.NodeId;
 import flare.model.NodeInfo;
 import flare.model.NodeState;
 import flare.model.layout.Coding;
 import flare.model.layout.CodingPolicy;
+import flare.model.layout.Stripe;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -117,6 +120,15 @@ final class ModelCluster {
             throw new FlareException(Fault.CONFLICT, "no cluster");
         }
         return state;
+    }
+
+    /** Requests a rebalance if an ACTIVE node's new shard shares that node or exceeds the zone limit. */
+    void onShardLocated(Stripe stripe, ChunkId shard, NodeId node, ModelNodes nodes) {
+        if (state != null
+                && ModelStripes.isMisplaced(
+                        stripe, shard, node, nodes, state.settings().coding())) {
+            workers.shardMisplaced();
+        }
     }
 
     /** Restarts the policy worker if a new blob has an outdated number of wanted copies. */

@@ -198,7 +198,6 @@ final class ModelCopies {
         Copy copy = new Copy(commit.target(), commit.chunk());
         isPending(copy, commit.pendingIndex());
         ChunkRecord chunk = blobs.live(commit.chunk());
-        requireSeparateNode(copy);
         pending.remove(copy);
         locate(chunk, commit.target());
         return new Command.Done();
@@ -234,6 +233,7 @@ final class ModelCopies {
         List<NodeId> more = new ArrayList<>(chunk.nodes());
         more.add(node);
         blobs.setNodes(chunk, more);
+        ModelStripes.of(blobs, chunk.id()).ifPresent(stripe -> cluster.onShardLocated(stripe, chunk.id(), node, nodes));
         if (cluster.state != null && cluster.state.featureLevel() >= 2) {
             blobs.get(chunk.id().blob()).copiedAt.put(chunk.id(), entry.index());
         }

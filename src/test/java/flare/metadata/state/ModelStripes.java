@@ -3,8 +3,11 @@ package flare.metadata.state;
 import flare.metadata.Query;
 import flare.model.ChunkId;
 import flare.model.NodeId;
+import flare.model.NodeInfo;
+import flare.model.NodeState;
 import flare.model.layout.ChunkRecord;
 import flare.model.layout.Coding;
+import flare.model.layout.CodingPolicy;
 import flare.model.layout.Stripe;
 import java.util.ArrayList;
 import java.util.List;
@@ -37,6 +40,22 @@ final class ModelStripes {
     private static ChunkId first(ChunkRecord chunk) {
         int width = chunk.shard().map(shard -> shard.coding().width()).orElse(1);
         return new ChunkId(chunk.id().blob(), chunk.id().ordinal() / width * width);
+    }
+
+    static boolean isMisplaced(Stripe stripe, ChunkId shard, NodeId node, ModelNodes nodes, CodingPolicy policy) {
+        Set<NodeId> zone = nodes.all.values().stream()
+                .filter(other -> other.state() == NodeState.ACTIVE
+                        && other.zone().equals(nodes.get(node).zone()))
+                .map(NodeInfo::id)
+                .collect(Collectors.toSet());
+        List<ChunkRecord> inZone = stripe.shards().stream()
+                .filter(other -> other.nodes().stream().anyMatch(zone::contains))
+                .toList();
+        return zone.contains(node)
+                && (inZone.size() > policy.zoneLimit(stripe.coding())
+                        || inZone.stream()
+                                .anyMatch(other -> !other.id().equals(shard)
+                                        && other.nodes().contains(node)));
     }
 
     static Stream<Query.RepairItem> repairs(ModelBlobs.Blob blob) {

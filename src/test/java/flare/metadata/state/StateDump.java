@@ -3,6 +3,7 @@ package flare.metadata.state;
 import flare.metadata.Extent;
 import flare.metadata.Query;
 import flare.metadata.StoredContent;
+import flare.metadata.WorkerCursor;
 import flare.model.BlobId;
 import flare.model.BucketId;
 import flare.model.BucketName;
@@ -73,6 +74,7 @@ final class StateDump {
                         id, ObjectKey.of("k" + key), Optional.empty(), Optional.of(1 + key % 3), last(sessions)));
             }
         }
+        queries.add(new Query.GetWorker(WorkerCursor.RETURN_WATCH));
         for (String worker : RandomCluster.WORKERS) {
             queries.add(new Query.GetWorker(worker));
         }

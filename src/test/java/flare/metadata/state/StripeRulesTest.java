@@ -7,6 +7,7 @@ import flare.metadata.ClusterSettings;
 import flare.metadata.Command;
 import flare.metadata.FeatureLevel;
 import flare.metadata.Query;
+import flare.metadata.WorkerCursor;
 import flare.metadata.codec.CommandSpecs;
 import flare.model.Checksum;
 import flare.model.Fault;
@@ -108,12 +109,46 @@ class StripeRulesTest extends StripeRulesFixture {
     void twoShardsOfAStripeAreNeverPlannedOnOneNode() throws Exception {
         store(1);
         reject(Fault.CONFLICT, new Command.PlanCopy(shard(1), holder(2), TERM));
-        long pending = accept(new Command.PlanCopy(shard(1), SPARE, TERM));
+        accept(new Command.PlanCopy(shard(1), SPARE, TERM));
         reject(Fault.CONFLICT, new Command.PlanCopy(shard(2), SPARE, TERM));
         accept(new Command.PlanCopy(shard(6), SPARE, TERM));
+    }
 
+    @Test
+    void rebuiltShardIsCommittedEvenIfItsNodeHasAdoptedAnotherShard() throws Exception {
+        store(1);
+        long pending = accept(new Command.PlanCopy(shard(1), SPARE, TERM));
         adopt(2, SPARE);
-        reject(Fault.CONFLICT, new Command.CommitCopy(shard(1), SPARE, pending));
+        assertThat(rebalanceRequest()).isZero();
+
+        accept(new Command.CommitCopy(shard(1), SPARE, pending));
+        assertThat(totals().missingShards()).isZero();
+        assertThat(rebalanceRequest()).isPositive();
+    }
+
+    @Test
+    void adoptingASecondShardOnANodeRequestsARebalance() throws Exception {
+        store(1);
+        adopt(1, holder(2));
+        assertThat(rebalanceRequest()).isPositive();
+    }
+
+    @Test
+    void onlyACopyBeyondTheZoneLimitRequestsARebalance() throws Exception {
+        store(2);
+        accept(set(SCHEME, FailureDomain.ZONE));
+        for (NodeId node : List.of(holder(0), holder(1), holder(2), SPARE)) {
+            accept(new Command.PlaceNode(node, Optional.of("shared"), Optional.empty()));
+        }
+        // A move within the zone does not count twice, although the old copy is still recorded.
+        copy(0, SPARE);
+        assertThat(rebalanceRequest()).isZero();
+        copy(2, holder(2));
+        assertThat(rebalanceRequest()).isPositive();
+    }
+
+    private long rebalanceRequest() {
+        return state.query(new Query.GetWorker(WorkerCursor.RETURN_WATCH)).started();
     }
 
     @Test

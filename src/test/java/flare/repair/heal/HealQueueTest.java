@@ -112,6 +112,31 @@ class HealQueueTest {
     }
 
     @Test
+    void backoffHasAnUpperLimit() {
+        world.put("hopeless", 10, 3, 4);
+        world.node(4).up = false;
+        look = Duration.ofMinutes(5);
+        World.untilIdle(heal);
+        world.put("new", 1, 3, 1, 2);
+        elapse(Duration.ofMinutes(2));
+        World.untilIdle(heal);
+        assertThat(world.referencedOn(3)).hasSize(1);
+    }
+
+    @Test
+    void urgentChunksDoNotWaitForALongScanOfBlockedChunks() {
+        world.put("blocked", 10_100, 3, 3, 4);
+        world.node(3).up = false;
+        world.node(4).up = false;
+        look = Duration.ofMillis(10);
+        heal.step();
+        world.put("urgent", 6, 2, 1);
+        heal.step();
+        heal.step();
+        assertThat(world.referencedOn(2)).hasSize(6);
+    }
+
+    @Test
     void returnsToNewChunksWithFewerCopies() {
         world.put("two", 40, 3, 1, 2);
         pull = World.SETTINGS.interval();

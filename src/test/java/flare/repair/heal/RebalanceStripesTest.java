@@ -19,8 +19,10 @@ import flare.model.layout.FailureDomain;
 import flare.model.layout.Shard;
 import flare.model.layout.Stripe;
 import flare.repair.MemoryNode;
+import flare.repair.MemoryStripes;
 import flare.repair.World;
 import flare.worker.Worker;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -102,6 +104,37 @@ class RebalanceStripesTest {
         assertThat(rebalance.stats().note()).contains("is not accepting copies");
     }
 
+    @Test
+    void misplacedShardDoesNotRestartTheScanButCausesAnotherOne() {
+        setDomain(FailureDomain.ZONE);
+        putStripes("key", 3, 1, 2, 3, 4, 5, 6);
+        World.untilIdle(rebalance);
+        Query.WorkerState before = world.blockingMetadata.read(new Query.GetWorker(WorkerCursor.REBALANCE));
+        Stripe stripe = stripes().get(0);
+        ChunkRecord shard = stripe.shards().get(0);
+        NodeId from = shard.nodes().get(0);
+        NodeId shared = stripe.shards().get(1).nodes().get(0);
+        world.metadata.renew();
+        new MemoryStripes(world).store(shard, shared.value());
+        long term = world.metadata.term();
+        world.blockingMetadata.submit(new Command.AdoptCopies(shared, List.of(shard.id()), term));
+        world.blockingMetadata.submit(new Command.RetireCopy(shard.id(), from, List.of(shared), term));
+        assertThat(world.blockingMetadata.read(new Query.GetWorker(WorkerCursor.REBALANCE)))
+                .isEqualTo(before);
+        assertThat(isBalanced()).isFalse();
+
+        for (int round = 0; round < 3; round++) {
+            world.metadata.renew();
+            world.metadata.renew();
+            World.untilIdle(world.reclaim(world.metadata));
+            World.untilIdle(rebalance);
+            world.nowNanos += Duration.ofMinutes(1).toNanos();
+        }
+
+        assertThat(isBalanced()).as(rebalance.stats().note()).isTrue();
+        assertThat(stripes()).allMatch(RebalanceStripesTest::hasTwoShardsPerZone);
+    }
+
     private static boolean hasTwoShardsPerZone(Stripe stripe) {
         return stripe.nodes().stream()
                 .collect(Collectors.groupingBy(RebalanceStripesTest::zone, Collectors.counting()))
@@ -120,7 +153,9 @@ class RebalanceStripesTest {
     }
 
     private boolean isBalanced() {
-        return Rebalance.isBalanced(world.blockingMetadata.read(new Query.GetWorker(WorkerCursor.REBALANCE)), 0);
+        return Rebalance.isBalanced(
+                world.blockingMetadata.read(new Query.GetWorker(WorkerCursor.REBALANCE)),
+                ReturnWatch.returns(world.blockingMetadata));
     }
 
     private void setDomain(FailureDomain domain) {

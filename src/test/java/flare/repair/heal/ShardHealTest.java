@@ -13,8 +13,10 @@ import flare.model.layout.CodingPolicy;
 import flare.model.layout.FailureDomain;
 import flare.placement.Candidate;
 import flare.placement.FakePlacement;
+import flare.repair.MemoryNode;
 import flare.repair.MemoryStripes;
 import flare.repair.World;
+import flare.worker.Worker;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -141,6 +143,120 @@ class ShardHealTest {
         repair();
         assertThat(world.referencedOn(7)).hasSize(10);
         stripes.assertHealthy();
+    }
+
+    /** Stores a stripe on zones of three, two and two nodes, and drops a corrupt shard from node 3 in zone b. */
+    private void dropShardInFullZone() {
+        String zones = "aabbcca";
+        start(zones);
+        for (int node = 1; node <= zones.length(); node++) {
+            world.blockingMetadata.submit(new Command.PlaceNode(
+                    new NodeId(node), Optional.of(zones.substring(node - 1, node)), Optional.empty()));
+        }
+        world.blockingMetadata.submit(new Command.SetCoding(
+                new CodingPolicy(Optional.empty(), false, FailureDomain.ZONE), OptionalLong.empty()));
+        stripes.put("key", CODING, 4, 1, 2, 3, 4, 5, 6);
+        stripes.corrupt(shard(2));
+        world.badCopyHandler().check(List.of(shard(2)), world.badCopyHandler().lostNodes());
+        assertThat(shard(2).nodes()).isEmpty();
+    }
+
+    @Test
+    void rebuildsADroppedShardOnItsNodeRatherThanExceedTheZoneLimit() {
+        dropShardInFullZone();
+        World.untilIdle(heal);
+        assertThat(shard(2).nodes()).containsExactly(new NodeId(3));
+        stripes.assertHealthy();
+    }
+
+    @Test
+    void waitsForTheDeletionOfTheOldCopyRatherThanExceedTheZoneLimit() {
+        dropShardInFullZone();
+        world.metadata.renew();
+        world.metadata.renew();
+        repair();
+        assertThat(shard(2).nodes()).containsExactly(new NodeId(3));
+    }
+
+    @Test
+    void waitsOnlyOnceAndRebalancingThenRestoresTheZoneLimit() {
+        dropShardInFullZone();
+        world.metadata.renew();
+        world.metadata.renew();
+        RebalanceWorker rebalance = world.rebalance(world.metadata);
+        World.untilIdle(rebalance);
+        World.untilIdle(heal);
+        assertThat(shard(2).nodes()).isEmpty();
+        world.nowNanos += Duration.ofMinutes(1).toNanos();
+        World.untilIdle(heal);
+        assertThat(shard(2).nodes()).containsExactly(new NodeId(7));
+
+        repair();
+        World.untilIdle(rebalance);
+        assertThat(world.referencedOn(3)).hasSize(1);
+        assertThat(world.blockingMetadata
+                        .await(new Rebalance(world.metadata).report())
+                        .state())
+                .isEqualTo(RebalanceReport.State.BALANCED);
+    }
+
+    /** Corrupts the shards in different ways, because two equal errors cancel out in a reconstruction. */
+    private void corruptTwoShards() {
+        stripes.corrupt(shard(2));
+        world.node(4).copies.put(shard(3).id(), new MemoryNode.Copy(0, World.CHUNK_BYTES, shard(3).crc32c() ^ 1));
+    }
+
+    @Test
+    void throttlesAndReportsAStripeWithTooManyCorruptShards() {
+        start("abcdef");
+        stripes.put("key", CODING, 4, 0, 2, 3, 4, 5, 6);
+        corruptTwoShards();
+        assertThat(heal.step()).isEqualTo(new Worker.Step.Busy(5L * World.CHUNK_BYTES));
+        World.untilIdle(heal);
+        assertThat(heal.stats().alarm().orElseThrow())
+                .contains("too few good shards", shard(0).id().toString());
+
+        world.delete("key");
+        World.untilIdle(heal);
+        assertThat(heal.stats().alarm()).isEmpty();
+    }
+
+    @Test
+    void lostShardGetsTheOnlyTargetBeforeAReadableShard() {
+        start("abcdefg");
+        stripes.put("key", CODING, 4, 1, 2, 3, 4, 5, 6);
+        setState(NodeState.DRAINING, 1);
+        setState(NodeState.LOST, 2);
+        repair();
+        assertThat(world.referencedOn(7)).containsExactly(shard(1).id());
+        assertThat(world.referencedOn(1)).containsExactly(shard(0).id());
+    }
+
+    @Test
+    void readableShardGetsTheOnlyTargetIfTheLostShardIsUnrecoverable() {
+        start("abcdefg");
+        stripes.put("key", CODING, 4, 1, 2, 3, 4, 5, 6);
+        corruptTwoShards();
+        setState(NodeState.DRAINING, 1);
+        setState(NodeState.LOST, 2);
+        repair();
+        assertThat(world.referencedOn(7)).containsExactly(shard(0).id());
+    }
+
+    @Test
+    void shardOnAnUnreachableDrainingNodeIsNotSpare() {
+        start("abcdefghi");
+        stripes.put("one lost", CODING, 4, 1, 3, 4, 5, 6, 7);
+        BlobId urgent = stripes.put("two gone", CODING, 4, 1, 2, 3, 4, 5, 6);
+        setState(NodeState.LOST, 1);
+        setState(NodeState.DRAINING, 2);
+        world.node(2).up = false;
+        for (int step = 0; step < 10 && calls.isEmpty(); step++) {
+            heal.step();
+        }
+        assertThat(world.referencedOn(1))
+                .hasSize(1)
+                .noneMatch(chunk -> chunk.blob().equals(urgent));
     }
 
     @Test
