@@ -42,6 +42,25 @@ visit('shows where an object is stored, and verifies its copies', async (page) =
   await where.getByText('Intact').first().waitFor();
 });
 
+visitLong('shows the stripe of an erasure-coded object, and its state after a node is lost', async (page) => {
+  const own = await Server.start({ JAVA_TOOL_OPTIONS: '-Dflare.coding=2+1' });
+  try {
+    await own.s3('PUT', 'coded');
+    await own.s3('PUT', 'coded/x.bin', new Uint8Array(seededBytes(2 * MIB)));
+    await open(page, 'object/coded/x.bin', own);
+    const where = page.getByRole('region', { name: 'Location' });
+    await where.getByRole('button', { name: 'Show' }).click();
+    await where.getByText('Shard of a healthy 2+1 stripe: 1 spare shard').nth(1).waitFor();
+
+    const response = await fetch(`${own.admin}/admin/nodes/1/lost?force=true`, { method: 'POST' });
+    assert.ok(response.ok, await response.text());
+    await where.getByRole('button', { name: 'Verify copies' }).click();
+    await where.getByText('Shard of a degraded 2+1 stripe: 0 spare shards').nth(1).waitFor();
+  } finally {
+    await own.stop();
+  }
+});
+
 visit('warns that one copy on one disk is not redundant, and shows the free space of that disk once', async (page) => {
   await open(page, '');
   await page.getByText('One copy on one disk: if this disk fails, the data is lost.').waitFor();

@@ -7,7 +7,8 @@ import { Part } from './part.js';
 /**
  * @typedef {{ node: number, url: string, zone: string, nodeState: string, state: string, check: string | null, note: string | null }} Copy
  */
-/** @typedef {{ offset: number, length: number, chunk: string | null, copies: Copy[] }} Piece */
+/** @typedef {{ coding: string, state: string, spareShards: number }} Stripe */
+/** @typedef {{ offset: number, length: number, chunk: string | null, copies: Copy[], stripe?: Stripe | null }} Piece */
 
 const CHECKS = /** @type {Record<string, [string, "good" | "bad" | "warn"]>} */ ({
   sound: ['Intact', 'good'],
@@ -15,6 +16,12 @@ const CHECKS = /** @type {Record<string, [string, "good" | "bad" | "warn"]>} */ 
   missing: ['Missing', 'bad'],
   unknown: ['Not checked', 'warn'],
 });
+
+/** @param {Stripe} stripe */
+function describe({ coding, state, spareShards }) {
+  const outlook = spareShards < 0 ? 'too few shards are left to rebuild it' : count(spareShards, 'spare shard');
+  return `Shard of a ${state} ${coding} stripe: ${outlook}`;
+}
 
 /** Shows which nodes store an object's chunks. Verification runs only on request, because it reads every copy. */
 class Where extends Part {
@@ -93,7 +100,7 @@ class Where extends Part {
           ${pieces.map(
             (piece) => html`<tr>
               <th scope="row" title="from byte ${piece.offset}">${size(piece.length)}</th>
-              <td>${piece.chunk === null ? 'Stored inline in the metadata, on every API node' : piece.copies.map((copy) => this.copy(copy))}</td>
+              <td>${piece.chunk === null ? 'Stored inline in the metadata, on every API node' : this.locations(piece)}</td>
             </tr>`,
           )}
         </tbody>
@@ -104,6 +111,12 @@ class Where extends Part {
           : html`<div class="pager"><span>${count(pieces.length, 'chunk')} shown</span>
               <button class="button" ?disabled=${this.busy} @click=${() => this.load(this.verify, /** @type {number} */ (this.next))}>Show more</button></div>`
       }`;
+  }
+
+  /** @param {Piece} piece */
+  locations({ copies, stripe }) {
+    return html`${copies.length > 0 ? copies.map((copy) => this.copy(copy)) : html`<div>${badge('Missing', 'bad')}</div>`}
+      ${stripe ? html`<div class="muted small">${describe(stripe)}</div>` : nothing}`;
   }
 
   /** @param {Copy} copy */
