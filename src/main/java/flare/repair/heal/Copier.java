@@ -18,7 +18,7 @@ import flare.repair.copies.CopyRemoval;
 import flare.repair.copies.CopyRemoval.RedundantCopy;
 import flare.repair.copies.CopyVerifier;
 import flare.repair.copies.CopyVerifier.Verdict;
-import flare.repair.heal.CopyTargets.Target;
+import flare.repair.heal.CopyPlanner.Planned;
 import flare.repair.heal.Pulls.PlannedPull;
 import flare.repair.heal.Pulls.Pulled;
 import flare.repair.heal.Pulls.Started;
@@ -28,13 +28,11 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import org.slf4j.Logger;
@@ -120,12 +118,6 @@ public final class Copier {
         }
     }
 
-    private record Planned(
-            ChunkRecord chunk,
-            Optional<Stripe> stripe,
-            Optional<Target> target,
-            Optional<CompletionStage<Long>> generation) {}
-
     private record Committing(PlannedPull plan, Pulled pulled, CompletionStage<Command.Done> commit) {}
 
     private final BlockingMetadata metadata;
@@ -134,6 +126,7 @@ public final class Copier {
     private final PullTargets pullTargets;
     private final Pulls pulls;
     private final CopyTargets targets;
+    private final CopyPlanner planner;
     private final CopyChecks checks;
     private final BadCopyHandler badCopies;
     private final long term;
@@ -152,6 +145,7 @@ public final class Copier {
         CopyVerifier verifier = new CopyVerifier(dataNodes, node -> true, 1, settings.callTimeout());
         this.pulls = new Pulls(pullTargets, sources, new Reconstructions(pullTargets, sources, verifier), settings);
         this.targets = new CopyTargets(metadata, dataNodes, placement, pullTargets);
+        this.planner = new CopyPlanner(metadata, targets, removal, term);
         this.checks = new CopyChecks(metadata, dataNodes);
         this.badCopies = new BadCopyHandler(metadata, verifier);
         this.term = term;
@@ -164,17 +158,17 @@ public final class Copier {
         List<Planned> planned = new ArrayList<>();
         for (ChunkRecord chunk : chunks) {
             Optional<Stripe> stripe = Optional.ofNullable(stripes.get(chunk.id()));
-            planned.add(plan(chunk, stripe, batch.choose(chunk, stripe, Set.of())));
+            planned.add(planner.plan(chunk, stripe, batch.choose(chunk, stripe, Set.of())));
         }
-        return copyAll(planned, rejected -> planElsewhere(rejected, batch), nodes);
+        return copyAll(planned, rejected -> planner.planElsewhere(rejected, batch), nodes);
     }
 
     /** Copies each chunk to the given node and keeps the old copies. */
     List<Result> copyTo(Map<ChunkRecord, NodeId> destinations, Map<NodeId, NodeInfo> nodes) {
         Map<ChunkId, Stripe> stripes = stripesOf(destinations.keySet());
         List<Planned> planned = new ArrayList<>();
-        destinations.forEach((chunk, node) ->
-                planned.add(plan(chunk, Optional.ofNullable(stripes.get(chunk.id())), targets.available(node))));
+        destinations.forEach((chunk, node) -> planned.add(
+                planner.plan(chunk, Optional.ofNullable(stripes.get(chunk.id())), targets.available(node))));
         return copyAll(planned, rejected -> Optional.empty(), nodes);
     }
 
@@ -201,12 +195,12 @@ public final class Copier {
         Optional<FlareException> unknown = Optional.empty();
         for (Planned one : planned) {
             try {
-                Optional<PlannedPull> plan = awaitPlan(one).or(() -> elsewhere.apply(one));
+                Optional<PlannedPull> plan = planner.awaitPlan(one).or(() -> elsewhere.apply(one));
                 if (plan.isPresent()) {
                     CrashPoint.COPY_PLANNED.reached();
                     started.add(pulls.begin(plan.get(), started, nodes));
                 } else {
-                    results.add(Result.failure(one.chunk, HealTargets.noTarget(one.chunk)));
+                    results.add(Result.failure(one.chunk(), HealTargets.noTarget(one.chunk())));
                 }
             } catch (FlareException e) {
                 unknown = Optional.of(e);
@@ -221,89 +215,6 @@ public final class Copier {
             throw failure;
         });
         return results;
-    }
-
-    private Planned plan(ChunkRecord chunk, Optional<Stripe> stripe, Optional<Target> target) {
-        return new Planned(
-                chunk,
-                stripe,
-                target,
-                target.map(to -> metadata.start(new Command.PlanCopy(chunk.id(), to.id(), term))));
-    }
-
-    /** Waits until the PENDING row is committed. Returns empty if there is no target or the row was rejected. */
-    private Optional<PlannedPull> awaitPlan(Planned planned) {
-        if (planned.target.isEmpty() || planned.generation.isEmpty()) {
-            return Optional.empty();
-        }
-        try {
-            long generation = metadata.await(planned.generation.get());
-            Target target = planned.target.get();
-            return Optional.of(new PlannedPull(
-                    planned.chunk, planned.stripe, target.id(), target.node(), generation, new AtomicLong()));
-        } catch (FlareException e) {
-            if (e.fault() != Fault.CONFLICT) {
-                throw e;
-            }
-            LOG.debug(
-                    "Cannot plan a copy of chunk {} on node {}: {}",
-                    planned.chunk.id(),
-                    planned.target.get().id(),
-                    e.getMessage());
-            return Optional.empty();
-        }
-    }
-
-    private Optional<PlannedPull> planElsewhere(Planned rejected, CopyTargets.Batch batch) {
-        Set<NodeId> excluded = new LinkedHashSet<>();
-        Optional<Target> last = rejected.target;
-        // The loop terminates because each iteration excludes one more node.
-        while (last.isPresent()) {
-            excluded.add(last.get().id());
-            last = batch.choose(rejected.chunk, rejected.stripe, excluded);
-            Optional<NodeId> original = last.flatMap(next -> findOriginalNode(rejected, next.id(), excluded, batch));
-            if (original.isPresent()) {
-                ChunkId shard = rejected.chunk.id();
-                batch.reserve(shard, original.get());
-                if (removal.clearBlockedDeletion(shard, original.get())) {
-                    Optional<PlannedPull> plan =
-                            awaitPlan(plan(rejected.chunk, rejected.stripe, targets.available(original.get())));
-                    if (plan.isPresent()) {
-                        return plan;
-                    }
-                } else if (batch.hasSpareShard(rejected.stripe.orElseThrow()) && targets.tryWait(shard)) {
-                    // Reclaim is about to delete the old copy, so the next attempt can probably use that node.
-                    return Optional.empty();
-                }
-                batch.reserve(shard, last.orElseThrow().id());
-            }
-            Optional<PlannedPull> plan = awaitPlan(plan(rejected.chunk, rejected.stripe, last));
-            if (plan.isPresent()) {
-                return plan;
-            }
-        }
-        // A node may have been rejected only because it still has a FREED row for this chunk. Such a row can remain for
-        // hours, or until an operator acts, so try to clear it.
-        return excluded.stream()
-                .filter(node -> removal.clearBlockedDeletion(rejected.chunk.id(), node))
-                .findFirst()
-                .flatMap(node -> awaitPlan(plan(rejected.chunk, rejected.stripe, targets.available(node))));
-    }
-
-    /**
-     * Returns a rejected node that is a better target for a shard than {@code next}, because only {@code next} would
-     * exceed the zone limit. Such a node has a FREED row for the shard, usually because its bad copy was dropped.
-     */
-    private Optional<NodeId> findOriginalNode(
-            Planned planned, NodeId next, Set<NodeId> rejected, CopyTargets.Batch batch) {
-        ChunkId shard = planned.chunk.id();
-        return planned.stripe
-                .filter(stripe -> batch.exceedsZoneLimit(shard, stripe, next))
-                .flatMap(stripe -> rejected.stream()
-                        .filter(node -> !batch.exceedsZoneLimit(shard, stripe, node)
-                                && metadata.read(new Query.FindFreed(node, shard))
-                                        .isPresent())
-                        .findFirst());
     }
 
     private void commit(Started started, List<Committing> committing, List<Result> results) {
