@@ -64,16 +64,24 @@ public final class Locations {
     }
 
     private static LocatedObject.Stripe stripe(ObjectLocator.LocatedStripe located, Map<NodeId, String> unreadable) {
-        List<String> missing = located.missingShards().stream()
-                .map(shard -> shard.id().toString())
-                .toList();
-        int spare = located.spareShards();
+        List<String> missing = ids(located.missingShards());
+        List<String> unavailable = ids(located.unavailableShards(unreadable.keySet()));
+        int spare = located.spareShards() - unavailable.size();
+        String state;
+        if (located.spareShards() < 0) {
+            state = "damaged";
+        } else if (spare < 0) {
+            state = "unavailable";
+        } else {
+            state = missing.isEmpty() && unavailable.isEmpty() ? "healthy" : "degraded";
+        }
         return new LocatedObject.Stripe(
                 located.stripe().id().toString(),
                 located.stripe().coding().toString(),
-                spare < 0 ? "damaged" : missing.isEmpty() ? "healthy" : "degraded",
+                state,
                 spare,
                 missing,
+                unavailable,
                 located.stripe().shards().stream()
                         .filter(ChunkRecord::isParity)
                         .map(shard -> new LocatedObject.Parity(
@@ -82,6 +90,10 @@ public final class Locations {
                                 crc32c(shard),
                                 copies(located.copiesOf(shard), unreadable)))
                         .toList());
+    }
+
+    private static List<String> ids(List<ChunkRecord> shards) {
+        return shards.stream().map(shard -> shard.id().toString()).toList();
     }
 
     private static String crc32c(ChunkRecord chunk) {

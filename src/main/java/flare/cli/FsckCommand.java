@@ -143,6 +143,10 @@ final class FsckCommand implements Callable<Integer> {
                 + " recorded, " + Text.count(result.onDisks(), "copy") + " found on disk");
         out.println("Missing copies: " + result.missing() + ", lost chunks: " + result.lost()
                 + (result.doubtful() > 0 ? ", possibly lost: " + result.doubtful() : ""));
+        if (!result.notAsked().isEmpty()) {
+            out.println("The check is incomplete: copies on nodes that could not be checked are not counted as "
+                    + "missing, so more copies may be missing.");
+        }
         out.println("On disk but not recorded: " + result.orphans() + " orphans, "
                 + Text.count(result.unlocated(), "copy") + " of live chunks, " + result.foreign()
                 + " from unknown sessions, " + result.inFlight() + " being written");

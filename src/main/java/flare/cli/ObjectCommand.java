@@ -48,7 +48,7 @@ final class ObjectCommand extends CommandGroup {
             },
             footerHeading = "%nExit status: ",
             footer =
-                    "1 if a replicated chunk has no copy, if a stripe has too few shards, or if a copy is corrupt, missing or cannot be verified.")
+                    "1 if a replicated chunk has no copy, if a stripe has too few available shards, or if a copy is corrupt, missing or cannot be verified.")
     int locate(
             @Mixin AdminConnection server,
             @Parameters(paramLabel = "KEY", description = "Object key.") String key,
@@ -216,14 +216,18 @@ final class ObjectCommand extends CommandGroup {
                     parity.copies(),
                     out);
         }
-        String missing = stripe.missingShards().isEmpty()
-                ? ""
-                : ", " + Text.count(stripe.missingShards().size(), "shard") + " missing";
-        String outlook = stripe.spareShards() < 0
-                ? "the missing shards cannot be rebuilt"
-                : Text.count(stripe.spareShards(), "spare shard");
-        out.println(
-                "stripe " + stripe.id() + " (" + stripe.coding() + "): " + stripe.state() + missing + ", " + outlook);
+        String outlook = switch (stripe.state()) {
+            case "damaged" -> "the missing shards cannot be rebuilt";
+            case "unavailable" -> "too few shards can be read until their nodes are available again";
+            default -> Text.count(stripe.spareShards(), "spare shard");
+        };
+        out.println("stripe " + stripe.id() + " (" + stripe.coding() + "): " + stripe.state()
+                + countShards(stripe.missingShards(), "missing")
+                + countShards(stripe.unavailableShards(), "unavailable") + ", " + outlook);
+    }
+
+    private static String countShards(List<String> shards, String condition) {
+        return shards.isEmpty() ? "" : ", " + Text.count(shards.size(), "shard") + " " + condition;
     }
 
     private static void printShard(ChunkColumns chunk, List<LocatedObject.Copy> copies, PrintWriter out) {

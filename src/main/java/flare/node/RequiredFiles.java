@@ -76,7 +76,9 @@ final class RequiredFiles {
                 .forEach((path, node) -> files.add(
                         path,
                         loads(() -> StoreIdentity.verify(path, node)),
-                        PUT_BACK + ", or first move the node's copies away with 'flare node drain'"));
+                        PUT_BACK + ", or first move the node's copies away with 'flare node drain'. If the node's data "
+                                + "is gone too, restart with an empty directory, which joins as a new node, and run "
+                                + "'flare node lost' for the old node"));
         if (settings.node().isApi()) {
             settings.http()
                     .tls()

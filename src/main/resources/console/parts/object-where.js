@@ -19,6 +19,9 @@ const CHECKS = /** @type {Record<string, [string, "good" | "bad" | "warn"]>} */ 
 
 /** @param {Stripe} stripe */
 function describe({ coding, state, spareShards }) {
+  if (state === 'unavailable') {
+    return `Shard of an unavailable ${coding} stripe: too few shards can be read until their nodes are available again`;
+  }
   const outlook = spareShards < 0 ? 'too few shards are left to rebuild it' : count(spareShards, 'spare shard');
   return `Shard of a ${state} ${coding} stripe: ${outlook}`;
 }

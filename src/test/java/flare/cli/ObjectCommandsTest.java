@@ -64,7 +64,8 @@ class ObjectCommandsTest extends FlareCommandFixture {
 
     private static String locatedInStripe(String state, int spareShards) {
         String stripe = """
-                {"id":"9-4/0","coding":"2+1","state":"%s","spareShards":%d,"missingShards":["9-4/0"],"parity":[\
+                {"id":"9-4/0","coding":"2+1","state":"%s","spareShards":%d,"missingShards":["9-4/0"],\
+                "unavailableShards":[],"parity":[\
                 {"chunk":"9-4/2","chunkLength":50,"crc32c":"00000def","copies":[{"node":3,"url":"u","zone":"east",\
                 "nodeState":"active","state":"located","check":null,"note":null}]}]}""".formatted(state, spareShards);
         return """
@@ -88,6 +89,16 @@ class ObjectCommandsTest extends FlareCommandFixture {
         response = locatedInStripe("damaged", -1);
         assertThat(run("object", "locate", "a")).isEqualTo(1);
         assertThat(out.toString()).contains("the missing shards cannot be rebuilt");
+    }
+
+    @Test
+    void distinguishesUnavailableStripeFromDamagedStripe() {
+        response = locatedInStripe("unavailable", -1)
+                .replace("\"unavailableShards\":[]", "\"unavailableShards\":[\"9-4/1\"]");
+        assertThat(run("object", "locate", "a")).isEqualTo(1);
+        assertThat(out.toString())
+                .contains("(2+1): unavailable, 1 shard missing, 1 shard unavailable, too few shards can be read until")
+                .doesNotContain("cannot be rebuilt");
     }
 
     @Test

@@ -196,6 +196,7 @@ class WorkCommandsTest extends FlareCommandFixture {
                         + "Checked 8 chunks: 16 copies recorded")
                 .contains("Missing copies: 1, lost chunks: 0\n")
                 .contains("2 orphans")
+                .doesNotContain("not counted")
                 .contains("flare fsck --disks --repair");
 
         response = begun + line.formatted("true", "null", 1, "").replace("\"lost\"", "\"repaired\":1,\"lost\"");
@@ -213,7 +214,9 @@ class WorkCommandsTest extends FlareCommandFixture {
 
         response = begun + line.formatted("true", "null", 0, "\"node 3 is lost\"");
         assertThat(run("fsck", "--disks")).isEqualTo(1);
-        assertThat(out.toString()).contains("incomplete: node 3 is lost\n");
+        assertThat(out.toString())
+                .contains("incomplete: node 3 is lost\n")
+                .contains("lost chunks: 0\nThe check is incomplete: copies on nodes that could not be checked");
 
         response = begun + line.formatted("false", "\"no leader\"", 0, "");
         assertThat(run("fsck", "--disks")).isEqualTo(1);

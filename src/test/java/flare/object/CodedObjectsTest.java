@@ -13,12 +13,14 @@ import flare.model.BucketId;
 import flare.model.ByteRange;
 import flare.model.Checksum;
 import flare.model.ChecksumAlgorithm;
+import flare.model.ChunkId;
 import flare.model.NodeId;
 import flare.model.ObjectAttributes;
 import flare.model.ObjectExtras;
 import flare.model.PartInfo;
 import flare.model.UploadRef;
 import flare.model.WriteCondition;
+import flare.model.layout.ChunkRecord;
 import flare.object.MultipartService.CompleteRequest;
 import flare.object.MultipartService.CompletedPart;
 import flare.object.MultipartService.CopyPartRequest;
@@ -31,10 +33,13 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Base64;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.pekko.util.ByteString;
 import org.awaitility.Awaitility;
@@ -108,6 +113,52 @@ class CodedObjectsTest extends StripeFixture {
         Awaitility.await().untilAsserted(() -> assertThat(missing(flare)).containsExactly(5));
         assertThat(stripeOf(flare, 0, false).state()).isEqualTo("degraded");
         assertThat(stripeOf(flare, 4, false).missingShards()).isEmpty();
+    }
+
+    @Test
+    void locateDoesNotCountUnavailableShardsAsSpare() {
+        ObjectFixture flare = storedInStripes();
+        LocatedObject.Stripe degraded = firstStripe(flare, false, 2, 6);
+        assertThat(degraded.state()).isEqualTo("degraded");
+        assertThat(degraded.spareShards()).isZero();
+        assertThat(degraded.missingShards()).isEmpty();
+        assertThat(degraded.unavailableShards())
+                .containsExactly(shard(1).id().toString(), shard(5).id().toString());
+
+        LocatedObject.Stripe unavailable = firstStripe(flare, false, 1, 2, 6);
+        assertThat(unavailable.state()).isEqualTo("unavailable");
+        assertThat(unavailable.spareShards()).isEqualTo(-1);
+
+        assertThat(firstStripe(flare, true, 2, 6).state())
+                .as("verification takes precedence over outdated node health")
+                .isEqualTo("healthy");
+    }
+
+    @Test
+    void shardThatCannotBeVerifiedIsUnavailableButNotMissing() {
+        ObjectLocator locator = ((StreamingObjectService) storedInStripes().service).locator();
+        ObjectLocator.Page page =
+                await(locator.page(new ObjectLocator.Request(BUCKET, KEY, Optional.empty(), 0, 1, true)));
+        ObjectLocator.LocatedStripe verified = page.pieces().get(0).stripe().orElseThrow();
+        ObjectLocator.Copy copy = verified.copiesOf(shard(2)).get(0);
+        ObjectLocator.Check timedOut = new ObjectLocator.Check(ObjectLocator.Verdict.UNKNOWN, "the check timed out");
+        Map<ChunkId, List<ObjectLocator.Copy>> copies = new HashMap<>(verified.copies());
+        copies.put(shard(2).id(), List.of(new ObjectLocator.Copy(copy.node(), copy.status(), Optional.of(timedOut))));
+
+        ObjectLocator.LocatedStripe stripe = new ObjectLocator.LocatedStripe(verified.stripe(), copies);
+        assertThat(stripe.missingShards()).isEmpty();
+        assertThat(stripe.unavailableShards(Set.of()))
+                .extracting(ChunkRecord::id)
+                .containsExactly(shard(2).id());
+    }
+
+    private static LocatedObject.Stripe firstStripe(ObjectFixture flare, boolean verify, Integer... unreadableNodes) {
+        ObjectLocator locator = ((StreamingObjectService) flare.service).locator();
+        ObjectLocator.Request request = new ObjectLocator.Request(BUCKET, KEY, Optional.empty(), 0, 1, verify);
+        Map<NodeId, String> unreadable =
+                Stream.of(unreadableNodes).collect(Collectors.toMap(NodeId::new, node -> "no response"));
+        LocatedObject page = Locations.of(BUCKET, await(locator.page(request)), unreadable);
+        return Objects.requireNonNull(page.pieces().get(0).stripe());
     }
 
     private static LocatedObject.Stripe stripeOf(ObjectFixture flare, int piece, boolean verify) {

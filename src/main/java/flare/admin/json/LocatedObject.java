@@ -52,16 +52,26 @@ public record LocatedObject(
      *
      * @param id the chunk id of the first shard
      * @param coding the scheme, such as {@code 4+2}
-     * @param state healthy, degraded (shards are missing but can be rebuilt) or damaged (too many are missing)
-     * @param spareShards the number of further shards that the stripe can lose; negative if it is damaged
+     * @param state healthy, degraded (readable, but shards are missing or unavailable), unavailable (not readable until
+     *     nodes return) or damaged (too many shards are missing)
+     * @param spareShards the number of further shards that the stripe can lose; negative if it is unavailable or damaged
      * @param missingShards the chunk ids of the data and parity shards that have no location, are on a lost node, or
      *     have failed verification
+     * @param unavailableShards the chunk ids of the other shards that cannot be read now, because their node does not
+     *     respond, its disk has failed, or it could not verify them
      */
     public record Stripe(
-            String id, String coding, String state, int spareShards, List<String> missingShards, List<Parity> parity) {
+            String id,
+            String coding,
+            String state,
+            int spareShards,
+            List<String> missingShards,
+            List<String> unavailableShards,
+            List<Parity> parity) {
 
         public Stripe {
             missingShards = List.copyOf(missingShards);
+            unavailableShards = List.copyOf(unavailableShards);
             parity = List.copyOf(parity);
         }
     }

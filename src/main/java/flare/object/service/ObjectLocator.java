@@ -11,6 +11,7 @@ import flare.model.BucketRef;
 import flare.model.ChunkId;
 import flare.model.Fault;
 import flare.model.FlareException;
+import flare.model.NodeId;
 import flare.model.NodeInfo;
 import flare.model.NodeState;
 import flare.model.ObjectInfo;
@@ -26,6 +27,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
@@ -113,7 +115,21 @@ public final class ObjectLocator {
                     .toList();
         }
 
-        /** Returns the number of further shards that the stripe can lose. It is negative if data is lost. */
+        /**
+         * Returns the shards that are not missing, but cannot be read now. The verification of a copy, if there was
+         * one, takes precedence over the health of its node.
+         */
+        public List<ChunkRecord> unavailableShards(Set<NodeId> unreadableNodes) {
+            return stripe.shards().stream()
+                    .filter(shard -> copiesOf(shard).stream().anyMatch(Copy::mayBeReadable))
+                    .filter(shard -> copiesOf(shard).stream().noneMatch(copy -> copy.isAvailable(unreadableNodes)))
+                    .toList();
+        }
+
+        /**
+         * Returns the number of further shards that the stripe can lose once all of its nodes are available. It is
+         * negative if data is lost.
+         */
         public int spareShards() {
             return stripe.coding().parity() - missingShards().size();
         }
@@ -128,6 +144,11 @@ public final class ObjectLocator {
 
         boolean isDamaged() {
             return hasVerdict(Verdict.CORRUPT) || hasVerdict(Verdict.MISSING);
+        }
+
+        private boolean isAvailable(Set<NodeId> unreadableNodes) {
+            return mayBeReadable()
+                    && (check.isPresent() ? hasVerdict(Verdict.SOUND) : !unreadableNodes.contains(node.id()));
         }
 
         private boolean mayBeReadable() {
