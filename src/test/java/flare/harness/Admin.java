@@ -58,6 +58,10 @@ final class Admin {
         throw new IOException("no node at port " + process.ports().data());
     }
 
+    static boolean storesParity(ServerProcess api) throws IOException {
+        return status(api).path("stripes").path("parityBytes").asLong() > 0;
+    }
+
     static void awaitUsableNodes(ServerProcess api, int count) {
         await().atMost(Duration.ofMinutes(1))
                 .ignoreExceptionsInstanceOf(IOException.class)

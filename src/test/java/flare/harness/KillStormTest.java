@@ -43,10 +43,21 @@ class KillStormTest {
 
     @Test
     void losesNothingAcknowledgedWhenProcessesAreKilled() throws IOException {
+        storm("A1 kill storm", "off");
+    }
+
+    @Test
+    @Tag("full")
+    void losesNoAcknowledgedStripeWhenProcessesAreKilled() throws IOException {
+        storm("A1 kill storm with stripes", "2+2");
+    }
+
+    private void storm(String name, String coding) throws IOException {
         long seed = Seed.VALUE;
         SplittableRandom random = new SplittableRandom(seed);
         Ledger ledger = new Ledger();
         try (Topology topology = new Topology(directory, API_NODES, DATA_NODES, 3)
+                .set("flare.coding", coding)
                 .set("flare.chunk-size", CHUNK_BYTES)
                 .set("flare.session.renew-every", "1s")
                 .set("flare.session.expire-after", "10s")) {
@@ -82,7 +93,7 @@ class KillStormTest {
                 }
             }
             List<String> wrong = verifyAll(ledger, client);
-            Results.of("A1 kill storm")
+            Results.of(name)
                     .with("seed", seed)
                     .with("kills", KILLS)
                     .with("acknowledged", ledger.acknowledged())
@@ -92,6 +103,7 @@ class KillStormTest {
                     .record();
             assertThat(wrong).as("seed %d", seed).isEmpty();
             assertThat(ledger.acknowledged()).isGreaterThanOrEqualTo(WANTED_ACKNOWLEDGED);
+            assertThat(Admin.storesParity(topology.api(1))).isEqualTo(!coding.equals("off"));
             DiskCensus.awaitExact(topology::awaitLeader, directory, RECLAIM_LIMIT);
         }
     }

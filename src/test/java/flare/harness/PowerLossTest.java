@@ -61,11 +61,21 @@ class PowerLossTest {
 
     @Test
     void losesNothingAcknowledgedOnPowerLoss() throws IOException {
+        assertSurvivesPowerLoss("A2 power loss", "off");
+    }
+
+    @Test
+    @Tag("full")
+    void losesNoAcknowledgedStripeOnPowerLoss() throws IOException {
+        assertSurvivesPowerLoss("A2 power loss with stripes", "2+1");
+    }
+
+    private void assertSurvivesPowerLoss(String name, String coding) throws IOException {
         Ledger other = new Ledger();
         // The metadata is on ext4 in half of the cycles and on xfs in the others.
-        List<String> wrong = new ArrayList<>(losePower(0, (CYCLES + 1) / 2, ledger));
-        wrong.addAll(losePower(1, CYCLES / 2, other));
-        Results.of("A2 power loss")
+        List<String> wrong = new ArrayList<>(losePower(0, (CYCLES + 1) / 2, ledger, coding));
+        wrong.addAll(losePower(1, CYCLES / 2, other, coding));
+        Results.of(name)
                 .with("seed", seed)
                 .with("cycles", CYCLES)
                 .with("acknowledged", ledger.acknowledged() + other.acknowledged())
@@ -76,9 +86,9 @@ class PowerLossTest {
     }
 
     /** Runs the power loss cycles and returns the violations. */
-    private List<String> losePower(int metadataImage, int cycles, Ledger written) throws IOException {
+    private List<String> losePower(int metadataImage, int cycles, Ledger written, String coding) throws IOException {
         List<String> wrong = new ArrayList<>();
-        try (ServerProcess server = server(metadataImage)) {
+        try (ServerProcess server = server(metadataImage).set("flare.coding", coding)) {
             ObjectClient client = new ObjectClient(() -> server.object("/"));
             for (int cycle = 0; cycle < cycles; cycle++) {
                 server.start().awaitReady();
@@ -93,6 +103,7 @@ class PowerLossTest {
             }
             server.start().awaitReady();
             wrong.addAll(KillStormTest.verifyAll(written, client));
+            assertThat(Admin.storesParity(server)).isEqualTo(cycles > 0 && !coding.equals("off"));
             assertThat(server.stop()).isZero();
         }
         return wrong;
