@@ -37,6 +37,7 @@ class DiskComparisonEndToEndTest {
                 flare.data-dir = "%s", flare.http.port = 0, flare.admin.port = 0, flare.raft.port = 0, flare.data.port = 0
                 flare.data.nodes = 3, flare.copies = 2, flare.chunk-size = 64KiB, flare.data.packs = false
                 flare.session { renew-every = 200ms, expire-after = 5s }
+                flare.repair.interval = 100ms, flare.scrub.enabled = false
                 """.formatted(directory)))) {
             ObjectClient client = new ObjectClient(flare::objects);
             List<List<Path>> whole = put(client, "whole", 1);
@@ -54,6 +55,12 @@ class DiskComparisonEndToEndTest {
             assertThat(sound.path("onDisks").asInt()).isEqualTo(2 * 3 * CHUNKS);
             assertThat(sound.path("first")).as("%s", sound).isEmpty();
 
+            // The check that follows the start of the data nodes would repair the missing copy before it is counted.
+            await().atMost(Duration.ofSeconds(30))
+                    .untilAsserted(() -> assertThat(Admin.status(flare.admin()).path("workers"))
+                            .filteredOn(worker -> worker.path("name").asText().equals("start-check"))
+                            .extracting(worker -> worker.path("state").asText())
+                            .containsExactly("idle"));
             Files.delete(whole.get(0).get(1));
             for (Path copy : hurt.get(1)) {
                 Files.delete(copy);
