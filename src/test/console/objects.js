@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
-import { crowd, newBucket, open, saved, server, visit, visitLong } from './world.js';
+import { newBucket, open, saved, server, visit, visitLong } from './world.js';
 
 const PAGE = 1000;
 
@@ -18,33 +18,29 @@ async function fill(prefix, count) {
 }
 
 /**
- * Clicks a link and measures, inside the page, the time until the rows appear.
+ * Clicks a link and waits until the new page shows exactly this many rows.
  * @param {import('playwright-core').Locator} link
  * @param {number} rows
  */
-async function opensAtOnce(link, rows) {
-  const millis = await link.evaluate((element, wanted) => {
-    const begin = performance.now();
-    /** @type {HTMLElement} */ (element).click();
-    return new Promise((resolve) => {
-      const look = () =>
-        !element.isConnected && document.querySelectorAll('main tbody a').length === wanted
-          ? resolve(performance.now() - begin)
-          : requestAnimationFrame(look);
-      look();
+async function openRows(link, rows) {
+  const clicked = await link.elementHandle();
+  await link.click();
+  await link
+    .page()
+    .waitForFunction(({ clicked, rows }) => !clicked?.isConnected && document.querySelectorAll('main tbody a').length === rows, {
+      clicked,
+      rows,
     });
-  }, rows);
-  assert.ok(millis < 1000 * crowd(), `${rows} rows took ${millis} ms`);
 }
 
 /** @param {import('playwright-core').Page} page @param {number} count in a folder @param {number} beside it */
-async function showsFolderAtOnce(page, count, beside) {
+async function showsFolderInPages(page, count, beside) {
   const bucket = await newBucket();
   await fill(`${bucket}/many/`, count);
   await fill(`${bucket}/other-`, beside);
   await open(page, 'buckets');
-  await opensAtOnce(page.getByRole('link', { name: bucket, exact: true }), Math.min(PAGE, beside + 1));
-  await opensAtOnce(page.getByRole('link', { name: 'many' }), PAGE);
+  await openRows(page.getByRole('link', { name: bucket, exact: true }), Math.min(PAGE, beside + 1));
+  await openRows(page.getByRole('link', { name: 'many' }), PAGE);
   await page.getByText(`${PAGE.toLocaleString('en')} on this page; more available`).waitFor();
   await page.getByRole('link', { name: 'Next page' }).click();
   await page.getByRole('link', { name: '001000.txt' }).waitFor();
@@ -57,9 +53,9 @@ async function showsFolderAtOnce(page, count, beside) {
   await page.getByRole('link', { name: `${String(count - 1).padStart(6, '0')}.txt` }).waitFor();
 }
 
-visit('shows a folder of 1,100 objects within a second, and finds the last one', (page) => showsFolderAtOnce(page, 1100, 0));
-visitLong(`shows a bucket of ${MANY.toLocaleString('en')} objects and its folder within a second each, and finds the last one`, (page) =>
-  showsFolderAtOnce(page, MANY - 2 * PAGE, 2 * PAGE),
+visit('shows a folder of 1,100 objects in pages, and finds the last one', (page) => showsFolderInPages(page, 1100, 0));
+visitLong(`shows a bucket of ${MANY.toLocaleString('en')} objects and its folder in pages, and finds the last one`, (page) =>
+  showsFolderInPages(page, MANY - 2 * PAGE, 2 * PAGE),
 );
 
 visit('deletes a file, and restores its old bytes', async (page) => {

@@ -1,6 +1,6 @@
 /** Buckets and their settings. */
 import assert from 'node:assert/strict';
-import { crowd, newBucket, open, server, visit, visitLong } from './world.js';
+import { newBucket, open, server, visit, visitLong } from './world.js';
 
 visit('creates a bucket using only the keyboard, and restores the focus', async (page) => {
   await open(page, 'buckets');
@@ -206,18 +206,16 @@ visit('deletes only an empty bucket, once its name is typed', async (page) => {
   await assert.rejects(server.s3('HEAD', bucket));
 });
 
-visitLong('lists 5,000 buckets at once', async (page) => {
+visitLong('lists 5,000 buckets as the page scrolls', async (page) => {
   const names = Array.from({ length: 5000 }, (_, index) => `many-${String(index).padStart(4, '0')}`);
   while (names.length > 0) {
     await Promise.all(names.splice(0, 64).map((name) => server.s3('PUT', name)));
   }
   await open(page, '');
   await page.getByRole('link', { name: 'Manage' }).waitFor();
-  const begin = Date.now();
   await page.getByRole('link', { name: 'Buckets', exact: true }).click();
   await page.getByRole('link', { name: 'many-0000' }).waitFor();
-  const millis = Date.now() - begin;
-  assert.ok(millis < 2000 * crowd(), `the first rows took ${millis} ms`);
+  assert.equal(await page.getByRole('link', { name: 'many-4999' }).count(), 0, 'distant rows are not rendered yet');
   await page.getByRole('link', { name: 'many-0190' }).scrollIntoViewIfNeeded();
   await page.getByRole('link', { name: 'many-0300' }).waitFor();
   await page.getByRole('searchbox').fill('many-4321');

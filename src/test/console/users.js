@@ -256,5 +256,5 @@ visit('warns when a different user has logged in from another tab', async (page)
   await logIn(other, { access, secret });
   await other.getByRole('heading', { name: 'Buckets', exact: true }).waitFor();
   await page.getByRole('button', { name: 'Disable' }).click();
-  await page.getByText('Another user has logged in').waitFor();
+  await page.getByText('Another user has logged in').first().waitFor();
 });

@@ -1,6 +1,6 @@
 /** Shared fixtures for the browser tests: a server without authentication, a browser, and navigation helpers. */
 import assert from 'node:assert/strict';
-import { availableParallelism, loadavg, tmpdir } from 'node:os';
+import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { launch } from './chromium.js';
@@ -62,9 +62,6 @@ export const skip = (name, why) => void test(name, { skip: why }, () => {});
 export async function open(page, address, of = server) {
   await page.goto(`${of.console}#/${address}`);
 }
-
-/** Returns the load per processor, by which time limits are multiplied. */
-export const crowd = () => Math.max(1, loadavg()[0] / availableParallelism());
 
 let buckets = 0;
 
