@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Repeatedly kills the leader of three Raft peers under load. Writes must resume within seconds, and every key's
  * history must be linearizable.
  */
-@Tag("long")
+@Tag("full")
 class LeaderKillTest {
 
     private static final int KILLS = Integer.getInteger("storm.leader-kills", 10);
