@@ -84,7 +84,7 @@ public record CodingChange(Optional<CodingChoice> choice, Optional<FailureDomain
         }
     }
 
-    /** The default domain is chosen when coding is turned on. It never changes by itself afterward. */
+    /** Returns the failure domain to store. A default is chosen only when erasure coding is turned on. */
     private FailureDomain resolveDomain(CodingPolicy current, CodingChoice wanted, List<NodeStatus> members) {
         boolean zoneByDefault = CodingChoice.of(current).isOff() && zones(members) >= MIN_ZONES;
         if (zoneByDefault && choice.isEmpty() && domain.equals(Optional.of(FailureDomain.DISK))) {

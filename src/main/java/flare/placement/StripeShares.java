@@ -71,7 +71,7 @@ final class StripeShares {
                         .thenComparingDouble(node -> -preference[node]))
                 .toList();
         List<NodeId> chosen = new ArrayList<>(count);
-        // The first round fills the whole part of each zone's share, and the second round the fractions.
+        // The first pass assigns the integer part of each zone's share. The second pass assigns the remainder.
         for (double required : new double[] {1 - EPSILON, EPSILON}) {
             for (int node : ranked) {
                 NodeId id = map.usable().get(node).node();

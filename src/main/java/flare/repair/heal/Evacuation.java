@@ -211,7 +211,7 @@ final class Evacuation {
         return !urgentOnly || (others <= 1 && others < copies);
     }
 
-    /** A shard that already has a replacement is not due, because healing drops its excess copy. */
+    /** Returns true if the shard must be moved now. Skips a shard that also has a copy on a node that stays. */
     private boolean isDue(ChunkRecord shard, Stripe stripe, NodeSnapshot snapshot) {
         if (shard.nodes().isEmpty() || !shard.nodes().stream().allMatch(node -> isLeaving(snapshot.nodes.get(node)))) {
             return false;
