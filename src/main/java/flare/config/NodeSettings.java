@@ -15,6 +15,7 @@ import java.util.Set;
 public record NodeSettings(
         Set<Role> roles,
         Path dataDir,
+        List<Path> disks,
         String bind,
         List<URI> dataNodes,
         @Secret Optional<String> clusterSecret,

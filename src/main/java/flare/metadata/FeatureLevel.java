@@ -37,7 +37,7 @@ public final class FeatureLevel {
                 .collect(Collectors.toSet());
         return voters.stream()
                 .filter(voter -> !supporting.contains(
-                        Command.OpenSession.processOf(voter).toString()))
+                        Command.OpenSession.processOf(PeerIds.processOf(voter)).toString()))
                 .sorted()
                 .toList();
     }

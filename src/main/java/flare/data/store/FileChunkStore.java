@@ -20,6 +20,7 @@ import flare.data.pack.Packs;
 import flare.data.pack.RocksRows;
 import flare.data.store.StoreIdentity.Expected;
 import flare.io.IoReason;
+import flare.io.Volume;
 import flare.model.ChunkId;
 import flare.telemetry.SyncTimes;
 import java.io.IOException;

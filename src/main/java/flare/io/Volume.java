@@ -1,4 +1,4 @@
-package flare.data.store;
+package flare.io;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -6,14 +6,14 @@ import java.nio.file.Path;
 import java.util.Optional;
 
 /** Identifies a directory's file system, so that the capacity of nodes that share one is not counted twice. */
-final class Volume {
+public final class Volume {
 
     private static final Path BOOT = Path.of("/proc/sys/kernel/random/boot_id");
 
     private Volume() {}
 
     /** Returns the machine's boot id and the device number, or an empty string if the platform has none. */
-    static String of(Path directory) {
+    public static String of(Path directory) {
         try {
             Object device = Files.getAttribute(directory, "unix:dev");
             return Optional.ofNullable(device)

@@ -1,0 +1,33 @@
+package flare.io;
+
+import java.nio.file.Path;
+import java.util.List;
+
+/**
+ * The disks of this process, as listed in {@code flare.disks}. Any of them may fail, hang or be replaced while the
+ * process runs. No method of this interface accesses a disk, so none of them blocks.
+ */
+public interface DiskSet {
+
+    /**
+     * A disk that is in use. A directory that fails and is later used again gets a new {@code generation}, because
+     * its content may have changed in between.
+     *
+     * @param index the position of the directory in {@code flare.disks}, starting at 0
+     * @param directory the absolute path
+     * @param volume the file system, as returned by {@link Volume#of}
+     */
+    record Disk(int index, Path directory, String volume, long generation) {}
+
+    /** Returns all configured directories, including those that are not in use. */
+    List<Path> directories();
+
+    /** Returns the disks that are in use, ordered by index. Nothing may be written to any other directory. */
+    List<Disk> healthy();
+
+    /** Registers a listener that runs after each change of {@link #healthy}. The listener must not block. */
+    void onChange(Runnable listener);
+
+    /** Requests an immediate check of a disk, because an operation on it has failed. */
+    void reportError(Disk disk, Throwable cause);
+}
