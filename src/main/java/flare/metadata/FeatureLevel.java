@@ -14,15 +14,22 @@ import java.util.stream.Collectors;
  * <p>Level 1 is the format of release 0.1.0. Level 2 adds {@link Command.DrainNode}, {@link Command.RetireCopy},
  * {@link Command.DropCopy#checkedAt} and the record of sessions ended by a restore. Level 3 adds object lock and
  * quotas. Level 4 adds encryption, lifecycle rules and packs. Level 5 adds blocking of SSE-C, lifecycle rules that are
- * stored without normalization, and {@link Command.ResetTime}. Level 6 adds erasure coding.
+ * stored without normalization, and {@link Command.ResetTime}. Level 6 adds erasure coding. Level 7 adds
+ * recoding and several Raft peers in one process.
  */
 public final class FeatureLevel {
 
     /** The highest level that this release can read and write. */
-    public static final int SUPPORTED = 6;
+    public static final int SUPPORTED = 7;
 
     /** The level that erasure coding requires. */
     public static final int ERASURE_CODING = 6;
+
+    /** The level that recoding requires. */
+    public static final int RECODING = 7;
+
+    /** The level that a process requires before it adds Raft peers on its other disks. */
+    public static final int LOCAL_PEERS = 7;
 
     private FeatureLevel() {}
 
