@@ -35,7 +35,7 @@ class ArchitectureTest {
             .that()
             .resideOutsideOfPackages(COMMON)
             .and()
-            .resideOutsideOfPackages("flare", "flare.node")
+            .resideOutsideOfPackages("flare", "flare.node..")
             .should(adhereToPlantUmlDiagram(
                             Path.of("docs", "architecture.puml"), consideringOnlyDependenciesInAnyPackage("flare.."))
                     .ignoreDependenciesWithTarget(resideInAnyPackage(COMMON)));

@@ -21,6 +21,7 @@ import flare.http.tls.ServedCertificate;
 import flare.iam.Logins;
 import flare.iam.RootAccount;
 import flare.iam.UserService;
+import flare.io.DiskSet;
 import flare.memory.MemoryBudget;
 import flare.metadata.ClusterState;
 import flare.metadata.Metadata;
@@ -77,20 +78,31 @@ final class ApiRole {
 
     private final ActorSystem<?> system;
     private final Settings settings;
+
+    @SuppressWarnings("UnusedVariable")
+    private final Optional<DiskSet> disks;
+
     private final Metrics metrics;
     private final Https https;
     private final NodesTls nodesTls;
     private final ShutdownStack shutdown;
     private final OpenedMetadata opened;
 
-    ApiRole(ActorSystem<?> system, Settings settings, Metrics metrics, NodesTls nodesTls, ShutdownStack shutdown) {
+    ApiRole(
+            ActorSystem<?> system,
+            Settings settings,
+            Optional<DiskSet> disks,
+            Metrics metrics,
+            NodesTls nodesTls,
+            ShutdownStack shutdown) {
         this.nodesTls = nodesTls;
         this.system = system;
         this.settings = settings;
+        this.disks = disks;
         this.metrics = metrics;
         this.shutdown = shutdown;
         this.https = Https.start(system, settings, metrics, shutdown);
-        this.opened = new OpenedMetadata(system, settings, metrics, nodesTls, shutdown);
+        this.opened = new OpenedMetadata(system, settings, disks, metrics, nodesTls, shutdown);
     }
 
     /**

@@ -107,6 +107,9 @@ final class DataRole {
     }
 
     private static List<Path> directories(Settings settings) {
+        if (!settings.node().disks().isEmpty()) {
+            return settings.node().disks();
+        }
         if (!settings.data().dirs().isEmpty()) {
             return settings.data().dirs();
         }

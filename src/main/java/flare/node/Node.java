@@ -9,6 +9,8 @@ import flare.config.Settings;
 import flare.data.wire.DataNodeClients;
 import flare.data.wire.NodeCredentials;
 import flare.http.token.SteadyClock;
+import flare.io.DiskSet;
+import flare.node.disks.ManagedDisks;
 import flare.telemetry.Metrics;
 import java.net.URI;
 import java.time.Duration;
@@ -75,7 +77,10 @@ public final class Node implements AutoCloseable {
     private static Node wire(
             Settings settings, ShutdownStack shutdown, Consumer<Throwable> onFailure, Consumer<Metrics> warmUp) {
         DataDirectory.create(settings.node().dataDir());
-        Secrets.Loaded secret = Secrets.load(settings);
+        Optional<DiskSet> disks = settings.node().disks().isEmpty()
+                ? Optional.empty()
+                : Optional.of(ManagedDisks.open(settings.node().disks()));
+        Secrets.Loaded secret = Secrets.load(settings, disks);
         Metrics metrics = new Metrics();
         shutdown.add("metrics", metrics);
         ActorSystem<Void> system = ActorSystem.create(Behaviors.empty(), "flare", pekko(settings));
@@ -109,7 +114,7 @@ public final class Node implements AutoCloseable {
             shutdown.add("readiness", admin::stopping);
             return new Node(shutdown, Optional.empty(), adminPort, data.urls(), files);
         }
-        ApiRole api = new ApiRole(system, settings, metrics, tls, shutdown);
+        ApiRole api = new ApiRole(system, settings, disks, metrics, tls, shutdown);
         AtomicBoolean warming = new AtomicBoolean();
         LocalProcess starting = LocalProcess.starting(() -> warming.get() ? "is warming up" : api.step());
         URI adminPort = admin.open(

@@ -2,6 +2,7 @@ package flare.node;
 
 import flare.StartFailedException;
 import flare.config.Settings;
+import flare.io.DiskSet;
 import flare.io.IoReason;
 import flare.metadata.ClusterSettings;
 import flare.metadata.ClusterState;
@@ -43,6 +44,10 @@ final class OpenedMetadata {
 
     private final ActorSystem<?> system;
     private final Settings settings;
+
+    @SuppressWarnings("UnusedVariable")
+    private final Optional<DiskSet> disks;
+
     private final Metrics metrics;
     private final NodesTls nodesTls;
     private final ShutdownStack shutdown;
@@ -53,9 +58,15 @@ final class OpenedMetadata {
     private boolean createdCluster;
 
     OpenedMetadata(
-            ActorSystem<?> system, Settings settings, Metrics metrics, NodesTls nodesTls, ShutdownStack shutdown) {
+            ActorSystem<?> system,
+            Settings settings,
+            Optional<DiskSet> disks,
+            Metrics metrics,
+            NodesTls nodesTls,
+            ShutdownStack shutdown) {
         this.system = system;
         this.settings = settings;
+        this.disks = disks;
         this.metrics = metrics;
         this.nodesTls = nodesTls;
         this.shutdown = shutdown;

@@ -8,6 +8,7 @@ import flare.http.tls.InvalidCertificateException;
 import flare.http.token.ClusterSecret;
 import flare.http.token.ClusterSecretFile;
 import flare.iam.RootAccount;
+import flare.io.DiskSet;
 import flare.io.DurableFiles;
 import flare.io.IoReason;
 import flare.io.SecretFile;
@@ -70,7 +71,7 @@ final class Secrets {
      * Loads the configured secret, or else the one generated in the data directory. Only a standalone server generates
      * a secret, because no other process would know it.
      */
-    static Loaded load(Settings settings) {
+    static Loaded load(Settings settings, Optional<DiskSet> disks) {
         NodeSettings node = settings.node();
         try {
             if (node.clusterSecret().isPresent()) {

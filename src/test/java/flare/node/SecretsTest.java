@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -66,6 +67,6 @@ class SecretsTest {
     }
 
     private Secrets.Loaded load(String more) {
-        return Secrets.load(Settings.load("flare.data-dir = \"" + directory + "\"\n" + more));
+        return Secrets.load(Settings.load("flare.data-dir = \"" + directory + "\"\n" + more), Optional.empty());
     }
 }
