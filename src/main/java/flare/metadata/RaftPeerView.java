@@ -21,6 +21,15 @@ public record RaftPeerView(
     public static final String UNREACHABLE = "unreachable";
     public static final String LEADER = "leader";
 
+    /** Returns the host part of the address, which identifies the member's machine. */
+    public String host() {
+        return address.substring(0, Math.max(0, address.lastIndexOf(':')));
+    }
+
+    public RaftPeerView withUnknownLag() {
+        return new RaftPeerView(id, address, role, voter, term, committedIndex, appliedIndex, -1);
+    }
+
     public boolean isReachable() {
         return !role.equals(UNREACHABLE);
     }

@@ -78,6 +78,22 @@ public final class GroupAdmin implements RaftPeers, Closeable {
         return CompletableFuture.runAsync(() -> changeNow(change), threads);
     }
 
+    <T> CompletionStage<T> supplyAsync(Supplier<T> blocking) {
+        return CompletableFuture.supplyAsync(blocking, threads);
+    }
+
+    /** Makes one attempt to replace the members of {@code seen}. Transfers leadership first if the leader leaves. */
+    void compareAndSet(GroupView seen, List<String> voters, List<String> listeners) throws IOException {
+        GroupView view = transferIfLeaderLeaves(seen, voters);
+        if (!view.hasMembers(seen.voterIds(), seen.listenerIds())) {
+            throw new FlareException(Fault.CONFLICT, "The membership was changed concurrently");
+        }
+        setMembers(
+                view,
+                voters.stream().map(view::peer).toList(),
+                listeners.stream().map(view::peer).toList());
+    }
+
     CompletionStage<Void> transferAwayFrom(RaftPeerId peer) {
         return CompletableFuture.runAsync(
                 () -> {
@@ -186,7 +202,7 @@ public final class GroupAdmin implements RaftPeers, Closeable {
             MembershipPlan plan = MembershipPlan.of(add, view.views());
             apply(plan, view);
             if (plan.goal().size() > 1) {
-                changeLeader();
+                changeLeader(plan.goal());
             }
         } else if (change instanceof Remove remove) {
             LOG.info("Removing the Raft peers {}", remove.peers());
@@ -214,10 +230,10 @@ public final class GroupAdmin implements RaftPeers, Closeable {
      * leader's term, the leader treats it as still catching up. The leader then ignores higher terms from that voter.
      * It also stops replicating to that voter if another peer fails to join as a listener.
      */
-    private void changeLeader() {
+    void changeLeader(List<String> candidates) {
         try {
             GroupView view = fetchLeaderView();
-            transfer(view, MembershipPlan.successor(new Transfer(Optional.empty()), view.views(), view.voterIds()));
+            transfer(view, MembershipPlan.successor(new Transfer(Optional.empty()), view.views(), candidates));
         } catch (IOException | FlareException e) {
             LOG.warn(
                     "The new voters were added, but the leadership transfer that must follow failed. Run "

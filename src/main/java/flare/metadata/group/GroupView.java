@@ -144,6 +144,14 @@ record GroupView(
         return Objects.requireNonNull(infos.get(requireLeader()));
     }
 
+    /** Returns true if the leader is in the middle of a membership change. */
+    boolean isChanging() {
+        return requireLeaderInfo()
+                .getConf()
+                .filter(conf -> conf.getOldPeersCount() > 0)
+                .isPresent();
+    }
+
     RaftPeer peer(String id) {
         return java.util.stream.Stream.concat(voters.stream(), listeners.stream())
                 .filter(peer -> peer.getId().toString().equals(id))

@@ -171,7 +171,7 @@ record MembershipPlan(List<List<String>> steps, List<String> listeners) {
         }
     }
 
-    private static boolean keepsUp(RaftPeerView peer) {
+    static boolean keepsUp(RaftPeerView peer) {
         return peer.isReachable() && peer.lag() >= 0 && peer.lag() <= MAX_LAG;
     }
 
