@@ -290,6 +290,7 @@ public final class ClusterNodes {
                 health == null ? -1 : health.totalBytes(),
                 health == null ? -1 : health.reserveBytes(),
                 health == null ? -1 : health.trashBytes(),
-                health == null ? null : health.volume());
+                health == null ? null : health.volume(),
+                health == null || health.directory().isEmpty() ? null : health.directory());
     }
 }

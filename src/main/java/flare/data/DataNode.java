@@ -155,6 +155,7 @@ public interface DataNode {
      * @param volume an id that is the same for all nodes on the same file system; empty if unknown
      * @param packsReady false while the pack index is being rebuilt or cannot be opened; not meaningful on a failed
      *     disk
+     * @param slot the node's place in {@code flare.disks}, or {@link Slot#NONE}
      */
     record NodeHealth(
             UUID uuid,
@@ -169,7 +170,56 @@ public interface DataNode {
             long reserveBytes,
             long trashBytes,
             String volume,
-            boolean packsReady) {}
+            boolean packsReady,
+            Slot slot) {
+
+        /** Creates the report of a node that is not listed in {@code flare.disks}. */
+        public NodeHealth(
+                UUID uuid,
+                Optional<UUID> clusterId,
+                long incarnation,
+                UUID process,
+                long totalBytes,
+                long freeBytes,
+                DiskState disk,
+                long clockMillis,
+                long setAside,
+                long reserveBytes,
+                long trashBytes,
+                String volume,
+                boolean packsReady) {
+            this(
+                    uuid,
+                    clusterId,
+                    incarnation,
+                    process,
+                    totalBytes,
+                    freeBytes,
+                    disk,
+                    clockMillis,
+                    setAside,
+                    reserveBytes,
+                    trashBytes,
+                    volume,
+                    packsReady,
+                    Slot.NONE);
+        }
+    }
+
+    /**
+     * The place of a data node in {@code flare.disks}.
+     *
+     * @param directory the absolute path
+     * @param replaces the nodes whose disks were in this place before, oldest first
+     */
+    record Slot(String directory, List<UUID> replaces) {
+
+        public static final Slot NONE = new Slot("", List.of());
+
+        public Slot {
+            replaces = List.copyOf(replaces);
+        }
+    }
 
     enum DiskState {
         OK,

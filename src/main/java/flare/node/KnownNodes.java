@@ -135,7 +135,13 @@ final class KnownNodes {
             case FAILED -> Probe.Disk.FAILED;
         };
         DiskSpace space = new DiskSpace(
-                health.freeBytes(), health.totalBytes(), health.reserveBytes(), health.trashBytes(), health.volume());
+                health.freeBytes(),
+                health.totalBytes(),
+                health.reserveBytes(),
+                health.trashBytes(),
+                health.volume(),
+                health.slot().directory(),
+                health.slot().replaces());
         return new Probe(health.uuid(), health.incarnation(), space, disk);
     }
 
@@ -158,6 +164,7 @@ final class KnownNodes {
                 space.totalBytes(),
                 space.reserveBytes(),
                 space.trashBytes(),
-                space.volume());
+                space.volume(),
+                space.directory());
     }
 }

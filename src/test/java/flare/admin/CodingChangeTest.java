@@ -136,6 +136,7 @@ class CodingChangeTest {
                 DISK_BYTES,
                 0,
                 0,
-                "v" + id);
+                "v" + id,
+                null);
     }
 }

@@ -33,6 +33,6 @@ class DiskLossRiskTest {
     private static NodeStatus node(String text) {
         String[] parts = text.split(":", -1);
         return new NodeStatus(
-                1, "u", "http://a", "", 1, parts[0], true, true, null, null, null, 0, 0, 10, 100, 0, 0, parts[1]);
+                1, "u", "http://a", "", 1, parts[0], true, true, null, null, null, 0, 0, 10, 100, 0, 0, parts[1], null);
     }
 }

@@ -35,7 +35,8 @@ class SpaceSumsTest {
                 total,
                 5,
                 2,
-                volume);
+                volume,
+                null);
     }
 
     private static SpaceTotals of(int copies, NodeStatus... nodes) {

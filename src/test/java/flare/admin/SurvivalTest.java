@@ -203,7 +203,8 @@ class SurvivalTest {
                             1,
                             0,
                             0,
-                            "boot/" + i))
+                            "boot/" + i,
+                            null))
                     .toList();
             assertThat(SurvivalReader.survival(2, nodes, voters(0, 1, 2)).overall())
                     .isEqualTo(new Tolerance(0, 0));

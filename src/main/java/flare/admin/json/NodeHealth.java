@@ -12,6 +12,7 @@ import flare.model.NodeId;
  * @param reserveBytes the free space that new copies must not use
  * @param trashBytes the size of deleted copies that are still on the disk
  * @param volume the id of the file system, which is equal for nodes that share one; empty if unknown
+ * @param directory the node's path in {@code flare.disks}, or empty
  */
 public record NodeHealth(
         NodeId node,
@@ -23,4 +24,20 @@ public record NodeHealth(
         long totalBytes,
         long reserveBytes,
         long trashBytes,
-        String volume) {}
+        String volume,
+        String directory) {
+
+    public NodeHealth(
+            NodeId node,
+            boolean usable,
+            boolean readable,
+            String reason,
+            String lags,
+            long freeBytes,
+            long totalBytes,
+            long reserveBytes,
+            long trashBytes,
+            String volume) {
+        this(node, usable, readable, reason, lags, freeBytes, totalBytes, reserveBytes, trashBytes, volume, "");
+    }
+}

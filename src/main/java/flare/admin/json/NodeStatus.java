@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param reserveBytes the free space that new copies must not use
  * @param trashBytes the size of deleted copies that are still on the disk
  * @param volume the id of the file system, which is equal for nodes that share one; empty if unknown
+ * @param directory the node's path in {@code flare.disks}; null if it is not listed there or has not responded yet
  */
 public record NodeStatus(
         int id,
@@ -36,7 +37,8 @@ public record NodeStatus(
         long totalBytes,
         long reserveBytes,
         long trashBytes,
-        @Nullable String volume) {
+        @Nullable String volume,
+        @Nullable String directory) {
 
     /** Returns true if both nodes are known to be on the same disk. */
     public boolean sharesDiskWith(NodeStatus other) {

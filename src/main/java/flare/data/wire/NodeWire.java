@@ -8,6 +8,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import flare.data.DataNode.CopyReceipt;
 import flare.data.DataNode.DiskState;
 import flare.data.DataNode.NodeHealth;
+import flare.data.DataNode.Slot;
 import flare.model.BlobId;
 import flare.model.ChunkId;
 import flare.telemetry.SyncTimes;
@@ -90,6 +91,10 @@ final class NodeWire {
         ObjectNode json = JSON.createObjectNode();
         json.put("uuid", health.uuid().toString());
         health.clusterId().ifPresent(cluster -> json.put("clusterId", cluster.toString()));
+        if (!health.slot().equals(Slot.NONE)) {
+            var replaces = json.put("directory", health.slot().directory()).putArray("replaces");
+            health.slot().replaces().forEach(node -> replaces.add(node.toString()));
+        }
         return json.put("incarnation", health.incarnation())
                 .put("process", health.process().toString())
                 .put("totalBytes", health.totalBytes())
@@ -113,6 +118,8 @@ final class NodeWire {
 
     static NodeHealth health(String body) {
         JsonNode json = read(body);
+        List<UUID> replaces = new ArrayList<>();
+        json.path("replaces").forEach(node -> replaces.add(UUID.fromString(node.asText())));
         return new NodeHealth(
                 UUID.fromString(json.path("uuid").asText()),
                 json.hasNonNull("clusterId")
@@ -128,7 +135,8 @@ final class NodeWire {
                 json.path("reserveBytes").asLong(-1),
                 json.path("trashBytes").asLong(-1),
                 json.path("volume").asText(""),
-                json.path("packsReady").asBoolean(true));
+                json.path("packsReady").asBoolean(true),
+                new Slot(json.path("directory").asText(""), replaces));
     }
 
     static String syncs(SyncTimes times) {
