@@ -36,6 +36,7 @@ public final class RaftAdministration {
                 view.term(),
                 view.committedIndex(),
                 view.appliedIndex(),
-                view.lag());
+                view.lag(),
+                view.directory().isEmpty() ? null : view.directory());
     }
 }

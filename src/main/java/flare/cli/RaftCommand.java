@@ -1,10 +1,12 @@
 package flare.cli;
 
 import flare.admin.json.RaftPeerStatus;
+import flare.metadata.PeerIds;
 import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -64,7 +66,11 @@ final class RaftCommand extends CommandGroup {
     @Command(
             name = "remove",
             mixinStandardHelpOptions = true,
-            description = {"Remove peers permanently, transferring leadership first if necessary.", STOPS})
+            description = {
+                "Remove peers permanently, transferring leadership first if necessary.",
+                STOPS,
+                "A process with flare.disks manages its own peers. If its machine is gone for good, pass the process's name (the part of the ids before the ~) to remove all of them."
+            })
     void remove(
             @Mixin AdminConnection server,
             @Parameters(paramLabel = "PEER", arity = "1..*", description = PEERS) List<String> peers,
@@ -99,19 +105,25 @@ final class RaftCommand extends CommandGroup {
     }
 
     private static void print(RaftPeerStatus[] peers, PrintWriter out) {
+        List<String> header =
+                List.of("PEER", "ROLE", "VOTES", "ADDRESS", "TERM", "COMMITTED", "APPLIED", "LAG", "DIRECTORY");
+        // The directory tells the peers of one process apart.
+        int columns = header.size() - (Arrays.stream(peers).anyMatch(peer -> PeerIds.isLocal(peer.id())) ? 0 : 1);
         Text.table(
                 out,
-                List.of("PEER", "ROLE", "VOTES", "ADDRESS", "TERM", "COMMITTED", "APPLIED", "LAG"),
+                header.subList(0, columns),
                 Arrays.stream(peers)
                         .map(peer -> List.of(
-                                peer.id(),
-                                peer.role(),
-                                peer.voter() ? "yes" : "no",
-                                peer.address(),
-                                known(peer.term()),
-                                known(peer.committedIndex()),
-                                known(peer.appliedIndex()),
-                                known(peer.lag())))
+                                        peer.id(),
+                                        peer.role(),
+                                        peer.voter() ? "yes" : "no",
+                                        peer.address(),
+                                        known(peer.term()),
+                                        known(peer.committedIndex()),
+                                        known(peer.appliedIndex()),
+                                        known(peer.lag()),
+                                        Objects.requireNonNullElse(peer.directory(), "?"))
+                                .subList(0, columns))
                         .toList());
     }
 

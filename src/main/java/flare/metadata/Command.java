@@ -714,8 +714,9 @@ public sealed interface Command<R> {
             this(process, url, FeatureLevel.SUPPORTED);
         }
 
+        /** Returns the id of the process that runs the peer. All local peers of a process yield the same id. */
         public static UUID processOf(String peer) {
-            return UUID.nameUUIDFromBytes(peer.getBytes(StandardCharsets.UTF_8));
+            return UUID.nameUUIDFromBytes(PeerIds.processOf(peer).getBytes(StandardCharsets.UTF_8));
         }
     }
 

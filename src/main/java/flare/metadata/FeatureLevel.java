@@ -34,8 +34,8 @@ public final class FeatureLevel {
     private FeatureLevel() {}
 
     /**
-     * Returns the voters that have no live session supporting the level. This includes stopped voters, because they may
-     * restart with their old release.
+     * Returns the names of the voting processes that have no live session supporting the level. This includes stopped
+     * processes, because they may restart with their old release.
      */
     public static List<String> votersWithout(int level, Set<String> voters, List<Query.SessionInfo> live) {
         Set<String> supporting = live.stream()
@@ -43,8 +43,10 @@ public final class FeatureLevel {
                 .map(Query.SessionInfo::process)
                 .collect(Collectors.toSet());
         return voters.stream()
+                .map(PeerIds::processOf)
+                .distinct()
                 .filter(voter -> !supporting.contains(
-                        Command.OpenSession.processOf(PeerIds.processOf(voter)).toString()))
+                        Command.OpenSession.processOf(voter).toString()))
                 .sorted()
                 .toList();
     }

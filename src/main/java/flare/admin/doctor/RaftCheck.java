@@ -2,9 +2,11 @@ package flare.admin.doctor;
 
 import flare.metadata.ClusterState;
 import flare.metadata.Metadata;
+import flare.metadata.PeerIds;
 import flare.metadata.Query;
 import flare.metadata.RaftPeerView;
 import flare.metadata.RaftStatus;
+import flare.model.Machine;
 import flare.model.NodeInfo;
 import flare.model.NodeState;
 import java.net.URI;
@@ -45,9 +47,10 @@ public final class RaftCheck implements Check {
         return metadata.peers().list().thenCompose(peers -> {
             List<Finding> findings = new ArrayList<>();
             findings.add(leader(metadata.status()));
-            peers.forEach(peer -> findings.add(peer(peer, metadata.status().peer())));
+            peers.forEach(
+                    peer -> findings.add(peer(peer, metadata.status().peer(), hasLocalPeers(peer.process(), peers))));
             findings.add(votes(metadata.status(), peers));
-            if (foundsAlone && peers.stream().filter(RaftPeerView::voter).count() > 1) {
+            if (foundsAlone && votingProcesses(peers) > 1) {
                 findings.add(noOtherPeerConfigured(metadata.status()));
             }
             return metadata.read(new Query.GetCluster())
@@ -62,6 +65,19 @@ public final class RaftCheck implements Check {
         });
     }
 
+    private static boolean hasLocalPeers(String process, List<RaftPeerView> peers) {
+        return peers.stream()
+                .anyMatch(peer -> PeerIds.isLocal(peer.id()) && peer.process().equals(process));
+    }
+
+    private static long votingProcesses(List<RaftPeerView> peers) {
+        return peers.stream()
+                .filter(RaftPeerView::voter)
+                .map(RaftPeerView::process)
+                .distinct()
+                .count();
+    }
+
     private static Finding leader(RaftStatus status) {
         return status.leader()
                 .map(leader -> Finding.ok(NAME, "leader", leader + ", term " + status.term()))
@@ -73,8 +89,16 @@ public final class RaftCheck implements Check {
                                 + "'flare raft status'"));
     }
 
-    private static Finding peer(RaftPeerView peer, String ownId) {
+    private static Finding peer(RaftPeerView peer, String ownId, boolean automatic) {
         String subject = "peer " + peer.id() + " at " + peer.address();
+        if (!peer.isReachable() && automatic) {
+            String advice = "If its disk has failed, the process " + peer.process()
+                    + " replaces the peer by itself. If that process is stopped, start it. If its machine is permanently gone, run 'flare raft remove "
+                    + peer.process() + "'";
+            return peer.voter()
+                    ? Finding.fail(NAME, subject, "does not respond", advice)
+                    : Finding.warn(NAME, subject, "does not respond (not a voter)", advice);
+        }
         if (!peer.isReachable() && peer.id().equals(ownId)) {
             return Finding.warn(
                     NAME,
@@ -112,6 +136,24 @@ public final class RaftCheck implements Check {
         boolean coded =
                 cluster.flatMap(state -> state.settings().coding().scheme()).isPresent();
         Optional<String> risk = SingleVoterRisk.risk(voters, copies, coded, urls);
+        boolean automatic = peers.stream().anyMatch(peer -> PeerIds.isLocal(peer.id()));
+        if (automatic && voters < 3) {
+            return Finding.warn(
+                    NAME,
+                    "voters",
+                    "the metadata has fewer than three voters: if a voter's disk fails, the server stops until you run 'flare metadata recover'",
+                    "Replace failed disks, or add disks to flare.disks until there are three");
+        }
+        if (automatic
+                && votingProcesses(peers) == 1
+                && urls.stream().map(Machine::of).distinct().count() > 1) {
+            return Finding.warn(
+                    NAME,
+                    "voters",
+                    "all " + voters
+                            + " voters are on one machine, although data nodes are on several: if that machine is lost, all objects are lost",
+                    "Run API processes with flare.disks on three machines (docs/cluster.md)");
+        }
         if (risk.isPresent()) {
             return Finding.warn(NAME, "voters", risk.get(), SingleVoterRisk.REMEDY);
         }
@@ -120,7 +162,9 @@ public final class RaftCheck implements Check {
                         NAME,
                         "voters",
                         voters + " voters tolerate no more failures than " + (voters - 1) + " would",
-                        "Add another voter with 'flare raft add'")
+                        automatic
+                                ? "The servers correct this by themselves once all peers respond and have caught up"
+                                : "Add another voter with 'flare raft add'")
                 : Finding.ok(NAME, "voters", Integer.toString(voters));
     }
 

@@ -13,7 +13,7 @@ public final class SingleVoterRisk {
 
     public static final String REMEDY =
             "Start two more API processes with flare.raft.join = true, then run 'flare raft add NAME NAME' "
-                    + "(docs/cluster.md, Metadata peers)";
+                    + "(docs/cluster.md, Metadata peers), or run the server on three or more disks (docs/disks.md)";
 
     private SingleVoterRisk() {}
 

@@ -1,5 +1,7 @@
 package flare.admin.json;
 
+import org.jspecify.annotations.Nullable;
+
 /**
  * A member of the metadata's Raft group. The term and the indexes are -1 if the member does not respond.
  *
@@ -7,6 +9,7 @@ package flare.admin.json;
  * @param voter whether the member counts toward the majority
  * @param term the term of the member's last log entry
  * @param lag the number of committed entries that the member has not applied, or -1 if unknown
+ * @param directory the member's metadata directory on its machine, or null if unknown
  */
 public record RaftPeerStatus(
         String id,
@@ -16,4 +19,5 @@ public record RaftPeerStatus(
         long term,
         long committedIndex,
         long appliedIndex,
-        long lag) {}
+        long lag,
+        @Nullable String directory) {}

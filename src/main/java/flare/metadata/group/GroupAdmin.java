@@ -70,7 +70,18 @@ public final class GroupAdmin implements RaftPeers, Closeable {
 
     @Override
     public CompletionStage<List<RaftPeerView>> list() {
-        return CompletableFuture.supplyAsync(() -> fetchView().views(), threads);
+        return CompletableFuture.supplyAsync(() -> withLocations(fetchView()), threads);
+    }
+
+    private List<RaftPeerView> withLocations(GroupView view) {
+        List<CompletableFuture<RaftPeerView>> located = view.views().stream()
+                .map(peer -> peer.isReachable()
+                        ? statusRpc
+                                .location(view.peer(peer.id()), group)
+                                .thenApply(location -> peer.withLocation(location.directory(), location.volume()))
+                        : CompletableFuture.completedFuture(peer))
+                .toList();
+        return located.stream().map(CompletableFuture::join).toList();
     }
 
     @Override

@@ -36,6 +36,7 @@ record MembershipPlan(List<List<String>> steps, List<String> listeners) {
         List<RaftPeerView> added =
                 add.peers().stream().map(name -> member(name, members)).toList();
         for (RaftPeerView peer : added) {
+            rejectAutomatic(peer, members);
             if (peer.voter()) {
                 throw conflict(peer.id() + " is already a voter");
             } else if (!peer.isReachable()) {
@@ -47,6 +48,7 @@ record MembershipPlan(List<List<String>> steps, List<String> listeners) {
             }
         }
         Optional<RaftPeerView> replaced = add.replaced().map(name -> voter(name, members));
+        replaced.ifPresent(peer -> rejectAutomatic(peer, members));
         List<String> voters = new ArrayList<>(ids(members, true));
         List<List<String>> steps = new ArrayList<>();
         for (int i = 0; i < added.size(); i++) {
@@ -71,8 +73,17 @@ record MembershipPlan(List<List<String>> steps, List<String> listeners) {
     }
 
     static MembershipPlan of(RaftChange.Remove remove, List<RaftPeerView> members) {
-        List<RaftPeerView> removed =
-                remove.peers().stream().map(name -> member(name, members)).toList();
+        List<RaftPeerView> removed = remove.peers().stream()
+                .flatMap(name -> named(name, members).stream())
+                .toList();
+        List<RaftPeerView> automatic =
+                removed.stream().filter(peer -> isAutomatic(peer, members)).toList();
+        for (RaftPeerView peer : automatic) {
+            if (peersOf(peer.process(), members).stream()
+                    .anyMatch(other -> other.isReachable() || !removed.contains(other))) {
+                rejectAutomatic(peer, members);
+            }
+        }
         List<String> voters = new ArrayList<>(ids(members, true));
         List<String> listeners = new ArrayList<>(ids(members, false));
         removed.forEach(peer -> voters.remove(peer.id()));
@@ -81,7 +92,11 @@ record MembershipPlan(List<List<String>> steps, List<String> listeners) {
             throw conflict("Cannot remove all voters, because the metadata would be lost");
         }
         if (voters.size() < ids(members, true).size()) {
-            rejectEven(voters, remove.even(), "Remove two voters at once, or replace this one (raft add --replace)");
+            // The remaining processes with local peers restore an odd number of voters by themselves.
+            rejectEven(
+                    voters,
+                    remove.even() || !automatic.isEmpty(),
+                    "Remove two voters at once, or replace this one (raft add --replace)");
             requireMajority(voters, members);
         }
         return new MembershipPlan(List.of(voters), listeners);
@@ -142,6 +157,45 @@ record MembershipPlan(List<List<String>> steps, List<String> listeners) {
                 .toList();
     }
 
+    private static boolean isAutomatic(RaftPeerView peer, List<RaftPeerView> members) {
+        return !VoterPlan.manual(members).contains(peer.id());
+    }
+
+    private static void rejectAutomatic(RaftPeerView peer, List<RaftPeerView> members) {
+        if (isAutomatic(peer, members)) {
+            throw conflict("Cannot change " + peer.id() + " by hand: the process " + peer.process()
+                    + " runs with flare.disks, and replaces its peers and assigns their votes by itself. If its machine is"
+                    + " gone for good, make sure that the process is stopped, and remove all its peers with 'flare raft remove "
+                    + peer.process() + "'");
+        }
+    }
+
+    /** Returns all peers of the process with this name if it has local peers, and otherwise the one named member. */
+    private static List<RaftPeerView> named(String name, List<RaftPeerView> members) {
+        List<String> processes = members.stream()
+                .filter(peer -> isAutomatic(peer, members))
+                .map(RaftPeerView::process)
+                .filter(process -> process.equals(name) || hasRandomSuffix(process, name))
+                .distinct()
+                .toList();
+        if (processes.contains(name)) {
+            return peersOf(name, members);
+        }
+        if (processes.size() > 1) {
+            throw conflict("The name " + name + " is ambiguous; use one of " + String.join(", ", processes));
+        }
+        boolean exact = members.stream().anyMatch(peer -> peer.id().equals(name));
+        return exact || processes.isEmpty() ? List.of(member(name, members)) : peersOf(processes.get(0), members);
+    }
+
+    private static List<RaftPeerView> peersOf(String process, List<RaftPeerView> members) {
+        return members.stream().filter(peer -> peer.process().equals(process)).toList();
+    }
+
+    private static boolean hasRandomSuffix(String id, String name) {
+        return id.matches(java.util.regex.Pattern.quote(name) + "-[0-9a-f]{8}");
+    }
+
     private static void rejectEven(List<String> voters, boolean allowEven, String advice) {
         if (voters.size() % 2 == 0 && !allowEven) {
             throw conflict("The change would leave " + voters.size() + " voters, which need a majority of "
@@ -189,7 +243,7 @@ record MembershipPlan(List<List<String>> steps, List<String> listeners) {
                 members.stream().filter(peer -> peer.id().equals(name)).toList();
         List<RaftPeerView> found = exact.isEmpty()
                 ? members.stream()
-                        .filter(peer -> peer.id().matches(java.util.regex.Pattern.quote(name) + "-[0-9a-f]{8}"))
+                        .filter(peer -> hasRandomSuffix(peer.id(), name))
                         .toList()
                 : exact;
         String all = members.stream().map(RaftPeerView::id).collect(Collectors.joining(", "));

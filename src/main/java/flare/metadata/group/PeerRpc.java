@@ -5,6 +5,8 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.ratis.client.RaftClientRpc;
 import org.apache.ratis.grpc.GrpcFactory;
@@ -27,8 +29,10 @@ public final class PeerRpc implements Closeable {
     private final ClientId id = ClientId.randomId();
     private final AtomicLong calls = new AtomicLong();
     private final RaftClientRpc rpc;
+    private final Duration timeout;
 
     public PeerRpc(Duration limit, RaftTransport transport) {
+        timeout = limit;
         rpc = new GrpcFactory(transport.parameters()).newRaftClientRpc(id, RatisProperties.client(limit));
     }
 
@@ -45,6 +49,30 @@ public final class PeerRpc implements Closeable {
 
     public GroupInfoReply info(RaftPeer peer, RaftGroupId group) throws IOException {
         return (GroupInfoReply) send(peer, new GroupInfoRequest(id, peer.getId(), group, calls.getAndIncrement()));
+    }
+
+    /** Never fails, but returns {@link PeerLocation#UNKNOWN} instead. Does not block. */
+    CompletableFuture<PeerLocation> location(RaftPeer peer, RaftGroupId group) {
+        rpc.addRaftPeers(List.of(peer));
+        RaftClientRequest request = RaftClientRequest.newBuilder()
+                .setClientId(id)
+                .setServerId(peer.getId())
+                .setGroupId(group)
+                .setCallId(calls.getAndIncrement())
+                .setMessage(PeerLocation.REQUEST)
+                .setType(RaftClientRequest.staleReadRequestType(0))
+                .build();
+        return rpc.sendRequestAsyncUnordered(request)
+                .orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS)
+                .thenApply(reply -> reply.isSuccess()
+                        ? PeerLocation.fromResponse(
+                                reply.getMessage(), peer.getId().toString())
+                        : PeerLocation.UNKNOWN)
+                .exceptionallyAsync(failure -> {
+                    // Ratis does not reopen a request stream that has failed, for example when the peer restarted.
+                    rpc.handleException(peer.getId(), failure, true);
+                    return PeerLocation.UNKNOWN;
+                });
     }
 
     /** Returns when the new configuration is committed. */

@@ -1,6 +1,5 @@
 package flare.metadata.group;
 
-import flare.metadata.PeerIds;
 import flare.metadata.RaftPeerView;
 import java.util.HashSet;
 import java.util.List;
@@ -134,7 +133,7 @@ final class VoterStep {
     }
 
     private boolean isOwn(RaftPeerView peer) {
-        return PeerIds.processOf(peer.id()).equals(process);
+        return peer.process().equals(process);
     }
 
     private boolean isRetiring(RaftPeerView peer) {

@@ -23,8 +23,9 @@ import org.slf4j.LoggerFactory;
  * <p>Log time does not advance until the clocks of a majority are known. With an even number of clocks, the earlier of
  * the middle two is used, because expiring late is safer than expiring early. This class is thread-safe.
  *
- * <p>A sole voter has only its own clock. For object locks and other deadlines that must not pass early, it uses the
- * wall-clock time at startup plus the elapsed monotonic time. A clock jump or a suspend therefore cannot end a lock.
+ * <p>A process that runs all voters has only its own clock. For object locks and other deadlines that must not pass
+ * early, it uses the wall-clock time at startup plus the elapsed monotonic time. A clock jump or a suspend therefore
+ * cannot end a lock.
  */
 final class LogClock {
 
@@ -72,7 +73,7 @@ final class LogClock {
     LogTime now(Collection<Long> members, long logMillis) {
         long stampMillis = stampMillis(members, logMillis);
         long earliestMillis = stampMillis;
-        if (members.size() == 1 && members.contains(own)) {
+        if (members.contains(own) && members.stream().allMatch(member -> member == own)) {
             long steadyMillis = monotonicMillis() + startOffsetMillis;
             earliestMillis = Math.min(stampMillis, steadyMillis + TOLERANCE_MILLIS);
             if (stampMillis - earliestMillis > WARN_JUMP_MILLIS && warned.compareAndSet(false, true)) {
@@ -90,16 +91,21 @@ final class LogClock {
     /**
      * Returns the median of the members' clocks. Unless a majority of them are known, the log time does not advance.
      *
-     * @param members the members whose clocks are used; may or may not include this process
+     * @param members the process of each voter; may or may not include this process. A process with several voters
+     *     counts once in the median, but with all its votes toward the majority.
      * @param logMillis the current log time, or 0 for a new group, which starts from its first leader's clock
      */
     long stampMillis(Collection<Long> members, long logMillis) {
         long now = monotonicMillis();
         long[] known = members.stream()
+                .distinct()
                 .flatMapToLong(member -> member == own ? LongStream.of(clock.millis() - now) : ahead(member))
                 .sorted()
                 .toArray();
-        if (2 * known.length <= members.size()) {
+        long knownVotes = members.stream()
+                .filter(member -> member == own || offsetMillis.containsKey(member))
+                .count();
+        if (known.length == 0 || 2 * knownVotes <= members.size()) {
             // Too few clocks are known, so don't advance the log time (the state machine ignores earlier timestamps).
             // Never return a log time that is ahead of the local clock, because that would end locks early and undo a
             // pending ResetTime command.

@@ -1,5 +1,6 @@
 package flare.metadata.raft;
 
+import flare.metadata.PeerIds;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.UUID;
@@ -9,7 +10,7 @@ import org.apache.ratis.server.RaftConfiguration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Identifies the member that sent a proposal. Half of the Ratis client id is derived from the peer id. The other half
+ * Identifies the process that sent a proposal. Half of the Ratis client id is derived from its name. The other half
  * is random for each start, because Ratis deduplicates calls by client id and call id.
  */
 final class ProposerId {
@@ -25,7 +26,7 @@ final class ProposerId {
     }
 
     static long of(RaftPeerId peer) {
-        byte[] name = peer.toString().getBytes(StandardCharsets.UTF_8);
+        byte[] name = PeerIds.processOf(peer.toString()).getBytes(StandardCharsets.UTF_8);
         return UUID.nameUUIDFromBytes(name).getMostSignificantBits();
     }
 

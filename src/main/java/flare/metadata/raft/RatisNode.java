@@ -13,6 +13,7 @@ import flare.metadata.group.GroupAdmin;
 import flare.metadata.group.LeadershipTransfer;
 import flare.metadata.group.Membership;
 import flare.metadata.group.MembershipWatch;
+import flare.metadata.group.PeerLocation;
 import flare.metadata.group.RaftMembers;
 import flare.metadata.group.RaftTransport;
 import java.io.IOException;
@@ -334,6 +335,7 @@ public final class RatisNode implements CommandLog, AutoCloseable {
 
     private final class StateMachineHost implements MetadataStateMachine.Host, MembershipWatch.Events {
         private final ProposerId.Voters voters = new ProposerId.Voters();
+        private final PeerLocation location = PeerLocation.of(directory.root());
 
         @Override
         public void storageReady() throws IOException {
@@ -367,6 +369,9 @@ public final class RatisNode implements CommandLog, AutoCloseable {
 
         @Override
         public CompletableFuture<Message> handleQuery(Message request) {
+            if (PeerLocation.isRequest(request)) {
+                return CompletableFuture.completedFuture(location.toResponse(membership.id()));
+            }
             return failure.happened() || closing
                     ? CompletableFuture.completedFuture(Message.EMPTY)
                     : readIndex.handle(request);
