@@ -72,7 +72,8 @@ public final class KeyAdministration {
                         .toList(),
                 state.missing(),
                 state.memoryOnly(),
-                state.file());
+                state.file(),
+                state.copies());
     }
 
     /**

@@ -97,6 +97,11 @@ final class EncryptionCommand extends CommandGroup {
             return;
         }
         out.println("This server's key file is " + status.file() + ".");
-        out.println("Keep a copy of that file in a safe place. Without it, encrypted objects are lost.");
+        if (status.copies().contains(status.file())) {
+            out.println("Complete copies on the disks: " + String.join(", ", status.copies()));
+        } else if (!status.copies().isEmpty()) {
+            out.println("Unused key files remain on the disks: " + String.join(", ", status.copies()));
+        }
+        out.println("Keep a copy of the key file in a safe place. Without it, encrypted objects are lost.");
     }
 }

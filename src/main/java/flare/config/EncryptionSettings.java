@@ -12,7 +12,7 @@ import java.util.Optional;
  */
 public record EncryptionSettings(Optional<Path> keyFile, boolean newBuckets) {
 
-    private static final String FILE = "encryption-key";
+    public static final String FILE = "encryption-key";
 
     public Path keyFileIn(Path dataDir) {
         return keyFile.orElseGet(() -> dataDir.resolve(FILE));

@@ -5,7 +5,7 @@ import java.util.List;
 
 /**
  * The disks of this process, as listed in {@code flare.disks}. Any of them may fail, hang or be replaced while the
- * process runs. No method of this interface accesses a disk, so none of them blocks.
+ * process runs. Only {@link #isMounted} accesses a disk; the other methods never block.
  */
 public interface DiskSet {
 
@@ -24,6 +24,11 @@ public interface DiskSet {
 
     /** Returns the disks that are in use, ordered by index. Nothing may be written to any other directory. */
     List<Disk> healthy();
+
+    /** Returns true if the disk's file system is still at its path. Unlike {@link #healthy}, this is never stale. */
+    default boolean isMounted(Disk disk) {
+        return Volume.of(disk.directory()).equals(disk.volume());
+    }
 
     /** Registers a listener that runs after each change of {@link #healthy}. The listener must not block. */
     void onChange(Runnable listener);

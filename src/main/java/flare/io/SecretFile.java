@@ -44,8 +44,12 @@ public final class SecretFile {
 
     /** Reads a file and tolerates invalid UTF-8. This suits PEM files, whose comments may be in any encoding. */
     public static String readLeniently(Path file) throws IOException {
-        byte[] bytes = bytes(file);
-        return clean(new String(bytes, charset(bytes)));
+        return clean(decodeLeniently(bytes(file)));
+    }
+
+    /** Decodes a file's content, and substitutes U+FFFD for invalid bytes. */
+    public static String decodeLeniently(byte[] bytes) {
+        return new String(bytes, charset(bytes));
     }
 
     /**

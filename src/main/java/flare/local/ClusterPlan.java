@@ -50,6 +50,7 @@ public record ClusterPlan(
     private static final Set<String> PLANNED = Set.of(
             "flare.roles",
             "flare.data-dir",
+            "flare.disks",
             "flare.bind",
             "flare.data-nodes",
             "flare.cluster-secret",

@@ -78,10 +78,7 @@ final class ApiRole {
 
     private final ActorSystem<?> system;
     private final Settings settings;
-
-    @SuppressWarnings("UnusedVariable")
     private final Optional<DiskSet> disks;
-
     private final Metrics metrics;
     private final Https https;
     private final NodesTls nodesTls;
@@ -266,6 +263,7 @@ final class ApiRole {
                         local.checkedDirectories().stream()
                                 .map(CheckedDirectory::directory)
                                 .toList(),
+                        disks,
                         KeyAdministration.others(
                                 metadata,
                                 new PeerCalls(

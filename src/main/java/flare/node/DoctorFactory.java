@@ -15,6 +15,7 @@ import flare.admin.doctor.OpenFilesCheck;
 import flare.admin.doctor.RaftCheck;
 import flare.admin.doctor.ReadyCheck;
 import flare.admin.doctor.SecretCheck;
+import flare.admin.doctor.SecretCopiesCheck;
 import flare.admin.doctor.WeightsCheck;
 import flare.cluster.NodeMap;
 import flare.cluster.NodeView;
@@ -121,7 +122,9 @@ final class DoctorFactory {
         checks.add(new ReadyCheck(process::notReadyReasons));
         checks.add(new DiskCheck(directories, system.dispatchers().lookup(DispatcherSelector.blocking())));
         checks.add(new OpenFilesCheck(SELF, neededFiles(settings)));
-        checks.add(new SecretCheck(secret.secret(), secret.file()));
+        checks.add(secret.copies()
+                .<Check>map(SecretCopiesCheck::new)
+                .orElseGet(() -> new SecretCheck(secret.secret(), secret.file())));
         tls.certificate().ifPresent(used -> checks.add(new NodeCertificateCheck(used::state, Clock.systemUTC())));
         return checks;
     }

@@ -2,6 +2,7 @@ package flare.node;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import flare.StartFailedException;
 import flare.admin.LocalProcess;
 import flare.admin.doctor.Doctor;
 import flare.admin.doctor.RequiredFilesCheck;
@@ -11,9 +12,13 @@ import flare.data.wire.NodeCredentials;
 import flare.http.token.SteadyClock;
 import flare.io.DiskSet;
 import flare.node.disks.ManagedDisks;
+import flare.rocksdb.RocksLibrary;
 import flare.telemetry.Metrics;
+import java.io.IOException;
 import java.net.URI;
+import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -80,6 +85,7 @@ public final class Node implements AutoCloseable {
         Optional<DiskSet> disks = settings.node().disks().isEmpty()
                 ? Optional.empty()
                 : Optional.of(ManagedDisks.open(settings.node().disks()));
+        disks.ifPresent(present -> loadRocksLibrary(settings));
         Secrets.Loaded secret = Secrets.load(settings, disks);
         Metrics metrics = new Metrics();
         shutdown.add("metrics", metrics);
@@ -149,6 +155,20 @@ public final class Node implements AutoCloseable {
                     }
                     return CompletableFuture.completedFuture(Done.getInstance());
                 });
+    }
+
+    /** Loads the library before the metadata or a pack index can load it from a disk that may fail. */
+    private static void loadRocksLibrary(Settings settings) {
+        List<Path> parents = new ArrayList<>(List.of(Path.of(System.getProperty("java.io.tmpdir"))));
+        ScratchStore.parent(settings).ifPresent(parents::add);
+        try {
+            RocksLibrary.preload(parents);
+        } catch (IOException e) {
+            throw StartFailedException.misconfigured(
+                    "Cannot load the RocksDB library: " + e.getMessage() + ". Set -Djava.io.tmpdir to a writable "
+                            + "directory that is not on a data disk and not mounted with noexec.",
+                    e);
+        }
     }
 
     private static Config pekko(Settings settings) {

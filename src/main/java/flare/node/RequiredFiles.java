@@ -30,6 +30,7 @@ final class RequiredFiles {
     /** Settings that are risky to change, because they determine where data is stored and how it is protected. */
     private static final List<Setting> CRITICAL = List.of(
             new Setting("flare.data-dir", settings -> settings.node().dataDir()),
+            new Setting("flare.disks", settings -> settings.node().disks()),
             new Setting("flare.data.dirs", settings -> settings.data().dirs()),
             new Setting("flare.data.nodes", settings -> settings.data().nodes()),
             new Setting("flare.raft.peer", settings -> settings.raft().peer()),

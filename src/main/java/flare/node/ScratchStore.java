@@ -8,6 +8,7 @@ import flare.sigv4.AccessKeyId;
 import flare.sigv4.SecretKey;
 import flare.sigv4.Signer;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
@@ -46,8 +47,31 @@ final class ScratchStore {
         this.server = server;
     }
 
+    /**
+     * Returns the directory for temporary files. With {@code flare.disks}, there is none if the data directory is
+     * missing, read-only, or inside one of the disks.
+     */
+    static Optional<Path> parent(Settings server) {
+        Path dataDir = server.node().dataDir();
+        List<Path> disks = server.node().disks();
+        Path absolute = dataDir.toAbsolutePath().normalize();
+        boolean usable = disks.isEmpty()
+                || (disks.stream()
+                                .noneMatch(disk -> absolute.startsWith(
+                                        disk.toAbsolutePath().normalize()))
+                        && Files.isDirectory(dataDir)
+                        && Files.isWritable(dataDir));
+        return usable ? Optional.of(dataDir) : Optional.empty();
+    }
+
+    /** Servers with disks do not lock the data directory and may share it, so the name depends on the first disk. */
     Path directory() {
-        return server.node().dataDir().resolve(FOLDER);
+        String suffix = server.node().disks().stream()
+                .findFirst()
+                .map(disk -> "-"
+                        + Integer.toHexString(disk.toAbsolutePath().toString().hashCode()))
+                .orElse("");
+        return server.node().dataDir().resolve(FOLDER + suffix);
     }
 
     Settings settings() {

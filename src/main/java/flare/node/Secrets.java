@@ -6,8 +6,10 @@ import flare.config.S3Settings;
 import flare.config.Settings;
 import flare.http.tls.InvalidCertificateException;
 import flare.http.token.ClusterSecret;
+import flare.http.token.ClusterSecretCopies;
 import flare.http.token.ClusterSecretFile;
 import flare.iam.RootAccount;
+import flare.io.DiskCopies;
 import flare.io.DiskSet;
 import flare.io.DurableFiles;
 import flare.io.IoReason;
@@ -41,47 +43,95 @@ final class Secrets {
     /**
      * The cluster secret at startup.
      *
-     * @param file the file that contains it, or empty if it is given directly in the settings
+     * @param file the single file that contains it
+     * @param copies its copies on the disks in {@code flare.disks}
      */
-    record Loaded(ClusterSecret secret, Optional<ClusterSecretFile> file) {
+    record Loaded(ClusterSecret secret, Optional<ClusterSecretFile> file, Optional<ClusterSecretCopies> copies) {
 
-        /** Starts reloading the secret when its file changes. */
+        /** Starts reloading the secret when its files change. */
         void watch(ActorSystem<?> system, Duration interval, Metrics metrics, ShutdownStack shutdown) {
-            file.ifPresent(watched -> {
-                Cancellable checks = system.scheduler()
-                        .scheduleWithFixedDelay(
-                                interval,
-                                interval,
-                                watched::refresh,
-                                system.dispatchers().lookup(DispatcherSelector.blocking()));
-                shutdown.add("cluster secret", checks::cancel);
-                metrics.gauge(
-                        "flare.cluster.secret.stale",
-                        "1 if the cluster secret file has changed but cannot be loaded",
-                        () -> watched.problem().isPresent() ? 1 : 0);
-            });
+            file.<Runnable>map(watched -> watched::refresh)
+                    .or(() -> copies.map(watched -> watched::refresh))
+                    .ifPresent(refresh -> {
+                        Cancellable checks = system.scheduler()
+                                .scheduleWithFixedDelay(
+                                        interval,
+                                        interval,
+                                        refresh,
+                                        system.dispatchers().lookup(DispatcherSelector.blocking()));
+                        shutdown.add("cluster secret", checks::cancel);
+                        metrics.gauge(
+                                "flare.cluster.secret.stale",
+                                "1 if the cluster secret file has changed but cannot be loaded",
+                                () -> isStale() ? 1 : 0);
+                    });
             metrics.gauge(
                     "flare.cluster.secret.accepted",
                     "Number of accepted cluster secrets; more than one during a rotation",
                     () -> secret.fingerprints().size());
         }
+
+        private boolean isStale() {
+            return file.flatMap(ClusterSecretFile::problem).isPresent()
+                    || copies.filter(each -> !each.state().problems().isEmpty()).isPresent();
+        }
     }
 
     /**
-     * Loads the configured secret, or else the one generated in the data directory. Only a standalone server generates
+     * Loads the configured secret, or else the one generated in the data directory or on the disks. Only a standalone server generates
      * a secret, because no other process would know it.
      */
     static Loaded load(Settings settings, Optional<DiskSet> disks) {
         NodeSettings node = settings.node();
+        if (disks.isPresent() && node.isApi() && settings.encryption().keyFile().isEmpty()) {
+            rejectLink(settings.encryption().keyFileIn(node.dataDir()), "flare.encryption.key-file");
+        }
         try {
             if (node.clusterSecret().isPresent()) {
-                return new Loaded(ClusterSecret.of(node.clusterSecret().get()), Optional.empty());
+                return new Loaded(ClusterSecret.of(node.clusterSecret().get()), Optional.empty(), Optional.empty());
             }
         } catch (IllegalArgumentException e) {
             throw StartFailedException.misconfigured(String.valueOf(e.getMessage()), e);
         }
+        if (disks.isPresent() && node.clusterSecretFile().isEmpty()) {
+            ClusterSecretCopies copies = onDisks(settings, new DiskCopies(disks.get(), FILE));
+            return new Loaded(copies.secret(), Optional.empty(), Optional.of(copies));
+        }
         ClusterSecretFile file = readClusterSecret(node.clusterSecretFile().orElseGet(() -> ownFile(settings)));
-        return new Loaded(file.secret(), Optional.of(file));
+        return new Loaded(file.secret(), Optional.of(file), Optional.empty());
+    }
+
+    /** Loads the secret from the disks. If they have none, stores the secret of the data directory or a new one. */
+    private static ClusterSecretCopies onDisks(Settings settings, DiskCopies copies) {
+        Path previous = settings.node().dataDir().toAbsolutePath().resolve(FILE);
+        try {
+            Optional<ClusterSecretCopies> stored = ClusterSecretCopies.open(copies);
+            if (stored.isPresent()) {
+                return stored.get();
+            }
+            rejectLink(previous, "flare.cluster-secret-file");
+            Optional<DiskCopies.Content> existing =
+                    Files.exists(previous) ? copies.readOther(previous) : Optional.empty();
+            return ClusterSecretCopies.create(
+                    copies, existing.map(ClusterSecretCopies::text).orElseGet(() -> generate(settings)));
+        } catch (IOException e) {
+            throw new StartFailedException(
+                    "Cannot keep the cluster secret on the disks: " + IoReason.of(e)
+                            + ". Correct this, or set flare.cluster-secret-file.",
+                    e);
+        } catch (IllegalArgumentException e) {
+            throw StartFailedException.misconfigured(e.getMessage() + ". Correct " + previous + ".", e);
+        }
+    }
+
+    /** Rejects a link that an operator made to keep a secret off the data disks, instead of copying its target there. */
+    private static void rejectLink(Path file, String setting) {
+        if (Files.isSymbolicLink(file)) {
+            throw StartFailedException.misconfigured(
+                    file + " is a symbolic link, and flare.disks would copy its target to every disk. Set " + setting
+                            + " to the link's target, or replace the link with the file itself.",
+                    null);
+        }
     }
 
     /** Returns the secret file in the data directory, which the first start creates. */
@@ -90,13 +140,8 @@ final class Secrets {
         try {
             DurableFiles.rejectDanglingLink(own);
             if (!Files.exists(own)) {
-                if (!isWholeCluster(settings)) {
-                    throw StartFailedException.misconfigured(
-                            "flare.cluster-secret is not set: all processes of a cluster need the same "
-                                    + "secret. Set FLARE_CLUSTER_SECRET or FLARE_CLUSTER_SECRET_FILE.",
-                            null);
-                }
-                create(own);
+                // Sync the secret, so that a crash cannot lose a secret that is already in use.
+                DurableFiles.replacePrivate(own, (generate(settings) + "\n").getBytes(StandardCharsets.US_ASCII));
             }
             return own;
         } catch (IOException e) {
@@ -197,9 +242,13 @@ final class Secrets {
                 && settings.raft().peers().isEmpty();
     }
 
-    /** Generates the secret and syncs it to disk, so that a crash cannot lose a secret that is already in use. */
-    private static void create(Path file) throws IOException {
-        String text = ClusterSecret.randomText(new SecureRandom()) + "\n";
-        DurableFiles.replacePrivate(file, text.getBytes(StandardCharsets.US_ASCII));
+    private static String generate(Settings settings) {
+        if (!isWholeCluster(settings)) {
+            throw StartFailedException.misconfigured(
+                    "flare.cluster-secret is not set: all processes of a cluster need the same "
+                            + "secret. Set FLARE_CLUSTER_SECRET or FLARE_CLUSTER_SECRET_FILE.",
+                    null);
+        }
+        return ClusterSecret.randomText(new SecureRandom());
     }
 }

@@ -91,6 +91,11 @@ final class WarmUp {
 
     private void run() {
         try {
+            if (ScratchStore.parent(settings).isEmpty()) {
+                LOG.atLevel(isBeforeReady() ? Level.WARN : Level.DEBUG)
+                        .log("Skipping the warm-up: it needs a writable flare.data-dir outside of flare.disks");
+                return;
+            }
             store.remove();
             if (!isEnabled()) {
                 return;

@@ -18,6 +18,9 @@ public interface EncryptionKeys {
      * @param file the path of the key file
      * @param fileProblem the reason why the file cannot be read
      * @param onDataDisk true if the file is on the same disk as chunks
+     * @param copies the key files on the disks in {@code flare.disks}. If they do not include {@code file}, they are
+     *     unused files from the time before the key was moved.
+     * @param copyProblems a reason for each healthy disk whose copy is incomplete or cannot be read
      */
     record State(
             List<MasterKey> keys,
@@ -25,11 +28,15 @@ public interface EncryptionKeys {
             List<String> memoryOnly,
             String file,
             Optional<String> fileProblem,
-            boolean onDataDisk) {
+            boolean onDataDisk,
+            List<String> copies,
+            List<String> copyProblems) {
         public State {
             keys = List.copyOf(keys);
             missing = List.copyOf(missing);
             memoryOnly = List.copyOf(memoryOnly);
+            copies = List.copyOf(copies);
+            copyProblems = List.copyOf(copyProblems);
         }
     }
 

@@ -1,5 +1,6 @@
 package flare.object;
 
+import flare.io.DiskSet;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -10,9 +11,11 @@ import java.util.Optional;
  * @param marker a file that records the key file's creation, so that Flare can detect a lost key file; empty if the key
  *     file is in the data directory
  * @param chunks this process's chunk directories, used to detect that the key file is on the same disk as the data
+ * @param disks the disks in {@code flare.disks}. They hold the marker if there is one, and otherwise the key file.
  * @param peers the processes to ask if the key file lacks a key
  */
-public record EncryptionSource(Path keyFile, Optional<Path> marker, List<Path> chunks, EncryptionKeys.Peers peers) {
+public record EncryptionSource(
+        Path keyFile, Optional<Path> marker, List<Path> chunks, Optional<DiskSet> disks, EncryptionKeys.Peers peers) {
     public EncryptionSource {
         chunks = List.copyOf(chunks);
     }

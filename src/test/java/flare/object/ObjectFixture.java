@@ -180,7 +180,8 @@ public final class ObjectFixture implements AutoCloseable {
                 new MemoryBudget(settings.clientBudget()),
                 session,
                 () -> cluster,
-                new EncryptionSource(keyFile(), Optional.empty(), List.of(), EncryptionKeys.Peers.NONE),
+                new EncryptionSource(
+                        keyFile(), Optional.empty(), List.of(), Optional.empty(), EncryptionKeys.Peers.NONE),
                 meters,
                 () -> System.nanoTime() + skippedNanos.get(),
                 SystemMaterializer.get(system).materializer());

@@ -1,9 +1,14 @@
 package flare.testing;
 
 import flare.io.DiskSet;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
@@ -15,7 +20,17 @@ public final class ManualDisks implements DiskSet {
     private final Map<Integer, Disk> healthy = new ConcurrentSkipListMap<>();
     private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
     private final List<Disk> reported = new CopyOnWriteArrayList<>();
+    private final Set<Disk> unmounted = ConcurrentHashMap.newKeySet();
     private final AtomicLong generations = new AtomicLong();
+
+    /** Creates empty directories below {@code root} as the disks. */
+    public static ManualDisks create(Path root, int count) throws IOException {
+        List<Path> directories = new ArrayList<>();
+        for (int number = 1; number <= count; number++) {
+            directories.add(Files.createDirectory(root.resolve("disk" + number)));
+        }
+        return new ManualDisks(directories);
+    }
 
     public ManualDisks(List<Path> directories) {
         this.directories = List.copyOf(directories);
@@ -27,6 +42,11 @@ public final class ManualDisks implements DiskSet {
     public void fail(int index) {
         healthy.remove(index);
         listeners.forEach(Runnable::run);
+    }
+
+    /** Unmounts a disk, but leaves it in {@link #healthy}, as between two checks. */
+    public void unmountUnnoticed(int index) {
+        healthy().stream().filter(disk -> disk.index() == index).forEach(unmounted::add);
     }
 
     public void restore(int index) {
@@ -46,6 +66,11 @@ public final class ManualDisks implements DiskSet {
     @Override
     public List<Disk> healthy() {
         return List.copyOf(healthy.values());
+    }
+
+    @Override
+    public boolean isMounted(Disk disk) {
+        return !unmounted.contains(disk);
     }
 
     @Override

@@ -65,12 +65,16 @@ public final class EncryptionKeyCheck implements Check {
                     "Copy the file encryption-key from an API process that has it, or from your backup, to "
                             + state.file()));
         }
+        findings.addAll(ofCopies(state));
         if (state.onDataDisk()) {
             findings.add(Finding.warn(
                     NAME,
                     state.file(),
                     "the key is on the same disk as encrypted chunks, so anyone who takes the disk can decrypt them",
-                    "Move the file to another disk and set flare.encryption.key-file to its path "
+                    (state.copies().contains(state.file())
+                                    ? "Copy the file to a disk without data, set flare.encryption.key-file to its "
+                                            + "path, restart, and delete the file from every data disk "
+                                    : "Move the file to another disk and set flare.encryption.key-file to its path ")
                             + "(docs/encryption.md)"));
         }
         return findings.isEmpty()
@@ -80,5 +84,28 @@ public final class EncryptionKeyCheck implements Check {
                         "the file can decrypt all master keys. Keep a backup: encrypted objects are lost "
                                 + "without this file"))
                 : findings;
+    }
+
+    private static List<Finding> ofCopies(State state) {
+        List<Finding> findings = new ArrayList<>();
+        state.copyProblems()
+                .forEach(problem -> findings.add(Finding.warn(
+                        NAME,
+                        state.file(),
+                        "a disk lacks a usable copy of the key file: " + problem,
+                        "Make the file and its directory accessible to the server, or move the file away. "
+                                + "Flare then writes a new copy")));
+        // Never advise deleting a file that may hold the last copy of a key.
+        if (!state.copies().isEmpty() && !state.copies().contains(state.file())) {
+            findings.add(Finding.warn(
+                    NAME,
+                    state.file(),
+                    "unused key files remain on the data disks, so anyone who takes a disk may be able to decrypt "
+                            + "its chunks: " + String.join(", ", state.copies()),
+                    state.missing().isEmpty()
+                            ? "Back up " + state.file() + ", and then delete these files"
+                            : "Keep these files for now, because they may contain the missing key"));
+        }
+        return findings;
     }
 }

@@ -18,7 +18,7 @@ import java.util.concurrent.CompletionStage;
 /** Checks that other users cannot read the cluster secret. Anyone who has it can read and delete every chunk. */
 public final class SecretCheck implements Check {
 
-    private static final String NAME = "cluster secret";
+    static final String NAME = "cluster secret";
 
     private final ClusterSecret secret;
     private final Optional<ClusterSecretFile> file;
@@ -46,12 +46,12 @@ public final class SecretCheck implements Check {
                 .orElseGet(() -> Finding.ok(
                         NAME,
                         "flare.cluster-secret",
-                        describeSecrets()
+                        describe(secret)
                                 + "; the secret is not read from a file, so changing it requires a restart"))));
     }
 
     /** Describes the secrets by fingerprint, which lets operators compare processes without revealing a secret. */
-    private String describeSecrets() {
+    static String describe(ClusterSecret secret) {
         List<String> fingerprints = secret.fingerprints();
         return "signing with " + fingerprints.get(0)
                 + (fingerprints.size() == 1
@@ -65,7 +65,7 @@ public final class SecretCheck implements Check {
             return Finding.warn(
                     NAME,
                     path.toString(),
-                    describeSecrets() + "; the file cannot be loaded: "
+                    describe(secret) + "; the file cannot be loaded: "
                             + watched.problem().get(),
                     "Fix the file, or the next start of this process will fail");
         }
@@ -76,7 +76,7 @@ public final class SecretCheck implements Check {
             Set<PosixFilePermission> others =
                     EnumSet.copyOf(PosixFilePermissions.fromString(byGroup ? "----wxrwx" : "---rwxrwx"));
             others.retainAll(permissions);
-            String text = describeSecrets() + "; " + PosixFilePermissions.toString(permissions);
+            String text = describe(secret) + "; " + PosixFilePermissions.toString(permissions);
             return others.isEmpty()
                     ? Finding.ok(NAME, path.toString(), text)
                     : Finding.warn(
@@ -88,7 +88,7 @@ public final class SecretCheck implements Check {
                                     + "'. If others may have read the secret, change it (docs/security.md, Change the"
                                     + " cluster secret)");
         } catch (UnsupportedOperationException e) {
-            return Finding.ok(NAME, path.toString(), describeSecrets() + "; the file system has no POSIX permissions");
+            return Finding.ok(NAME, path.toString(), describe(secret) + "; the file system has no POSIX permissions");
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -1,5 +1,6 @@
 package flare.admin.json;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import java.util.List;
 
 /**
@@ -9,8 +10,14 @@ import java.util.List;
  * @param missing the fingerprints of keys that are missing from this process's key file
  * @param memoryOnly the missing keys that the process still has in memory, which a restart would lose
  * @param file the path of this process's key file
+ * @param copies the key files on the disks in {@code flare.disks}; omitted if there are none
  */
-public record EncryptionStatus(List<Key> masterKeys, List<String> missing, List<String> memoryOnly, String file) {
+public record EncryptionStatus(
+        List<Key> masterKeys,
+        List<String> missing,
+        List<String> memoryOnly,
+        String file,
+        @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> copies) {
 
     /**
      * @param openedBy the fingerprint of the key in the key file that decrypts this master key
@@ -23,5 +30,6 @@ public record EncryptionStatus(List<Key> masterKeys, List<String> missing, List<
         missing = List.copyOf(missing);
         // An older server does not send this field.
         memoryOnly = memoryOnly == null ? List.of() : List.copyOf(memoryOnly);
+        copies = copies == null ? List.of() : List.copyOf(copies);
     }
 }

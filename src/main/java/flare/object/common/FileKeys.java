@@ -1,13 +1,19 @@
 package flare.object.common;
 
+import flare.config.EncryptionSettings;
+import flare.io.DiskCopies;
+import flare.io.DiskSet;
 import flare.io.IoReason;
+import flare.io.Volume;
 import flare.model.Fault;
 import flare.model.FlareException;
 import flare.model.MasterKey;
 import flare.object.EncryptionKeys.Peers;
 import flare.object.EncryptionKeys.State;
 import flare.object.EncryptionSource;
+import flare.object.crypto.KeyCopies;
 import flare.object.crypto.KeyFile;
+import flare.object.crypto.KeyStorage;
 import flare.object.crypto.SecretKey256;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -30,16 +36,27 @@ final class FileKeys {
 
     private static final Logger LOG = LoggerFactory.getLogger(FileKeys.class);
 
-    private final KeyFile file;
+    private final KeyStorage file;
     private final List<Path> chunks;
+    private final Optional<DiskSet> disks;
+    /** The default location on the disks, if the key file is configured to be elsewhere. */
+    private final Optional<DiskCopies> unused;
+
     private final Peers peers;
     /** Fingerprints of the keys in memory. This set can be read even while {@link #file} is blocked on disk I/O. */
     private final Set<String> inMemory = ConcurrentHashMap.newKeySet();
 
+    private volatile List<Path> unusedCopies = List.of();
     private List<String> lastLogged = List.of();
 
     FileKeys(EncryptionSource source, SecureRandom random) {
-        this.file = new KeyFile(source.keyFile(), source.marker(), random);
+        Optional<DiskCopies> copies = source.disks().map(set -> new DiskCopies(set, EncryptionSettings.FILE));
+        boolean elsewhere = source.marker().isPresent();
+        this.file = copies.isPresent() && !elsewhere
+                ? new KeyCopies(copies.get(), source.keyFile(), random)
+                : new KeyFile(source.keyFile(), source.marker(), source.disks(), random);
+        this.unused = copies.filter(present -> elsewhere);
+        this.disks = source.disks();
         this.chunks = source.chunks();
         this.peers = source.peers();
     }
@@ -79,8 +96,9 @@ final class FileKeys {
      * Returns the file key with which to wrap a new master key. On failure, the exception's message is sent to S3
      * clients, so the file path appears only in the exception's cause.
      */
-    SecretKey256 latest() {
+    synchronized SecretKey256 latest(List<MasterKey> masterKeys) {
         try {
+            check(masterKeys);
             return file.latest();
         } catch (IOException e) {
             LOG.error("Cannot use the encryption key file {}: {}", file.path(), IoReason.of(e));
@@ -119,7 +137,9 @@ final class FileKeys {
     }
 
     synchronized void check(List<MasterKey> masterKeys) {
-        KeyFile.Contents contents = file.check();
+        KeyStorage.Contents contents =
+                file.check(masterKeys.stream().map(MasterKey::fileKey).toList());
+        unused.ifPresent(copies -> unusedCopies = existing(copies));
         List<String> memoryOnly = memoryOnly(masterKeys);
         if (memoryOnly.equals(lastLogged)) {
             return;
@@ -138,6 +158,13 @@ final class FileKeys {
         }
     }
 
+    private static List<Path> existing(DiskCopies copies) {
+        return copies.read().files().entrySet().stream()
+                .filter(copy -> copy.getValue().isPresent())
+                .map(copy -> copies.path(copy.getKey()))
+                .toList();
+    }
+
     /** Returns the fingerprints of the keys that decrypt these master keys but would be lost on restart. */
     List<String> memoryOnly(List<MasterKey> masterKeys) {
         return notStored(masterKeys).stream().filter(inMemory::contains).toList();
@@ -153,13 +180,27 @@ final class FileKeys {
     }
 
     State state(List<MasterKey> masterKeys) {
+        KeyStorage.Contents contents = file.contents();
         return new State(
                 masterKeys,
                 notStored(masterKeys),
                 memoryOnly(masterKeys),
-                file.path().toString(),
-                file.contents().problem(),
-                chunks.stream().anyMatch(directory -> isOnSameDisk(directory, file.path())));
+                contents.copies().stream().findFirst().orElseGet(file::path).toString(),
+                contents.problem(),
+                !contents.copies().isEmpty() || isFileOnDataDisk(),
+                (unused.isPresent() ? unusedCopies : contents.copies())
+                        .stream().map(Path::toString).toList(),
+                contents.copyProblems());
+    }
+
+    /** Does not access a disk in {@code flare.disks}, because the disk may hang. */
+    private boolean isFileOnDataDisk() {
+        if (disks.isEmpty()) {
+            return chunks.stream().anyMatch(directory -> isOnSameDisk(directory, file.path()));
+        }
+        String volume = unused.isPresent() ? Volume.of(file.path()) : "";
+        return !volume.isEmpty()
+                && disks.get().healthy().stream().anyMatch(disk -> disk.volume().equals(volume));
     }
 
     private static boolean isOnSameDisk(Path one, Path other) {

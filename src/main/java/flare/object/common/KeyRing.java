@@ -215,7 +215,7 @@ public final class KeyRing implements EncryptionKeys {
 
     private CompletionStage<Ring> addMasterKey(Query.MasterKeys known, boolean acceptConcurrent) {
         List<MasterKey> keys = new ArrayList<>(known.keys());
-        keys.add(newMasterKey(fileKeys.latest()));
+        keys.add(newMasterKey(fileKeys.latest(known.keys())));
         return set(keys, known.revision(), acceptConcurrent);
     }
 

@@ -1,17 +1,16 @@
 package flare.object.crypto;
 
+import flare.io.DiskSet;
 import flare.io.DurableFiles;
 import flare.io.IoReason;
 import flare.io.SecretFile;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.security.SecureRandom;
-import java.util.Arrays;
-import java.util.HexFormat;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -25,25 +24,12 @@ import org.slf4j.LoggerFactory;
  * <p>Every key that this process has seen stays in memory and is included whenever the file is written. If the file
  * disappears, only {@link #restore} recreates it, because its directory may be the mount point of an unmounted disk.
  */
-public final class KeyFile {
-
-    /**
-     * The result of the last attempt to read the file.
-     *
-     * @param stored fingerprints of the keys that a restart would find
-     * @param problem the reason why the file cannot be read, or empty if the file is readable or was never created
-     */
-    public record Contents(Set<String> stored, Optional<String> problem) {}
+public final class KeyFile implements KeyStorage {
 
     private static final Logger LOG = LoggerFactory.getLogger(KeyFile.class);
 
-    private static final String HEADING =
-            "# The encryption key of this Flare cluster. Anyone who has this key and the metadata can read "
-                    + "encrypted objects.\n"
-                    + "# Without it, they are lost. Keep a copy in a safe place, separate from the metadata backups.\n";
-
     private final Path path;
-    private final Optional<Path> marker;
+    private final Optional<KeyMarker> marker;
     private final SecureRandom random;
     private final Map<String, SecretKey256> known = new LinkedHashMap<>();
     private boolean existed;
@@ -54,23 +40,27 @@ public final class KeyFile {
      *
      * @param marker a file on the data disk that shows that the key file was created. It lets Flare detect a lost key
      *     file after a restart.
+     * @param disks the disks that hold the marker instead
      */
-    public KeyFile(Path path, Optional<Path> marker, SecureRandom random) {
-        this.path = path.toAbsolutePath();
-        this.marker = marker;
+    public KeyFile(Path path, Optional<Path> marker, Optional<DiskSet> disks, SecureRandom random) {
+        Path absolute = path.toAbsolutePath();
+        this.path = absolute;
+        this.marker = marker.map(file -> new KeyMarker(file, absolute, disks));
         this.random = random;
     }
 
+    @Override
     public Path path() {
         return path;
     }
 
-    /** Returns the result of the last read or write, without waiting for the disk. */
+    @Override
     public Contents contents() {
         return contents;
     }
 
-    public synchronized Contents check() {
+    @Override
+    public synchronized Contents check(List<String> required) {
         try {
             load();
         } catch (IOException e) {
@@ -79,15 +69,15 @@ public final class KeyFile {
         return contents;
     }
 
-    /** Returns a key. Rereads the file if the key is not in memory, because an operator may have added it. */
+    @Override
     public synchronized Optional<SecretKey256> find(String fingerprint) {
         if (!known.containsKey(fingerprint)) {
-            check();
+            check(List.of());
         }
         return Optional.ofNullable(known.get(fingerprint));
     }
 
-    /** Returns the key that wraps new master keys. If there is none, creates one and stores it durably. */
+    @Override
     public synchronized SecretKey256 latest() throws IOException {
         Optional<SecretKey256> last = load().values().stream().reduce((one, next) -> next);
         if (last.isPresent()) {
@@ -98,7 +88,7 @@ public final class KeyFile {
         return first;
     }
 
-    /** Adds a key from another process. It stays in memory even if it cannot be stored. */
+    @Override
     public synchronized void add(SecretKey256 key) throws IOException {
         try {
             if (!load().containsKey(key.fingerprint())) {
@@ -109,12 +99,8 @@ public final class KeyFile {
         }
     }
 
-    /**
-     * Merges the keys in memory into the key file, and creates the file if it is missing. Call this only on an
-     * operator's command. An unreadable file is not overwritten.
-     *
-     * @param last the key to write last, which will be used to encrypt new master keys
-     */
+    /** Merges the keys in memory into the key file. An unreadable file is not overwritten. */
+    @Override
     public synchronized void restore(SecretKey256 last) throws IOException {
         if (!Files.notExists(path)) {
             load();
@@ -136,7 +122,7 @@ public final class KeyFile {
 
     private void failIfExpected() throws IOException {
         DurableFiles.rejectDanglingLink(path);
-        if (existed || isMarked()) {
+        if (existed || (marker.isPresent() && marker.get().exists())) {
             throw new IOException(path + " no longer exists");
         }
     }
@@ -144,52 +130,29 @@ public final class KeyFile {
     private void remember(Map<String, SecretKey256> stored) {
         known.putAll(stored);
         contents = new Contents(Set.copyOf(stored.keySet()), Optional.empty());
-        if (!stored.isEmpty() && !existed) {
+        if (!stored.isEmpty()) {
             existed = true;
             mark();
         }
     }
 
-    private boolean isMarked() throws IOException {
-        return marker.isPresent()
-                && Files.exists(marker.get())
-                && Arrays.equals(Files.readAllBytes(marker.get()), markerContent());
-    }
-
     /** Writes the marker file. A failure is only logged, because a full data disk must not make the keys unusable. */
     private void mark() {
         try {
-            if (marker.isPresent() && !isMarked()) {
-                DurableFiles.replace(marker.get(), markerContent());
+            if (marker.isPresent()) {
+                marker.get().ensure();
             }
         } catch (IOException e) {
             LOG.warn("Cannot record the location of the encryption key file: {}", IoReason.of(e));
         }
     }
 
-    private byte[] markerContent() {
-        return (path + "\n").getBytes(StandardCharsets.UTF_8);
-    }
-
     private Map<String, SecretKey256> read() throws IOException {
-        Map<String, SecretKey256> read = new LinkedHashMap<>();
-        int number = 0;
-        for (String line : SecretFile.readWithMarks(path).lines().toList()) {
-            number++;
-            String text = SecretFile.clean(line);
-            if (text.isEmpty() || text.startsWith("#")) {
-                continue;
-            }
-            try {
-                SecretKey256 key = SecretKey256.of(HexFormat.of().parseHex(text));
-                read.put(key.fingerprint(), key);
-            } catch (IllegalArgumentException e) {
-                // Omit the cause, because its message may contain the key.
-                throw new IOException("line " + number + " of " + path + " is not a valid key: expected "
-                        + 2 * SecretKey256.BYTES + " hexadecimal digits, found " + text.length() + " characters");
-            }
+        KeyText text = KeyText.parse(SecretFile.readWithMarks(path), path);
+        if (text.damage().isPresent()) {
+            throw new IOException(text.damage().get());
         }
-        return read;
+        return text.keys();
     }
 
     /** Writes all known keys atomically: a crash leaves the file as it was. */
@@ -197,11 +160,7 @@ public final class KeyFile {
         Map<String, SecretKey256> all = new LinkedHashMap<>(known);
         all.remove(last.fingerprint());
         all.put(last.fingerprint(), last);
-        StringBuilder text = new StringBuilder(HEADING);
-        all.values()
-                .forEach(key ->
-                        text.append(HexFormat.of().formatHex(key.bytes())).append('\n'));
-        DurableFiles.replacePrivate(path, text.toString().getBytes(StandardCharsets.US_ASCII));
+        DurableFiles.replacePrivate(path, KeyText.format(all.values()));
         remember(all);
     }
 }

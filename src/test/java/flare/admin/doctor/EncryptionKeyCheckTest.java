@@ -16,14 +16,39 @@ class EncryptionKeyCheckTest {
             List.of(new MasterKey("m", "f1", "0".repeat(2 * WrappedKey.BYTES), Instant.EPOCH));
 
     @Test
+    void advisesDeletingUnusedCopiesOnlyIfNoKeyIsMissing() {
+        List<String> unused = List.of("/disk1/encryption-key");
+        assertThat(EncryptionKeyCheck.of(
+                        new State(KEYS, List.of(), List.of(), "/k", Optional.empty(), false, unused, List.of())))
+                .singleElement()
+                .satisfies(finding -> assertThat(finding.wayOut()).contains("delete these files"));
+        assertThat(EncryptionKeyCheck.of(
+                        new State(KEYS, List.of("f1"), List.of(), "/k", Optional.empty(), false, unused, List.of())))
+                .last()
+                .satisfies(finding -> assertThat(finding.wayOut()).startsWith("Keep these files"));
+    }
+
+    @Test
+    void warnsOfKeysOnTheDisksAndOfAnUnusableCopy() {
+        State state = new State(
+                KEYS, List.of(), List.of(), "/d1/k", Optional.empty(), true, List.of("/d1/k"), List.of("/d2/k: error"));
+        assertThat(EncryptionKeyCheck.of(state))
+                .satisfiesExactly(
+                        unusable -> assertThat(unusable.value()).contains("/d2/k: error"),
+                        stolen -> assertThat(stolen.wayOut()).contains("delete the file from every data disk"));
+    }
+
+    @Test
     void reportsNothingIfNothingIsEncrypted() {
-        assertThat(EncryptionKeyCheck.of(new State(List.of(), List.of(), List.of(), "/k", Optional.empty(), true)))
+        assertThat(EncryptionKeyCheck.of(
+                        new State(List.of(), List.of(), List.of(), "/k", Optional.empty(), true, List.of(), List.of())))
                 .isEmpty();
     }
 
     @Test
     void explainsConsequenceOfLosingKeyFile() {
-        assertThat(EncryptionKeyCheck.of(new State(KEYS, List.of(), List.of(), "/k", Optional.empty(), false)))
+        assertThat(EncryptionKeyCheck.of(
+                        new State(KEYS, List.of(), List.of(), "/k", Optional.empty(), false, List.of(), List.of())))
                 .singleElement()
                 .satisfies(finding -> {
                     assertThat(finding.severity()).isEqualTo(Severity.OK);
@@ -33,14 +58,23 @@ class EncryptionKeyCheckTest {
 
     @Test
     void warnsOfKeyOnDataDiskAndFailsWithoutKey() {
-        assertThat(EncryptionKeyCheck.of(new State(KEYS, List.of("f1"), List.of(), "/k", Optional.empty(), true)))
+        assertThat(EncryptionKeyCheck.of(
+                        new State(KEYS, List.of("f1"), List.of(), "/k", Optional.empty(), true, List.of(), List.of())))
                 .extracting(Finding::severity)
                 .containsExactly(Severity.FAIL, Severity.WARN);
     }
 
     @Test
     void advisesAgainstRestartWhileKeyIsOnlyInMemory() {
-        State state = new State(KEYS, List.of("f1"), List.of("f1"), "/k", Optional.of("/k no longer exists"), false);
+        State state = new State(
+                KEYS,
+                List.of("f1"),
+                List.of("f1"),
+                "/k",
+                Optional.of("/k no longer exists"),
+                false,
+                List.of(),
+                List.of());
 
         assertThat(EncryptionKeyCheck.of(state)).singleElement().satisfies(finding -> {
             assertThat(finding.severity()).isEqualTo(Severity.FAIL);

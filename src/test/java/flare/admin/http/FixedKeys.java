@@ -26,7 +26,8 @@ final class FixedKeys implements EncryptionKeys {
 
     @Override
     public State known() {
-        return new State(keys, List.of(), List.of(), "/data/encryption-key", Optional.empty(), false);
+        return new State(
+                keys, List.of(), List.of(), "/data/encryption-key", Optional.empty(), false, List.of(), List.of());
     }
 
     @Override

@@ -48,6 +48,7 @@ class KeyRingTest {
                         directory.resolve(name),
                         Optional.of(directory.resolve(name + ".location")),
                         List.of(),
+                        Optional.empty(),
                         new EncryptionKeys.Peers() {
                             @Override
                             public CompletionStage<Optional<byte[]>> fetch(String fingerprint) {

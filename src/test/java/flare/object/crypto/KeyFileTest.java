@@ -24,7 +24,7 @@ class KeyFileTest {
     private Path directory;
 
     private KeyFile file() {
-        return new KeyFile(directory.resolve("encryption-key"), Optional.empty(), random);
+        return new KeyFile(directory.resolve("encryption-key"), Optional.empty(), Optional.empty(), random);
     }
 
     @Test
