@@ -46,10 +46,15 @@ public final class SettingsAdministration {
 
     /**
      * Changes the settings; stored data is adjusted in the background. Fails with CONFLICT if the number of copies
-     * would exceed the number of active nodes.
+     * would exceed the number of active nodes, or would be too low for the coding scheme.
      */
     public CompletionStage<Status.Cluster> change(Command.SetClusterSettings change) {
-        return CommitLimit.submitAdmin(reader.metadata(), change).thenApply(SettingsAdministration::toJson);
+        return readCluster().thenCompose(cluster -> {
+            // The state machine makes the same check, but only from a later feature level than erasure coding.
+            ClusterSettings current = cluster.settings();
+            change.copies().ifPresent(copies -> current.coding().requireEnoughCopies(current.wantedCopies(), copies));
+            return CommitLimit.submitAdmin(reader.metadata(), change).thenApply(SettingsAdministration::toJson);
+        });
     }
 
     /**

@@ -31,6 +31,12 @@ public final class FeatureLevel {
     /** The level that a process requires before it adds Raft peers on its other disks. */
     public static final int LOCAL_PEERS = 7;
 
+    /** The level from which the zone check and the progress of a rebuild are stored. */
+    public static final int PROTECTION_RECORDS = 7;
+
+    /** The level from which the state machine refuses fewer copies than the coding scheme needs. */
+    public static final int MINIMUM_COPIES = 7;
+
     private FeatureLevel() {}
 
     /**

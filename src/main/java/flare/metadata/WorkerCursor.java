@@ -27,6 +27,14 @@ public record WorkerCursor(String position, Map<String, Long> numbers) {
     /** The value in the cursor of {@link #POLICY} that holds the start number of its last completed scan. */
     public static final String POLICY_COMPLETED = "walked";
 
+    /**
+     * The name of the worker that verifies that no data is concentrated in one zone. While it has a cursor, the state
+     * machine restarts it, and deletes the cursor, whenever data may become concentrated.
+     */
+    public static final String ZONE_CHECK = "zone-check";
+
+    private static final String ZONES_CONFIRMED = "confirmed";
+
     /** The name of the worker that deletes data from disks. A restore pauses it. */
     public static final String RECLAIM = "reclaim";
 
@@ -43,6 +51,16 @@ public record WorkerCursor(String position, Map<String, Long> numbers) {
 
     public WorkerCursor {
         numbers = Collections.unmodifiableMap(new TreeMap<>(numbers));
+    }
+
+    /** Returns the cursor of {@link #ZONE_CHECK} after a successful scan for the given start number. */
+    public static WorkerCursor zonesConfirmed(long started) {
+        return new WorkerCursor("", Map.of(ZONES_CONFIRMED, started));
+    }
+
+    /** Returns true if this cursor of {@link #ZONE_CHECK} is valid for the worker's current start number. */
+    public boolean confirmsZones(long started) {
+        return equals(zonesConfirmed(started));
     }
 
     /** Returns the named value, or 0 if it is not set. */

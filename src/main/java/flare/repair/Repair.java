@@ -39,7 +39,9 @@ import flare.repair.heal.HealWorker;
 import flare.repair.heal.PolicyWorker;
 import flare.repair.heal.Rebalance;
 import flare.repair.heal.RebalanceWorker;
+import flare.repair.heal.RebuildTracker;
 import flare.repair.heal.ReturnWatch;
+import flare.repair.heal.ZoneCheckWorker;
 import flare.repair.nodes.AutoCodingWorker;
 import flare.repair.nodes.NodeAdmission;
 import flare.repair.nodes.NodeSync;
@@ -55,6 +57,7 @@ import flare.worker.WorkerActor;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.net.URI;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -251,6 +254,8 @@ public final class Repair {
         Copier copier = copier(term);
         HealWorker heal =
                 new HealWorker(metadata, copier, new HealTargets.NodeChecks(responding, usable), settings, nanoTime);
+        Worker trackedHeal = new RebuildTracker(
+                heal, metadata, nodesWhere(Repair::isHealthy), nanoTime, InstantSource.system(), term);
         RebalanceWorker.Conditions balance = new RebalanceWorker.Conditions(usable, heal::evacuatedCopies);
         return List.of(
                 new SessionExpiry(metadata, sessions, nanoTime, term),
@@ -271,12 +276,13 @@ public final class Repair {
                 pausedAfterRestore(pausable(expiry, Flag.resumedBy(expiry.name(), "lifecycle"))),
                 pausedAfterRestore(new ReclaimWorker(metadata, dependencies.dataNodes(), settings, nanoTime, term)),
                 pausedAfterRestore(sweep(term)),
-                pausable(planningLock.forHealing(heal), RepairControl.REPAIR_PAUSE),
+                pausable(planningLock.forHealing(trackedHeal), RepairControl.REPAIR_PAUSE),
                 pausable(
                         planningLock.forRebalancing(
                                 new RebalanceWorker(metadata, copier, balance, settings, nanoTime, term)),
                         RepairControl.REPAIR_PAUSE),
                 new PolicyWorker(metadata, settings.interval(), settings.batch(), term),
+                new ZoneCheckWorker(metadata, settings, nanoTime, term),
                 new AutoCodingWorker(metadata, dependencies.nodeMap()::find, settings, nanoTime, term),
                 new SpaceWorker(metadata, settings.batch(), term),
                 scrub.worker(metadata, term),

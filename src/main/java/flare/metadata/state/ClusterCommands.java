@@ -18,9 +18,13 @@ import flare.model.Fault;
 import flare.model.FlareException;
 import flare.model.NodeId;
 import flare.model.NodeState;
+import flare.model.layout.ChunkRecord;
+import flare.model.layout.ZoneSafety;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.List;
 import java.util.Objects;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Applies commands that change the cluster's identity, settings, feature level and node map. */
@@ -82,6 +86,9 @@ final class ClusterCommands {
                 old.chunkBytes(),
                 set.strategy().orElse(old.placementStrategy()),
                 old.coding());
+        if (cluster.featureLevel() >= FeatureLevel.MINIMUM_COPIES) {
+            old.coding().requireEnoughCopies(old.wantedCopies(), changed.wantedCopies());
+        }
         if (changed.wantedCopies() != old.wantedCopies()) {
             long active = countActiveNodes();
             ApplyContext.require(
@@ -130,6 +137,12 @@ final class ClusterCommands {
                 workers.copiesChanged();
             }
         }
+    }
+
+    /** Restarts the zone check if new locations concentrate a chunk or a stripe in one zone (invariant E10). */
+    void onLocationsChanged(Supplier<List<ChunkRecord>> chunks) {
+        workers.restartZoneCheckIf(() -> ZoneSafety.findConcentrated(chunks.get(), id -> node(id).getZone())
+                .isPresent());
     }
 
     Command.Done raise(Command.RaiseFeatureLevel raise) {
@@ -227,6 +240,7 @@ final class ClusterCommands {
         NodeRow.Builder placed = node.toBuilder();
         place.zone().ifPresent(placed::setZone);
         place.weight().ifPresent(placed::setWeight);
+        workers.restartZoneCheckIf(() -> !placed.getZone().equals(node.getZone()));
         put(place.node(), placed.build());
         return new Command.Done();
     }

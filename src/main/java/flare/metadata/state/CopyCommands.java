@@ -8,6 +8,7 @@ import flare.metadata.codec.ValueCodec;
 import flare.metadata.rows.EntryBatch;
 import flare.metadata.rows.Family;
 import flare.metadata.rows.Keys;
+import flare.metadata.rows.StripeRows;
 import flare.metadata.wire.BlobRow;
 import flare.metadata.wire.ChunkRow;
 import flare.metadata.wire.CopyRow;
@@ -171,6 +172,11 @@ final class CopyCommands {
             repairs.requeue(id, before.getNodesCount(), after.getNodesCount(), wanted);
             batch.put(Family.CHUNK, Keys.chunk(id), after);
         }
+        cluster.onLocationsChanged(() -> after.hasShard()
+                ? StripeRows.read(
+                                batch, id, CodingCodec.decode(after.getShard()).coding())
+                        .shards()
+                : List.of(StripeRows.record(id, after)));
     }
 
     /** Lowers the estimated number of untracked copies on a node that was LOST, after some were recorded or freed. */

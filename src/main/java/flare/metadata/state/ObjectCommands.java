@@ -301,6 +301,7 @@ final class ObjectCommands {
                 .setChunks(blob.chunks().size())
                 .setTraces(traces)
                 .setReferredBytes(referredBytes);
+        cluster.onLocationsChanged(blob::chunks);
         if (blob.isCoded()) {
             new StripeRules(batch).create(blob.chunks(), blobRow);
         } else {

@@ -7,6 +7,7 @@ import flare.metadata.rows.EntryBatch;
 import flare.metadata.rows.Family;
 import flare.metadata.rows.Keys;
 import flare.metadata.wire.WorkerRow;
+import java.util.function.BooleanSupplier;
 
 /** Applies commands that save a worker's progress and that start, pause and resume workers. */
 public final class WorkerCommands {
@@ -49,6 +50,14 @@ public final class WorkerCommands {
     /** Requests another rebalance scan. Unlike {@link #nodesChanged}, this does not interrupt a running scan. */
     void shardMisplaced() {
         put(WorkerCursor.RETURN_WATCH, row(WorkerCursor.RETURN_WATCH).setStarted(entry.version()));
+    }
+
+    /** Restarts the zone check if it has begun and the condition holds. The condition is not evaluated otherwise. */
+    void restartZoneCheckIf(BooleanSupplier condition) {
+        WorkerRow.Builder row = row(WorkerCursor.ZONE_CHECK);
+        if (row.hasCursor() && condition.getAsBoolean()) {
+            put(WorkerCursor.ZONE_CHECK, row.clearCursor().setStarted(entry.version()));
+        }
     }
 
     void copiesChanged() {

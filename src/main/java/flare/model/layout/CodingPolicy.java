@@ -1,5 +1,7 @@
 package flare.model.layout;
 
+import flare.model.Fault;
+import flare.model.FlareException;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -17,6 +19,19 @@ public record CodingPolicy(Optional<Coding> scheme, boolean auto, FailureDomain 
     /** Returns the maximum number of shards of one stripe that a zone may hold. */
     public int zoneLimit(Coding coding) {
         return domain == FailureDomain.ZONE ? coding.parity() : coding.width();
+    }
+
+    /** Fails with CONFLICT if the copies are lowered so that small objects would survive fewer failures than stripes. */
+    public void requireEnoughCopies(int currentCopies, int newCopies) {
+        if (scheme.isPresent()
+                && newCopies < currentCopies
+                && newCopies <= scheme.get().parity()) {
+            throw new FlareException(
+                    Fault.CONFLICT,
+                    "Cannot lower copies to " + newCopies + ": with coding " + scheme.get() + ", small objects need "
+                            + (scheme.get().parity() + 1) + " copies to survive as many failures as large ones."
+                            + " Set a scheme with fewer parity shards, or coding=off, first");
+        }
     }
 
     /** Returns the number of shards of one stripe that a set of nodes can hold, given the zone of each node. */

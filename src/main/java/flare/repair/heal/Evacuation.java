@@ -71,9 +71,9 @@ final class Evacuation {
 
     private record NodeSnapshot(Map<NodeId, NodeInfo> nodes, HealTargets targets) {}
 
-    /** The bytes moved and the copies dropped in one step, and whether the scan has more to do. */
-    record Moved(long bytes, int changed, boolean more) {
-        static final Moved NOTHING = new Moved(0, 0, false);
+    /** The bytes moved, the chunks copied and the copies dropped in one step, and whether the scan has more to do. */
+    record Moved(long bytes, List<ChunkRecord> copied, int changed, boolean more) {
+        static final Moved NOTHING = new Moved(0, List.of(), 0, false);
     }
 
     /**
@@ -291,6 +291,7 @@ final class Evacuation {
 
     private Moved move(List<ChunkRecord> chunks, Map<NodeId, NodeInfo> nodes, boolean more) {
         long bytes = 0;
+        List<ChunkRecord> copied = new ArrayList<>();
         List<CopyRemoval.RedundantCopy> replaced = new ArrayList<>();
         for (Copier.Result result : copier.copy(chunks, nodes)) {
             ChunkRecord chunk = result.chunk();
@@ -298,6 +299,7 @@ final class Evacuation {
             unrecoverableShards.update(result);
             if (result.succeeded()) {
                 changedInWalk++;
+                copied.add(chunk);
                 leavingNode(chunk, nodes).flatMap(result::replacedCopy).ifPresent(replaced::add);
             } else {
                 failedInWalk++;
@@ -306,7 +308,7 @@ final class Evacuation {
         }
         int changed = copier.drop(replaced).size();
         changedInWalk += changed;
-        return new Moved(bytes, changed, more);
+        return new Moved(bytes, copied, changed, more);
     }
 
     /** Returns a LOST node with a copy of the chunk, or else a DRAINING node. A scan moves one copy per chunk. */

@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiConsumer;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -62,6 +63,7 @@ public final class HealWorker implements Worker {
     /** The time that evacuation has used beyond its fair share. Negative if it has used less. */
     private long aheadNanos;
 
+    private BiConsumer<ChunkRecord, Map<NodeId, NodeInfo>> onCopied = (chunk, nodes) -> {};
     private long done;
     private long evacuatedCopies;
     private long copiesOnLeavingNodes;
@@ -145,6 +147,7 @@ public final class HealWorker implements Worker {
         Evacuation.Moved moved = evacuation.step(usages, targets, !queue.isAtEnd());
         done += moved.changed();
         evacuatedCopies += moved.changed();
+        moved.copied().forEach(chunk -> onCopied.accept(chunk, nodes(usages)));
         return moved.more() || moved.bytes() > 0 ? Optional.of(new Step.Busy(moved.bytes())) : Optional.empty();
     }
 
@@ -231,6 +234,7 @@ public final class HealWorker implements Worker {
             if (result.succeeded()) {
                 done++;
                 queue.healed();
+                onCopied.accept(result.chunk(), nodes);
             } else {
                 queue.defer(result.chunk(), result.reason());
             }
@@ -273,6 +277,11 @@ public final class HealWorker implements Worker {
         Map<NodeId, NodeInfo> nodes = new HashMap<>();
         usages.forEach(usage -> nodes.put(usage.node().id(), usage.node()));
         return nodes;
+    }
+
+    /** Sets the listener for new copies. It receives the chunk's previous record and the node map. */
+    void onCopied(BiConsumer<ChunkRecord, Map<NodeId, NodeInfo>> listener) {
+        onCopied = listener;
     }
 
     /** Returns the number of copies that were moved off LOST and DRAINING nodes in this term. */

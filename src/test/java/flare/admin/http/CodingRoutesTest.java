@@ -3,7 +3,10 @@ package flare.admin.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import flare.admin.json.NodeHealth;
+import flare.model.layout.Coding;
 import flare.model.layout.CodingPolicy;
+import flare.model.layout.FailureDomain;
+import java.util.Optional;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.junit.jupiter.api.Test;
@@ -43,6 +46,19 @@ class CodingRoutesTest extends AdminPortFixture {
 
         assertThat(response.status().intValue()).isEqualTo(200);
         assertThat(json(response).has("warning")).isFalse();
+    }
+
+    @Test
+    void rejectsFewerCopiesThanTheSchemeNeeds() {
+        metadata.setCoding(3, new CodingPolicy(Optional.of(new Coding(2, 1)), false, FailureDomain.DISK));
+
+        HttpResponse rejected = set("copies=1");
+
+        assertThat(rejected.status().intValue()).isEqualTo(409);
+        assertThat(json(rejected).path("error").asText())
+                .startsWith("Cannot lower copies to 1: with coding 2+1, small objects need 2 copies");
+        assertThat(metadata.submitted).isEmpty();
+        assertThat(set("copies=2").status().intValue()).isEqualTo(200);
     }
 
     private HttpResponse set(String query) {

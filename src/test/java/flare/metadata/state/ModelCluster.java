@@ -10,12 +10,15 @@ import flare.model.FlareException;
 import flare.model.NodeId;
 import flare.model.NodeInfo;
 import flare.model.NodeState;
+import flare.model.layout.ChunkRecord;
 import flare.model.layout.Coding;
 import flare.model.layout.CodingPolicy;
 import flare.model.layout.Stripe;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** The model's cluster: its identity, settings and feature level. */
@@ -57,6 +60,11 @@ final class ModelCluster {
         ClusterSettings old = cluster.settings();
         int copies = set.copies().orElse(old.wantedCopies());
         String strategy = set.strategy().orElse(old.placementStrategy());
+        int parity = old.coding().scheme().map(Coding::parity).orElse(0);
+        ModelEntry.require(
+                cluster.featureLevel() < 7 || copies >= Math.min(old.wantedCopies(), parity + 1),
+                Fault.CONFLICT,
+                "too few copies for the scheme");
         if (copies != old.wantedCopies()) {
             long active = nodes.all.values().stream()
                     .filter(node -> node.state() == NodeState.ACTIVE)
@@ -73,6 +81,22 @@ final class ModelCluster {
                 cluster.epoch(),
                 new ClusterSettings(copies, old.chunkBytes(), strategy, old.coding()));
         return state;
+    }
+
+    /** Restarts the zone check if the loss of one zone would destroy the chunk, or more shards than there is parity. */
+    void onLocationsChanged(ChunkRecord chunk, Optional<Stripe> stripe, ModelNodes nodes) {
+        for (NodeInfo node : nodes.all.values()) {
+            Predicate<NodeId> inZone = other -> nodes.get(other).zone().equals(node.zone());
+            boolean concentrated = stripe.isPresent()
+                    ? stripe.get().shards().stream()
+                                    .filter(shard -> shard.nodes().stream().anyMatch(inZone))
+                                    .count()
+                            > stripe.get().coding().parity()
+                    : chunk.nodes().size() > 1 && chunk.nodes().stream().allMatch(inZone);
+            if (concentrated) {
+                workers.restartZoneCheck();
+            }
+        }
     }
 
     ClusterState setCoding(Command.SetCoding set, ModelNodes nodes) {

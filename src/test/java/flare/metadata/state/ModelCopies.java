@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.stream.Stream;
@@ -72,6 +73,11 @@ final class ModelCopies {
             cluster.onBlobCreated(blob.wanted);
         }
         blobs.all.put(content.id(), blob);
+        content.chunks().forEach(chunk -> checkZones(chunk.id()));
+    }
+
+    private void checkZones(ChunkId chunk) {
+        cluster.onLocationsChanged(Objects.requireNonNull(blobs.chunk(chunk)), ModelStripes.of(blobs, chunk), nodes);
     }
 
     private static List<Copy> copies(List<ChunkRecord> chunks) {
@@ -233,6 +239,7 @@ final class ModelCopies {
         List<NodeId> more = new ArrayList<>(chunk.nodes());
         more.add(node);
         blobs.setNodes(chunk, more);
+        checkZones(chunk.id());
         ModelStripes.of(blobs, chunk.id()).ifPresent(stripe -> cluster.onShardLocated(stripe, chunk.id(), node, nodes));
         if (cluster.state != null && cluster.state.featureLevel() >= 2) {
             blobs.get(chunk.id().blob()).copiedAt.put(chunk.id(), entry.index());
@@ -268,6 +275,7 @@ final class ModelCopies {
         long copiedAt = blobs.get(copy.chunk.blob()).copiedAt.getOrDefault(copy.chunk, 0L);
         ModelEntry.require(copiedAt <= checkedAt.orElse(Long.MAX_VALUE), Fault.CONFLICT, "given a copy since");
         blobs.setNodes(chunk, left);
+        checkZones(chunk.id());
         putFreed(copy, entry.index());
         return new Command.Done();
     }

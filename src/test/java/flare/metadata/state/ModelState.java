@@ -180,7 +180,12 @@ public final class ModelState implements ReplicatedState {
         } else if (command instanceof Command.ReturnNode back) {
             return nodes.returnNode(back);
         } else if (command instanceof Command.PlaceNode place) {
-            return nodes.place(place);
+            String zone = nodes.get(place.node()).zone();
+            Command.Done done = nodes.place(place);
+            if (!nodes.get(place.node()).zone().equals(zone)) {
+                workers.restartZoneCheck();
+            }
+            return done;
         } else if (command instanceof Command.SetNodeState set) {
             return nodes.setState(set, copies.hasRecords(set.node()));
         } else if (command instanceof Command.DrainNode drain) {

@@ -48,6 +48,14 @@ final class ModelWorkers {
         all.put(WorkerCursor.RETURN_WATCH, new Query.WorkerState(old.cursor(), entry.version(), old.paused()));
     }
 
+    void restartZoneCheck() {
+        if (saved.remove(WorkerCursor.ZONE_CHECK)) {
+            all.computeIfPresent(
+                    WorkerCursor.ZONE_CHECK,
+                    (name, old) -> new Query.WorkerState(WorkerCursor.NONE, entry.version(), old.paused()));
+        }
+    }
+
     void otherCopies() {
         if (all.containsKey(WorkerCursor.POLICY)) {
             copiesChanged();

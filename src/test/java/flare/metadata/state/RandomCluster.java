@@ -18,7 +18,8 @@ import java.util.UUID;
 /** Generates random commands for the cluster, its nodes, their copies and the background workers. */
 final class RandomCluster {
 
-    static final List<String> WORKERS = List.of("scrub", WorkerCursor.REBALANCE, WorkerCursor.POLICY);
+    static final List<String> WORKERS =
+            List.of("scrub", WorkerCursor.REBALANCE, WorkerCursor.POLICY, WorkerCursor.ZONE_CHECK);
 
     private final Random random;
     private final ModelState model;
