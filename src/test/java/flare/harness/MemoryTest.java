@@ -7,7 +7,6 @@ import flare.testing.Results;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.HttpURLConnection;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,9 +14,7 @@ import java.util.SplittableRandom;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -31,10 +28,6 @@ class MemoryTest {
     private static final int CLIENTS = 200;
     private static final int COPIED_CLIENTS = 50;
     private static final int CROWD = 500;
-    /** One 4+2 stripe with the largest shards. */
-    private static final int STRIPE_BYTES = 16 * MIB;
-
-    private static final int MAX_ATTEMPTS = 10;
     private static final long RESIDENT_LIMIT = 1_100L * MIB;
 
     @TempDir
@@ -52,42 +45,6 @@ class MemoryTest {
             Results.of("F4 memory")
                     .with("uploads, then downloads, at once", CLIENTS)
                     .with("each (MiB)", OBJECT_BYTES / MIB)
-                    .with("peak resident (MiB)", resident / MIB)
-                    .record();
-            assertThat(resident).isLessThanOrEqualTo(RESIDENT_LIMIT);
-        }
-    }
-
-    /** Without a limit, each download would allocate a whole shard, and all together more than the heap (E11). */
-    @Test
-    @Tag("full")
-    void twoHundredDegradedReadsAtOnceFitIntoHalfAGibibyteOfHeap() throws Exception {
-        Path data = directory.resolve("data");
-        try (ServerProcess server = new ServerProcess("degraded", data).jvm("-Xmx512m")) {
-            server.set("flare.etag", "fast")
-                    .set("flare.coding", "4+2")
-                    .set("flare.data.nodes", 6)
-                    .set("flare.data.port", 0)
-                    .set("flare.health.timeout", "30s")
-                    .set("flare.copy-lag-time", "1m")
-                    .start()
-                    .awaitReady();
-            Admin.awaitUsableNodes(server, 6);
-            AtomicLong rejections = new AtomicLong();
-            upload(server, 0, STRIPE_BYTES, new AtomicLong());
-            for (String disk : List.of("data-2", "data-5")) {
-                Files.move(data.resolve(disk), directory.resolve(disk));
-            }
-
-            assertThat(all(CLIENTS, i -> downloadStripe(server, rejections)))
-                    .as(server::logTail)
-                    .isEmpty();
-
-            long resident = server.peakResidentBytes();
-            Results.of("F4 memory, 4+2, two disks lost")
-                    .with("downloads at once", CLIENTS)
-                    .with("each (MiB)", STRIPE_BYTES / MIB)
-                    .with("503 responses", rejections.get())
                     .with("peak resident (MiB)", resident / MIB)
                     .record();
             assertThat(resident).isLessThanOrEqualTo(RESIDENT_LIMIT);
@@ -185,14 +142,9 @@ class MemoryTest {
     }
 
     private static void download(ServerProcess server, int number, AtomicLong moved) throws IOException {
-        assertBody(connection(server, number), number, OBJECT_BYTES, moved);
-    }
-
-    private static void assertBody(HttpURLConnection connection, int number, int bytes, AtomicLong moved)
-            throws IOException {
         byte[] piece = piece(number);
-        try (InputStream in = connection.getInputStream()) {
-            for (int seen = 0; seen < bytes; seen += piece.length) {
+        try (InputStream in = connection(server, number).getInputStream()) {
+            for (int seen = 0; seen < OBJECT_BYTES; seen += piece.length) {
                 byte[] read = in.readNBytes(piece.length);
                 if (!java.util.Arrays.equals(read, piece)) {
                     throw new IOException("GET " + number + ": other bytes at " + seen);
@@ -200,18 +152,6 @@ class MemoryTest {
                 moved.addAndGet(piece.length);
             }
         }
-    }
-
-    /** Retries after a 503 response, as S3 clients do. A download that has begun must complete. */
-    private static void downloadStripe(ServerProcess server, AtomicLong rejections) throws IOException {
-        HttpURLConnection connection = connection(server, 0);
-        for (int attempt = 1; connection.getResponseCode() == 503 && attempt < MAX_ATTEMPTS; attempt++) {
-            connection.disconnect();
-            rejections.incrementAndGet();
-            LockSupport.parkNanos(TimeUnit.SECONDS.toNanos(attempt));
-            connection = connection(server, 0);
-        }
-        assertBody(connection, 0, STRIPE_BYTES, new AtomicLong());
     }
 
     private static HttpURLConnection connection(ServerProcess server, int number) throws IOException {

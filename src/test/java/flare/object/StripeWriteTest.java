@@ -36,6 +36,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.zip.CRC32C;
 import org.apache.pekko.actor.ActorSystem;
+import org.apache.pekko.stream.javadsl.Source;
+import org.apache.pekko.util.ByteString;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -180,6 +182,31 @@ class StripeWriteTest {
         }
         assertThat(chunks(flare)).hasSize(12).allMatch(shard -> shard.length() == 512 * KIB);
         assertEncodes(flare, bytes);
+    }
+
+    @Test
+    void longUploadLetsAWaitingUploadGoFirstBetweenItsStripes() {
+        byte[] bytes = Arrays.copyOf(RANDOM, 10 * MIB);
+        CompletableFuture<ByteString> middle = new CompletableFuture<>();
+        CompletableFuture<ByteString> end = new CompletableFuture<>();
+        CompletionStage<ObjectInfo> longUpload = flare.service.put(
+                request(-1),
+                Source.single(ByteString.fromArray(bytes, 0, MIB))
+                        .concatLazy(Source.completionStage(middle))
+                        .concatLazy(Source.completionStage(end)));
+        await().until(() -> flare.nodes.stream().anyMatch(node -> node.putsStarted.get() > 0));
+
+        try (MemoryBudget.Reservation others = heap.reserve(0)) {
+            CompletionStage<ObjectInfo> waiting = putWhileHeapFills(Arrays.copyOf(RANDOM, MIB), others);
+            await().during(Duration.ofMillis(100))
+                    .until(() -> !waiting.toCompletableFuture().isDone());
+            middle.complete(ByteString.fromArray(bytes, MIB, 8 * MIB));
+            await(waiting);
+            end.complete(ByteString.fromArray(bytes, 9 * MIB, MIB));
+            await(longUpload);
+        }
+        assertEncodes(flare, bytes);
+        await().until(() -> heap.reserved() == 0);
     }
 
     @Test

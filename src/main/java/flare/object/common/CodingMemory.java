@@ -7,8 +7,9 @@ import java.util.Optional;
 
 /**
  * The share of the heap budget for the parity buffers of uploads and the reconstruction buffers of downloads (invariant
- * E11 in ARCHITECTURE.md). Reconstructions have priority, and never depend on an upload to release memory, because that
- * upload may be a server-side copy that is waiting for the reconstruction. Thread-safe.
+ * E11 in ARCHITECTURE.md). If both wait for memory, each gets half of the share. Reconstructions never depend on an
+ * upload to release memory, because that upload may be a server-side copy that is waiting for the reconstruction.
+ * Thread-safe.
  */
 public final class CodingMemory {
 
@@ -20,9 +21,8 @@ public final class CodingMemory {
     private final MemoryBudget heap;
     private final long heapHeadroom;
     private final MemoryBudget share;
-    private final MemoryBudget parity;
-    private final MemoryBudget reconstructions;
-    private volatile boolean reconstructionsWaiting;
+    private final Account parity;
+    private final Account reconstructions;
 
     /** Creates the share. Only the first upload and the first reconstruction may use the heap's last bytes. */
     CodingMemory(MemoryBudget heap, long heapHeadroom) {
@@ -30,49 +30,88 @@ public final class CodingMemory {
         this.heap = heap;
         this.heapHeadroom = heapHeadroom;
         this.share = heap.child(new ByteSize(limit));
-        this.parity = share.child(new ByteSize(limit - Math.min(MAX_RECONSTRUCTION_BYTES, limit / 2)));
-        this.reconstructions = share.child(new ByteSize(limit));
+        this.parity = new Account(share.child(new ByteSize(limit - Math.min(MAX_RECONSTRUCTION_BYTES, limit / 2))));
+        // More concurrent reconstructions would not finish sooner, but would keep downloads from being admitted.
+        this.reconstructions = new Account(share.child(new ByteSize(limit / 4 * 3)));
     }
 
-    /**
-     * Reserves memory for an admitted upload. Returns empty if a reconstruction is waiting or there is not enough
-     * memory. One upload may exceed the heap budget, so that uploads that fill the budget cannot all wait for each other.
-     */
-    public synchronized Optional<Reservation> tryReserveParity(long bytes) {
-        boolean allowed = !reconstructionsWaiting && bytes <= share.available();
-        return allowed && (fitsHeap(bytes) || parity.reserved() == 0) ? parity.tryReserve(bytes, 0) : Optional.empty();
+    /** The part of the share that either the uploads or the reconstructions use. */
+    public final class Account {
+
+        private final MemoryBudget budget;
+        private volatile boolean waiting;
+
+        private Account(MemoryBudget budget) {
+            this.budget = budget;
+        }
+
+        Optional<Reservation> tryReserve(long bytes) {
+            return this == parity ? tryReserveParity(bytes) : tryReserveReconstruction(bytes);
+        }
+
+        void setWaiting(boolean waiting) {
+            this.waiting = waiting;
+        }
+
+        private boolean mustYieldTo(Account other) {
+            return other.waiting && budget.reserved() >= share.limit() / 2;
+        }
     }
 
-    /**
-     * Reserves memory for an admitted download. Always succeeds if no other reconstruction holds memory. On a very
-     * small heap, that one reconstruction can exceed the share.
-     */
-    public synchronized Optional<Reservation> tryReserveReconstruction(long bytes) {
-        return reconstructions.reserved() == 0 || (bytes <= share.available() && fitsHeap(bytes))
-                ? Optional.of(reconstructions.reserve(bytes))
+    public Account parity() {
+        return parity;
+    }
+
+    public Account reconstructions() {
+        return reconstructions;
+    }
+
+    /** One upload may exceed the heap budget, so that uploads that fill the budget cannot all wait for each other. */
+    synchronized Optional<Reservation> tryReserveParity(long bytes) {
+        boolean allowed = !parity.mustYieldTo(reconstructions) && bytes <= share.available();
+        return allowed && (fitsHeap(bytes) || parity.budget.reserved() == 0)
+                ? parity.budget.tryReserve(bytes, 0)
                 : Optional.empty();
     }
 
-    /** Records whether any reconstruction is waiting for memory. Uploads get no new memory during that time. */
-    public void setReconstructionsWaiting(boolean waiting) {
-        reconstructionsWaiting = waiting;
+    /**
+     * Always succeeds if no other reconstruction holds memory. On a very small heap, that one reconstruction can exceed
+     * the share.
+     */
+    synchronized Optional<Reservation> tryReserveReconstruction(long bytes) {
+        boolean allowed = !reconstructions.mustYieldTo(parity)
+                && bytes <= Math.min(share.available(), reconstructions.budget.available())
+                && fitsHeap(bytes);
+        return allowed || reconstructions.budget.reserved() == 0
+                ? Optional.of(reconstructions.budget.reserve(bytes))
+                : Optional.empty();
+    }
+
+    /**
+     * Returns true if an upload should give its memory to a waiting upload before it starts its next stripe.
+     *
+     * <p>A paused copy keeps the reconstruction buffer of its source. Uploads therefore pause only while such buffers
+     * leave enough memory for the reconstructions of the copies that are running.
+     */
+    public boolean shouldUploadPause() {
+        return parity.waiting && !reconstructions.waiting && reconstructions.budget.reserved() <= share.limit() / 4;
     }
 
     /** Returns the memory that all uploads together may reserve. The rest of the share is kept for reconstructions. */
     public long parityLimit() {
-        return parity.limit();
+        return parity.budget.limit();
     }
 
     public long availableForParity() {
-        return Math.min(parity.available(), Math.min(share.available(), heap.available()));
+        return parity.waiting ? 0 : Math.min(parity.budget.available(), Math.min(share.available(), heap.available()));
     }
 
-    MemoryBudget share() {
-        return share;
+    long reserved() {
+        return share.reserved();
     }
 
     boolean isFullerThan(double fraction) {
-        return share.reserved() > fraction * share.limit() || parity.reserved() > fraction * parity.limit();
+        return share.reserved() > fraction * share.limit() || parity.budget.reserved() > fraction * parityLimit();
     }
 
     private boolean fitsHeap(long bytes) {

@@ -50,7 +50,7 @@ public final class TransferAdmission {
     /** Reserves memory for an upload, or throws SLOW_DOWN. An upload of unknown length counts as a large one. */
     public Reservation admitUpload(Optional<Long> length) {
         long bytes = MIN_UPLOAD_BYTES + Math.min(MAX_UPLOAD_BYTES - MIN_UPLOAD_BYTES, length.orElse(Long.MAX_VALUE));
-        return heap.tryReserve(bytes, heapHeadroom(bytes)).orElseThrow(this::heapExhausted);
+        return heap.tryReserve(bytes, admissionHeadroom(bytes)).orElseThrow(this::heapExhausted);
     }
 
     /** Reserves memory for a download, plus {@code extraBytes} for additional buffers, or throws SLOW_DOWN. */
@@ -61,7 +61,7 @@ public final class TransferAdmission {
         Reservation reservation = downloads
                 .tryReserve(bytes, headroom)
                 .orElseThrow(() -> exhausted("downloads", downloads, "that download-memory allows"));
-        if (heap.available() < heapHeadroom(bytes)) {
+        if (heap.available() < admissionHeadroom(bytes)) {
             reservation.close();
             throw heapExhausted();
         }
@@ -70,11 +70,6 @@ public final class TransferAdmission {
 
     public CodingMemory coding() {
         return coding;
-    }
-
-    /** Returns the SLOW_DOWN error for an upload that cannot get memory for its parity. */
-    public FlareException codingExhausted() {
-        return exhausted("erasure-coded transfers", coding.share(), "available for coding in the server's heap");
     }
 
     public boolean isHeapUnderPressure() {
@@ -99,7 +94,20 @@ public final class TransferAdmission {
     }
 
     private long heapHeadroom(long bytes) {
-        return headroom(bytes) + (bytes > MAX_UPLOAD_BYTES / 2 ? heap.limit() / CONNECTION_SHARE_DIVISOR : 0);
+        return headroom(bytes) + (isLarge(bytes) ? heap.limit() / CONNECTION_SHARE_DIVISOR : 0);
+    }
+
+    /**
+     * Returns the memory that must stay free when a transfer is admitted. Coding buffers may take the place of the
+     * headroom for further large transfers, so that transfers queue for those buffers instead of being rejected. The
+     * part for small requests always stays free.
+     */
+    private long admissionHeadroom(long bytes) {
+        return heapHeadroom(bytes) - (isLarge(bytes) ? Math.min(headroom(bytes), coding.reserved()) : 0);
+    }
+
+    private static boolean isLarge(long bytes) {
+        return bytes > MAX_UPLOAD_BYTES / 2;
     }
 
     private FlareException heapExhausted() {

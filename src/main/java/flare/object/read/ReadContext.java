@@ -1,5 +1,6 @@
 package flare.object.read;
 
+import flare.object.common.CodingQueue;
 import flare.object.common.ObjectEnvironment;
 import flare.object.common.ObjectMetrics;
 
@@ -9,7 +10,7 @@ record ReadContext(
         ObjectMetrics metrics,
         CopyReader reader,
         DamageReport damage,
-        ReconstructionMemory memory) {
+        CodingQueue memory) {
 
     Hedging hedging() {
         return reader.hedging();

@@ -1,5 +1,6 @@
 package flare.object.read;
 
+import flare.data.DataNodeException;
 import flare.metadata.Query;
 import flare.metadata.Query.OpenedObject;
 import flare.metadata.StoredContent;
@@ -10,6 +11,7 @@ import flare.object.ObjectService.CopySource;
 import flare.object.ObjectService.ObjectRead;
 import flare.object.ObjectService.VersionRef;
 import flare.object.common.Buckets;
+import flare.object.common.CodingQueue;
 import flare.object.common.Failures;
 import flare.object.common.KeyRing;
 import flare.object.common.ObjectEnvironment;
@@ -57,10 +59,11 @@ public final class ReadPath {
         this.buckets = buckets;
         this.admission = admission;
         CopyReader reader = new CopyReader(environment, new Hedging(environment, metrics));
-        ReconstructionMemory memory = new ReconstructionMemory(
-                admission.coding(),
+        CodingQueue memory = new CodingQueue(
+                admission.coding().reconstructions(),
                 environment.materializer().system(),
-                environment.settings().readStallTimeout());
+                environment.nanos(),
+                message -> new DataNodeException(DataNodeException.Kind.BUSY, message));
         this.context = new ReadContext(environment, metrics, reader, damage, memory);
     }
 

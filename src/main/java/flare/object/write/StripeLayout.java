@@ -114,6 +114,10 @@ record StripeLayout(Coding coding, int shardBytes, int stripesInFlight) {
         return new StripeLayout(coding, Math.toIntExact(blocks * BlockCrcs.BLOCK_BYTES), 1);
     }
 
+    StripeLayout withoutOverlap() {
+        return new StripeLayout(coding, shardBytes, 1);
+    }
+
     /** Returns the memory for the parity, and for short data shards, which are retained until they are durable. */
     long memoryBytes() {
         int buffers = shardBytes <= ChunkFanOut.REPLAY_BYTES ? coding.width() : coding.parity();

@@ -11,8 +11,6 @@ import flare.model.layout.Coding;
 import flare.model.layout.CodingPolicy;
 import flare.model.layout.Stripe;
 import flare.object.common.CodingMemory;
-import flare.object.common.TransferAdmission;
-import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -20,31 +18,30 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import org.apache.pekko.pattern.Patterns;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Stores the chunks of one upload as the data shards of erasure-coded stripes, each of which is a {@link StripeWrite}.
  * It holds the memory reservation for the parity, and starts a stripe only when that reservation covers it (invariant
- * E11 in ARCHITECTURE.md).
+ * E11 in ARCHITECTURE.md). If other uploads are waiting for memory, it lets them go first after each stripe.
  *
  * <p>All steps form one chain of futures, so the fields need no lock. Every writer must be ended with {@link #finish}.
  */
 final class StripeWriter {
 
-    private static final Duration MEMORY_POLL_INTERVAL = Duration.ofMillis(50);
-
     private final UploadContext upload;
-    private final StripeLayout layout;
-    private final Reservation memory;
+    private final ParityMemory parityMemory;
     private final ShardPlacement placement;
     /** The stripes that hold memory, oldest first. Only the last one can still receive data shards. */
     private final Deque<StripeWrite> inFlight = new ArrayDeque<>();
 
     private final List<ChunkRecord> stored = new ArrayList<>();
+    private volatile StripeLayout layout;
+    private Reservation memory;
     private volatile CompletionStage<Void> lastStep = CompletableFuture.completedFuture(null);
 
-    private StripeWriter(UploadContext upload, StripeLayout layout, Reservation memory) {
+    private StripeWriter(UploadContext upload, ParityMemory parityMemory, StripeLayout layout, Reservation memory) {
+        this.parityMemory = parityMemory;
         this.upload = upload;
         this.layout = layout;
         this.memory = memory;
@@ -53,38 +50,28 @@ final class StripeWriter {
 
     /**
      * Creates a writer for the widest stripes that the usable nodes can hold, or returns empty if they are too few for
-     * any stripe. Fails with SLOW_DOWN if no memory for the parity becomes available within {@code copy-lag-time}.
+     * any stripe. Fails with SLOW_DOWN if no memory for the parity becomes available in time.
      */
-    static CompletionStage<Optional<StripeWriter>> open(UploadContext upload, TransferAdmission admission) {
+    static CompletionStage<Optional<StripeWriter>> open(UploadContext upload, ParityMemory parityMemory) {
         CodingPolicy policy = upload.cluster().coding();
         Coding scheme = policy.scheme().orElseThrow();
-        long deadlineNanos =
-                upload.nanos() + upload.environment().settings().copyLagTime().toNanos();
         return upload.environment()
                 .placement()
                 .stripeSlots(policy.zoneLimit(scheme))
                 .thenCompose(slots -> StripeLayout.narrow(scheme, slots)
-                        .map(coding -> reserve(upload, admission, coding, deadlineNanos)
-                                .thenApply(Optional::of))
+                        .map(coding -> reserve(upload, parityMemory, coding).thenApply(Optional::of))
                         .orElseGet(() -> CompletableFuture.completedFuture(Optional.empty())));
     }
 
     private static CompletionStage<StripeWriter> reserve(
-            UploadContext upload, TransferAdmission admission, Coding coding, long deadlineNanos) {
-        CodingMemory budget = admission.coding();
+            UploadContext upload, ParityMemory parityMemory, Coding coding) {
+        CodingMemory budget = parityMemory.budget();
         StripeLayout layout =
                 StripeLayout.choose(coding, storedBytes(upload), budget.availableForParity(), budget.parityLimit());
-        Optional<Reservation> memory = budget.tryReserveParity(layout.memoryBytes());
-        if (memory.isPresent()) {
-            return CompletableFuture.completedFuture(new StripeWriter(upload, layout, memory.get()));
-        }
-        if (upload.nanos() - deadlineNanos >= 0) {
-            return CompletableFuture.failedFuture(admission.codingExhausted());
-        }
-        return Patterns.after(
-                MEMORY_POLL_INTERVAL,
-                upload.environment().materializer().system(),
-                () -> reserve(upload, admission, coding, deadlineNanos));
+        return parityMemory
+                .queue()
+                .reserve(layout.memoryBytes(), false)
+                .thenApply(memory -> new StripeWriter(upload, parityMemory, layout, memory));
     }
 
     private static Optional<Long> storedBytes(UploadContext upload) {
@@ -104,8 +91,7 @@ final class StripeWriter {
         ChunkId id = new ChunkId(upload.blob().get(), layout.coding().ordinalOfData(chunk.ordinal()));
         boolean startsStripe = chunk.ordinal() % layout.coding().data() == 0;
         CompletionStage<Void> ready = startsStripe
-                ? lastStep.thenCompose(previous -> awaitStripes(layout.stripesInFlight() - 1))
-                        .thenCompose(hasMemory -> startStripe(id))
+                ? lastStep.thenCompose(previous -> awaitMemory()).thenCompose(hasMemory -> startStripe(id))
                 : lastStep;
         lastStep = ready.thenCompose(started -> {
             inFlight.forEach(StripeWrite::throwIfFailed);
@@ -116,6 +102,25 @@ final class StripeWriter {
         });
         upload.attempts().addChunk(lastStep);
         return lastStep;
+    }
+
+    /** Waits until the reservation covers another stripe. */
+    private CompletionStage<Void> awaitMemory() {
+        if (inFlight.isEmpty() || !parityMemory.budget().shouldUploadPause()) {
+            return awaitStripes(layout.stripesInFlight() - 1);
+        }
+        return awaitStripes(0)
+                .thenCompose(idle -> {
+                    closeReservation();
+                    layout = layout.withoutOverlap();
+                    return parityMemory.queue().reserve(layout.memoryBytes(), true);
+                })
+                .thenAccept(granted -> memory = granted);
+    }
+
+    private void closeReservation() {
+        memory.close();
+        parityMemory.queue().onReleased();
     }
 
     /** Waits until at most {@code limit} stripes are in flight, and collects the records of the others. */
@@ -171,7 +176,7 @@ final class StripeWriter {
         CompletionStage<Void> idle =
                 CompletableFuture.allOf(inFlight.stream().map(StripeWrite::idle).toArray(CompletableFuture<?>[]::new));
         inFlight.clear();
-        idle.whenComplete((done, failure) -> memory.close());
+        idle.whenComplete((done, failure) -> closeReservation());
     }
 
     /** Throws UNAVAILABLE if the stripe has too few shards on nodes that are neither LOST nor removed. */

@@ -19,7 +19,6 @@ import flare.object.BodyChecks;
 import flare.object.common.Failures;
 import flare.object.common.ObjectEnvironment;
 import flare.object.common.ObjectMetrics;
-import flare.object.common.TransferAdmission;
 import flare.telemetry.CrashPoint;
 import java.security.MessageDigest;
 import java.util.Base64;
@@ -63,7 +62,7 @@ final class Upload {
     private final BodyChecks.Run checks;
     private final ClusterSettings cluster;
     private final ObjectSettings settings;
-    private final TransferAdmission admission;
+    private final ParityMemory parityMemory;
     private final AttemptedCopies attempts = new AttemptedCopies();
     private final UploadContext context;
     private final ReplicaWriter replicas;
@@ -77,10 +76,10 @@ final class Upload {
     Upload(
             ObjectEnvironment environment,
             ObjectMetrics metrics,
-            TransferAdmission admission,
+            ParityMemory parityMemory,
             OutstandingBytes outstanding,
             UploadSpec spec) {
-        this.admission = admission;
+        this.parityMemory = parityMemory;
         this.encryption = UploadEncryption.begin(spec);
         this.environment = environment;
         this.metrics = metrics;
@@ -107,7 +106,7 @@ final class Upload {
         if (cluster.coding().scheme().isEmpty() || spec.length().orElse(Long.MAX_VALUE) <= SMALL_BYTES) {
             return storeAsCopies(read(body));
         }
-        return StripeWriter.open(context, admission)
+        return StripeWriter.open(context, parityMemory)
                 .thenCompose(stripes ->
                         stripes.isPresent() ? storeAsStripes(body, stripes.get()) : storeAsCopies(read(body)));
     }

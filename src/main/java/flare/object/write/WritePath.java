@@ -51,6 +51,7 @@ public final class WritePath {
     private final MemoryBudget copyBuffers;
     private final KeyRing keys;
     private final TransferAdmission admission;
+    private final ParityMemory parityMemory;
 
     public WritePath(
             ObjectEnvironment environment,
@@ -59,6 +60,7 @@ public final class WritePath {
             KeyRing keys,
             TransferAdmission admission) {
         this.admission = admission;
+        this.parityMemory = new ParityMemory(admission.coding(), environment);
         this.keys = keys;
         this.environment = environment;
         this.metrics = metrics;
@@ -273,7 +275,7 @@ public final class WritePath {
 
     private <T> CompletionStage<T> upload(
             UploadSpec spec, Body body, Function<Upload.Description, Command<T>> command) {
-        Upload upload = new Upload(environment, metrics, admission, new OutstandingBytes(copyBuffers), spec);
+        Upload upload = new Upload(environment, metrics, parityMemory, new OutstandingBytes(copyBuffers), spec);
         return upload.store(body)
                 .thenCompose(stored -> upload.commit(stored, command).whenComplete((info, failure) -> {
                     if (failure == null) {

@@ -45,6 +45,13 @@ class CodingMemoryTest {
     }
 
     @Test
+    void reconstructionsUseAtMostThreeQuartersOfTheShare() {
+        assertThat(memory.tryReserveReconstruction(70 * MIB)).isPresent();
+        assertThat(memory.tryReserveReconstruction(5 * MIB)).isPresent();
+        assertThat(memory.tryReserveReconstruction(1)).isEmpty();
+    }
+
+    @Test
     void aFullHeapBudgetAllowsOneUploadAndOneReconstruction() {
         heap.reserve(heap.limit());
         Reservation upload = memory.tryReserveParity(MIB).orElseThrow();
