@@ -32,8 +32,8 @@ def free_ports(count):
 
 
 class Server:
-    def __init__(self, work, certificate=None, key=None):
-        """certificate, key: PEM files, with which both ports speak HTTPS."""
+    def __init__(self, work, certificate=None, key=None, options=()):
+        """certificate, key: PEM files, with which both ports speak HTTPS. options: arguments of flare server."""
         first = free_ports(8)
         scheme = "https" if certificate else "http"
         self.endpoint = f"{scheme}://127.0.0.1:{first}"
@@ -54,7 +54,7 @@ class Server:
         )
         with open(self.log, "w") as log:
             self.process = subprocess.Popen(
-                [os.path.join(HOME, "flare"), "server"],
+                [os.path.join(HOME, "flare"), "server", *options],
                 env=self.environment,
                 stdin=subprocess.DEVNULL,
                 stdout=log,

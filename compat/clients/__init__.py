@@ -11,6 +11,7 @@ from clients import (
     curl,
     deltalake,
     duckdb,
+    erasure,
     from_minio,
     java,
     javascript,
@@ -35,7 +36,7 @@ from clients.current import RCLONE, RESTIC
 
 # Those of apt first: pip installs the others meanwhile.
 SHORT = [curl, rclone, restic, boto, reports, s3cmd, pyarrow, aws2]
-SDKS = [aws, aws_sse_c, java, minio, minio.MC, javascript, s3fs, RCLONE, rclone_lock, RESTIC]
+SDKS = [aws, aws_sse_c, java, minio, minio.MC, javascript, s3fs, RCLONE, rclone_lock, RESTIC, erasure]
 APPLICATIONS = [
     s5cmd,
     clickhouse,
