@@ -527,6 +527,14 @@ public sealed interface Command<R> {
                 chunks = List.copyOf(chunks);
             }
 
+            /** Returns the number of content bytes, which excludes parity. */
+            public long size() {
+                return chunks.stream()
+                        .filter(chunk -> !chunk.isParity())
+                        .mapToLong(ChunkRecord::length)
+                        .sum();
+            }
+
             public boolean isCoded() {
                 return chunks.stream().anyMatch(chunk -> chunk.shard().isPresent());
             }
@@ -589,7 +597,10 @@ public sealed interface Command<R> {
     // ---- copies: reclaim and repair (I12)
     // -----------------------------------------------------------------------------
 
-    /** Creates FREED rows for up to {@code limit} chunks of an unreferenced blob. Returns true if chunks remain. */
+    /**
+     * Creates FREED rows for up to {@code limit} chunks of an unreferenced blob, and releases the blob's successor. Returns
+     * true if chunks remain.
+     */
     record FreeBlob(BlobId blob, int limit, long term) implements Command<Boolean> {}
 
     /** Marks the node's copies of these chunks FREED if they are orphans. Returns the new FREED rows. */
@@ -665,6 +676,30 @@ public sealed interface Command<R> {
 
     /** A shard on a node. {@code ordinal} is that of the shard's chunk id, not its position in the stripe. */
     record ShardLocation(int ordinal, NodeId node) {}
+
+    // ---- recoding (E7) ----------------------------------------------------------------------------------------------
+
+    /**
+     * Records a new blob that has the same bytes as an existing blob. The existing blob holds one reference to its
+     * successor, so that all versions that share it can switch without another rewrite. Fails with CONFLICT if the blob
+     * is unreferenced or already has a successor, or if recoding was canceled. Fails with INVALID_ARGUMENT if the sizes
+     * differ or the successor lacks a copy or a shard, and with UNAVAILABLE like {@link PutObject}.
+     */
+    record AddSuccessor(BlobId blob, NewContent.Blob successor, long term) implements Command<Done> {}
+
+    /**
+     * Points a version's slices of the listed blobs at the latest successors of these blobs. Nothing else about the
+     * version changes, so locked versions are included. Skips blobs without a successor, and a version that no longer
+     * exists. Returns the number of slices changed.
+     *
+     * @param version the internal version number
+     */
+    record ReplaceBlobs(long version, List<BlobId> blobs, long term) implements Command<Long> {
+
+        public ReplaceBlobs {
+            blobs = List.copyOf(blobs);
+        }
+    }
 
     // ---- background workers -----------------------------------------------------------------------------------------
 

@@ -269,6 +269,15 @@ public sealed interface Query<R> {
      */
     record ScanChunks(Optional<ChunkId> after, int limit) implements Query<List<ChunkRecord>> {}
 
+    /**
+     * Lists the slices of all versions that refer to blobs, ordered by internal version number. A new version always
+     * sorts last. The parts of open uploads are not included.
+     *
+     * @param from the first position to examine
+     * @param limit the maximum number of slices to examine. A version without slices counts as one.
+     */
+    record ScanSlices(SlicePosition from, int limit) implements Query<SlicePage> {}
+
     // ---- results ----------------------------------------------------------------------------------------------------
 
     /**
@@ -280,6 +289,24 @@ public sealed interface Query<R> {
     record OpenedObject(ObjectInfo info, StoredContent content, Optional<ObjectPart> part, long appliedIndex) {}
 
     record WriteTarget(BucketId id, boolean encrypts) {}
+
+    /** An internal version number, and the index of a slice in the extents of that version. */
+    record SlicePosition(long version, int slice) {
+
+        public static final SlicePosition START = new SlicePosition(0, 0);
+    }
+
+    /**
+     * A slice and the blob that it refers to.
+     *
+     * @param references the reference count of {@code blob}
+     * @param latest the last blob in the chain of successors, or {@code blob} itself if it has no successor
+     * @param coding the scheme of {@code latest}, or empty if it is replicated
+     */
+    record ScannedSlice(
+            SlicePosition position, BlobId blob, long size, long references, BlobId latest, Optional<Coding> coding) {}
+
+    record SlicePage(List<ScannedSlice> slices, Optional<SlicePosition> next) {}
 
     /** The wrapped keys of a version's content, and the internal number of that version. */
     record ContentKeys(long version, List<WrappedKey> keys) {

@@ -41,6 +41,12 @@ public record WorkerCursor(String position, Map<String, Long> numbers) {
     /** The name of a flag that is paused while a new cluster has not applied its configured coding scheme yet. */
     public static final String INITIAL_CODING = "initial-coding";
 
+    /** The name of the worker that rewrites stored blobs in the current scheme. It is paused if it was canceled. */
+    public static final String RECODE = "recode";
+
+    /** The name of a marker whose start number is raised whenever recoding makes older metadata backups incomplete. */
+    public static final String RECODE_BACKUP = "recode-backup";
+
     /** Explains to operators why a restore paused the reclaim worker. The text is appended to other messages. */
     public static final String RESTORED =
             "nothing is deleted from disks because the metadata was restored from a backup. Verify that "

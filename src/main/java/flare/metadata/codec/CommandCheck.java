@@ -108,6 +108,17 @@ public final class CommandCheck {
                 declared);
     }
 
+    /** Checks a blob that replaces stored data. Unlike an upload, it must have all of its copies or shards (E7). */
+    static void successor(Command.NewContent.Blob blob) {
+        content(blob, blob(blob));
+        for (ChunkRecord chunk : blob.chunks()) {
+            require(
+                    chunk.nodes().size() >= blob.wantedCopies(),
+                    "number of copies of the recoded chunk " + chunk.id(),
+                    chunk.nodes().size());
+        }
+    }
+
     private static void content(Command.NewContent content, long size, long maxInline) {
         if (content instanceof Command.NewContent.Inline inline) {
             require(inline.bytes().length <= maxInline, "inline content size", inline.bytes().length);

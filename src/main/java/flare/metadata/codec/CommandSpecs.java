@@ -26,6 +26,7 @@ public final class CommandSpecs {
                         UserSpecs.ALL,
                         KeySpecs.ALL,
                         CopySpecs.ALL,
+                        RecodeSpecs.ALL,
                         WorkerSpecs.ALL,
                         SessionSpecs.ALL)
                 .flatMap(List::stream)

@@ -67,14 +67,14 @@ public final class ValueCodec {
         return new UUID(uuid.getHigh(), uuid.getLow());
     }
 
-    static BlobIdValue encode(BlobId id) {
+    public static BlobIdValue encode(BlobId id) {
         return BlobIdValue.newBuilder()
                 .setSession(id.session())
                 .setCounter(id.counter())
                 .build();
     }
 
-    static BlobId decode(BlobIdValue id) {
+    public static BlobId decode(BlobIdValue id) {
         return new BlobId(id.getSession(), id.getCounter());
     }
 

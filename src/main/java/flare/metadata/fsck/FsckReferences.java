@@ -23,7 +23,7 @@ import java.util.Objects;
 import java.util.function.Consumer;
 
 /**
- * Checks each blob's reference count (invariant I2) and size against the versions and parts that refer to it. Blobs are
+ * Checks each blob's reference count (invariant I2) and size against the versions, parts and predecessors that refer to it. Blobs are
  * split into passes by a hash of their id, which bounds the memory per pass.
  */
 final class FsckReferences {
@@ -111,7 +111,29 @@ final class FsckReferences {
                         passes);
             }
         }
+        addSuccessors(wanted, pass, passes);
         return wanted;
+    }
+
+    /** Counts the references to successors. A successor whose row is lost is unlinked, so that no version switches to it. */
+    private void addSuccessors(Map<BlobId, Referenced> wanted, int pass, int passes) {
+        try (RowScan scan = rows.scan(Family.BLOB, Keys.FIRST, Keys.LAST)) {
+            while (scan.next()) {
+                BlobRow blob = EntryBatch.parse(Family.BLOB, scan.value(), BlobRow.parser());
+                BlobId successor = ValueCodec.decode(blob.getSuccessor());
+                if (!blob.hasSuccessor() || !isInPass(successor, pass, passes)) {
+                    continue;
+                }
+                BlobId id = Keys.blobOf(scan.key());
+                if (rows.get(Family.BLOB, Keys.blob(successor)) == null) {
+                    findings.problem(
+                            "the successor " + successor + " of blob " + id + " does not exist",
+                            change(id, BlobRow.Builder::clearSuccessor));
+                } else {
+                    wanted.merge(successor, new Referenced(1, blob.getSize(), 0), Referenced::and);
+                }
+            }
+        }
     }
 
     private static void add(ExtentsRow extents, Map<BlobId, Referenced> wanted, int pass, int passes) {

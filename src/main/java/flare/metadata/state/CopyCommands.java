@@ -69,6 +69,9 @@ final class CopyCommands {
         if (blob == null || row == null) {
             return false;
         }
+        if (blob.hasSuccessor()) {
+            new References(batch).releaseSuccessor(free.blob(), blob);
+        }
         int from = EntryBatch.parse(Family.DEAD, row, DeadRow.parser()).getNextOrdinal();
         // Free whole stripes, because the missing shards of a partly freed stripe would stay in the repair queue.
         int width = blob.hasCoding() ? CodingCodec.decode(blob.getCoding()).width() : 1;

@@ -23,6 +23,9 @@ final class EntryApplier {
             .onAll(CopyCommands.HANDLERS, applier -> applier.copies)
             .onAll(BucketCommands.HANDLERS, applier -> applier.buckets)
             .onAll(ObjectCommands.HANDLERS, applier -> applier.objects)
+            .onAll(
+                    Successors.HANDLERS,
+                    applier -> new Successors(applier.entry, applier.cluster, applier.objects, applier.workers))
             .onAll(LockCommands.HANDLERS, applier -> applier.locks)
             .onAll(Quotas.HANDLERS, applier -> applier.quotas)
             .onAll(LifecycleCommands.HANDLERS, applier -> applier.lifecycles)

@@ -245,8 +245,7 @@ final class ObjectCommands {
 
     private ExtentsRow storeContent(Command.NewContent content, long size, boolean counted) {
         if (content instanceof Command.NewContent.Blob blob) {
-            checkNewBlob(blob);
-            create(blob, size, counted ? size : 0);
+            createBlob(blob, size, counted ? size : 0);
             return ExtentsRow.newBuilder()
                     .addSlices(SliceRow.newBuilder()
                             .setSession(blob.id().session())
@@ -281,7 +280,9 @@ final class ObjectCommands {
         }
     }
 
-    private void create(Command.NewContent.Blob blob, long size, long referredBytes) {
+    /** Validates a new blob, and stores it with one reference. */
+    void createBlob(Command.NewContent.Blob blob, long size, long referredBytes) {
+        checkNewBlob(blob);
         long traces = 0;
         for (ChunkRecord chunk : blob.chunks()) {
             ChunkRow.Builder row =

@@ -1,5 +1,6 @@
 package flare.metadata.state;
 
+import flare.metadata.codec.ValueCodec;
 import flare.metadata.rows.EntryBatch;
 import flare.metadata.rows.Family;
 import flare.metadata.rows.Keys;
@@ -12,8 +13,8 @@ import flare.metadata.wire.SliceRow;
 import flare.model.BlobId;
 
 /**
- * Blob reference counting. Each slice in the extents of a version or part is one reference to its blob. A blob with no
- * references is dead, and its count never rises again (invariant I2).
+ * Blob reference counting. Each slice in the extents of a version or part is one reference to its blob, and a blob
+ * holds one reference to its successor. A blob with no references is dead, and its count never rises again (invariant I2).
  */
 final class References {
 
@@ -74,8 +75,17 @@ final class References {
         }
     }
 
+    /** Releases the reference that a dead blob holds to its successor. */
+    void releaseSuccessor(BlobId id, BlobRow blob) {
+        batch.put(Family.BLOB, Keys.blob(id), blob.toBuilder().clearSuccessor().build());
+        count(ValueCodec.decode(blob.getSuccessor()), -1, 0);
+    }
+
     private void count(SliceRow slice, int change, long bytes) {
-        BlobId id = new BlobId(slice.getSession(), slice.getCounter());
+        count(new BlobId(slice.getSession(), slice.getCounter()), change, bytes);
+    }
+
+    private void count(BlobId id, int change, long bytes) {
         BlobRow blob = copies.blob(id);
         if (blob == null || blob.getReferences() < 1) {
             throw new IllegalStateException("An extent refers to blob " + id + ", which "

@@ -63,6 +63,7 @@ final class StateQueries {
             .onQuery(Query.ListVersions.class, StateQueries::listVersions)
             .onQuery(Query.ListObjectParts.class, StateQueries::parts)
             .onQuery(Query.ListContentKeys.class, StateQueries::contentKeys)
+            .onQuery(Query.ScanSlices.class, (queries, query) -> Successors.scan(queries.rows, query))
             .onQuery(Query.CheckQuota.class, StateQueries::checkQuota)
             .onQuery(
                     Query.GetLifecycle.class,

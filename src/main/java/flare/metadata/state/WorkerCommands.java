@@ -60,6 +60,14 @@ public final class WorkerCommands {
         }
     }
 
+    void blobsReplaced() {
+        put(WorkerCursor.RECODE_BACKUP, row(WorkerCursor.RECODE_BACKUP).setStarted(entry.version()));
+    }
+
+    boolean isPaused(String worker) {
+        return row(worker).getPaused();
+    }
+
     void copiesChanged() {
         put(WorkerCursor.POLICY, row(WorkerCursor.POLICY).setStarted(entry.version()));
     }

@@ -16,6 +16,14 @@ public record CodingPolicy(Optional<Coding> scheme, boolean auto, FailureDomain 
 
     public static final CodingPolicy OFF = new CodingPolicy(Optional.empty(), false, FailureDomain.DISK);
 
+    /** Blobs of up to this size are always replicated. */
+    public static final int SMALL_BLOB_BYTES = 256 * 1024;
+
+    /** Returns the scheme for a blob of the given size, or empty if the blob is replicated. */
+    public Optional<Coding> schemeFor(long blobBytes) {
+        return blobBytes <= SMALL_BLOB_BYTES ? Optional.empty() : scheme;
+    }
+
     /** Returns the maximum number of shards of one stripe that a zone may hold. */
     public int zoneLimit(Coding coding) {
         return domain == FailureDomain.ZONE ? coding.parity() : coding.width();

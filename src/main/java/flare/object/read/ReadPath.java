@@ -1,9 +1,11 @@
 package flare.object.read;
 
 import flare.data.DataNodeException;
+import flare.metadata.Extent;
 import flare.metadata.Query;
 import flare.metadata.Query.OpenedObject;
 import flare.metadata.StoredContent;
+import flare.model.BlobId;
 import flare.model.ByteRange;
 import flare.model.ObjectInfo;
 import flare.object.CustomerKey;
@@ -88,6 +90,24 @@ public final class ReadPath {
                                 object.bucket(), object.key(), object.version(), Optional.empty(), lease.session())),
                 range,
                 object.customerKey());
+    }
+
+    /**
+     * Passes the stored bytes of a whole blob to {@code consumer}, without decrypting them. The blob stays pinned until the
+     * consumer's stage completes.
+     */
+    public <T> CompletionStage<T> withStoredBytes(
+            BlobId blob, long size, Function<Source<ByteString, NotUsed>, CompletionStage<T>> consumer) {
+        ReadLease lease = new ReadLease(environment.metadata().session().pin(), metrics);
+        Segment whole = new Segment.Chunks(List.of(new Extent.Slice(blob, 0, size)), List.of());
+        return CompletableFuture.completedFuture(whole)
+                .thenCompose(segment -> {
+                    lease.hold(admission.admitDownload(size, 0));
+                    return new SegmentReader(environment, keys, this::newRead, lease, Optional.empty())
+                            .open(segment, List.of(), true);
+                })
+                .thenCompose(opened -> consumer.apply(opened.bytes()))
+                .whenComplete((result, failure) -> lease.close());
     }
 
     private CompletionStage<ObjectRead> openWithLease(

@@ -181,6 +181,10 @@ public final class StreamingObjectService implements ObjectService {
         return keys;
     }
 
+    public BlobRewriter rewriter() {
+        return new BlobRewriter(environment.metadata(), reads, writes);
+    }
+
     public ObjectLocator locator() {
         return new ObjectLocator(
                 environment.metadata(), environment.dataNodes(), buckets, damage, ObjectLocator.CHECK_TIMEOUT);

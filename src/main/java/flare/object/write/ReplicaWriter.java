@@ -33,7 +33,7 @@ final class ReplicaWriter {
         this.upload = upload;
         this.environment = upload.environment();
         this.copies = upload.cluster().wantedCopies();
-        this.quorum = Quorum.of(copies, environment.settings().writeQuorum());
+        this.quorum = Quorum.of(copies, upload.writeQuorum());
         this.avoided = upload.newAvoidedNodes();
     }
 

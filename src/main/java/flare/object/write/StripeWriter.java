@@ -197,8 +197,7 @@ final class StripeWriter {
 
     /** Returns the number of shards that an acknowledged stripe may lack (invariant E2 in ARCHITECTURE.md). */
     private static int allowedMissing(UploadContext upload, Coding coding) {
-        boolean requiresAll = upload.environment().settings().writeQuorum()
-                >= upload.cluster().wantedCopies();
+        boolean requiresAll = upload.writeQuorum() >= upload.cluster().wantedCopies();
         return requiresAll ? 0 : coding.parity() - coding.requiredSpares();
     }
 }

@@ -14,6 +14,7 @@ import flare.model.Checksum;
 import flare.model.Fault;
 import flare.model.FlareException;
 import flare.model.layout.ChunkRecord;
+import flare.model.layout.CodingPolicy;
 import flare.model.layout.Stripe;
 import flare.object.BodyChecks;
 import flare.object.common.Failures;
@@ -54,7 +55,7 @@ import org.jspecify.annotations.Nullable;
 final class Upload {
 
     /** Bodies up to this size are buffered. Streaming would save no memory, because it keeps this much for retries. */
-    static final int SMALL_BYTES = 256 * 1024;
+    static final int SMALL_BYTES = CodingPolicy.SMALL_BLOB_BYTES;
 
     private final ObjectEnvironment environment;
     private final ObjectMetrics metrics;
@@ -86,9 +87,17 @@ final class Upload {
         this.spec = spec;
         this.checks = spec.checks().start();
         this.settings = environment.settings();
-        this.cluster = environment.cluster().get();
+        this.cluster = spec.rewrite().orElseGet(environment.cluster());
         this.context = new UploadContext(
-                environment, metrics, cluster, spec.length(), encryption, attempts, outstanding, this::leasedBlob);
+                environment,
+                metrics,
+                cluster,
+                spec.rewrite().isPresent() ? cluster.wantedCopies() : settings.writeQuorum(),
+                spec.length(),
+                encryption,
+                attempts,
+                outstanding,
+                this::leasedBlob);
         this.replicas = new ReplicaWriter(context);
     }
 
@@ -112,8 +121,7 @@ final class Upload {
     }
 
     private Source<ByteString, CompletionStage<Digests.Summary>> read(Body.Streamed body) {
-        Digests digests =
-                new Digests(wantsMd5(), spec.length(), settings.maxObjectSize().bytes());
+        Digests digests = new Digests(wantsMd5(), spec.length(), maxBytes());
         return checks.attachTo(body.consume()).viaMat(digests, Keep.right());
     }
 
@@ -125,7 +133,7 @@ final class Upload {
     }
 
     private CompletionStage<Stored> storeAsCopies(Source<ByteString, CompletionStage<Digests.Summary>> body) {
-        Chunker chunker = new Chunker(plainChunkBytes(), settings.inlineLimit().toInt());
+        Chunker chunker = new Chunker(plainChunkBytes(), inlineBytes());
         Pair<CompletionStage<Digests.Summary>, CompletionStage<List<ChunkRecord>>> running = body.via(chunker)
                 .mapAsync(settings.uploadChunksInFlight() + 1, this::storeOrInline)
                 .mapConcat(kept -> kept.map(List::of).orElse(List.of()))
@@ -168,6 +176,17 @@ final class Upload {
         });
     }
 
+    /** The limits for clients do not apply to a rewrite, because they may have changed since the blob was stored. */
+    private long maxBytes() {
+        return spec.rewrite().isPresent()
+                ? Long.MAX_VALUE
+                : settings.maxObjectSize().bytes();
+    }
+
+    private int inlineBytes() {
+        return spec.rewrite().isPresent() ? 0 : settings.inlineLimit().toInt();
+    }
+
     private long smallBytes() {
         return Math.min(SMALL_BYTES, plainChunkBytes());
     }
@@ -189,7 +208,7 @@ final class Upload {
 
     /** Stores a small body as a single chunk, or keeps it for the commit command if it fits inline. */
     private CompletionStage<List<ChunkRecord>> storeWhole(ByteString body) {
-        if (body.size() <= settings.inlineLimit().bytes()) {
+        if (body.size() <= inlineBytes()) {
             inline = encryption.apply(body);
             return CompletableFuture.completedFuture(List.of());
         }
@@ -197,7 +216,11 @@ final class Upload {
     }
 
     private boolean wantsMd5() {
-        return settings.etag() == ObjectSettings.Etag.MD5 || spec.contentMd5().isPresent();
+        return hasMd5Etag() || spec.contentMd5().isPresent();
+    }
+
+    private boolean hasMd5Etag() {
+        return settings.etag() == ObjectSettings.Etag.MD5 && spec.rewrite().isEmpty();
     }
 
     /** A stored body. The list of chunks is empty for an inline object, and includes the parity of a coded one. */
@@ -210,7 +233,7 @@ final class Upload {
 
     /** Makes one chunk durable, or keeps it for the commit command if it is the whole body and fits inline. */
     private CompletionStage<Optional<ChunkRecord>> storeOrInline(Chunk chunk) {
-        if (isWholeBody(chunk, settings.inlineLimit().bytes())) {
+        if (isWholeBody(chunk, inlineBytes())) {
             inline = encryption.apply(chunk.whole().orElseThrow());
             return CompletableFuture.completedFuture(Optional.empty());
         }
@@ -358,7 +381,7 @@ final class Upload {
     }
 
     private String etag(Stored stored, byte[] content) {
-        if (settings.etag() == ObjectSettings.Etag.MD5) {
+        if (hasMd5Etag()) {
             byte[] md5 = stored.body().md5().orElseThrow();
             return spec.secret() ? Etags.ofSecret(spec.key().orElseThrow(), md5) : Etags.ofMd5(md5);
         }

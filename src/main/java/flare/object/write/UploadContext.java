@@ -12,6 +12,7 @@ import java.util.function.Supplier;
  * The state of one {@link Upload} that its writers share.
  *
  * @param cluster the cluster settings at the start of the upload
+ * @param writeQuorum the minimum number of durable copies, or 0 for a majority
  * @param length the declared length of the plaintext, or empty if it is unknown
  * @param blob returns the upload's blob id, and leases it on first use
  */
@@ -19,6 +20,7 @@ record UploadContext(
         ObjectEnvironment environment,
         ObjectMetrics metrics,
         ClusterSettings cluster,
+        int writeQuorum,
         Optional<Long> length,
         UploadEncryption encryption,
         AttemptedCopies attempts,

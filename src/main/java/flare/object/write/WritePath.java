@@ -2,6 +2,7 @@ package flare.object.write;
 
 import flare.memory.MemoryBudget;
 import flare.memory.MemoryBudget.Reservation;
+import flare.metadata.ClusterSettings;
 import flare.metadata.Command;
 import flare.metadata.Query;
 import flare.model.BucketId;
@@ -166,6 +167,28 @@ public final class WritePath {
                                         stored.etag(),
                                         stored.checksum(),
                                         stored.content()))));
+    }
+
+    /**
+     * Stores the bytes of an existing blob as a new blob, and submits the command that records it. The bytes are not
+     * encrypted again. If {@code command} throws, the new blob is abandoned.
+     */
+    public <T> CompletionStage<T> rewrite(
+            long size,
+            ClusterSettings cluster,
+            Source<ByteString, ?> storedBytes,
+            Function<Command.NewContent.Blob, Command<T>> command) {
+        UploadSpec spec = UploadSpec.ofRewrite(size, cluster);
+        Reservation memory = admission.admitUpload(spec.length());
+        return CompletableFuture.completedFuture(spec)
+                .thenCompose(admitted -> {
+                    Upload upload =
+                            new Upload(environment, metrics, admission, new OutstandingBytes(copyBuffers), admitted);
+                    return upload.store(new Body.Streamed(storedBytes, environment.materializer()))
+                            .thenCompose(stored -> upload.commit(
+                                    stored, written -> command.apply((Command.NewContent.Blob) written.content())));
+                })
+                .whenComplete((result, failure) -> memory.close());
     }
 
     private CompletionStage<UploadSpec> withUploadKey(

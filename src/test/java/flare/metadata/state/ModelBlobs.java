@@ -21,6 +21,10 @@ final class ModelBlobs {
         long size;
         int wanted;
         int count;
+
+        @Nullable
+        BlobId successor;
+
         final List<ChunkRecord> chunks = new ArrayList<>();
         final Map<ChunkId, ChunkRecord> beforeFreed = new HashMap<>();
         final Map<ChunkId, Long> copiedAt = new HashMap<>();

@@ -112,6 +112,10 @@ final class ModelCopies {
             return false;
         }
         ModelEntry.require(blob.count == 0, Fault.CONFLICT, "in use");
+        if (blob.successor != null) {
+            blobs.get(blob.successor).count--;
+            blob.successor = null;
+        }
         List<ChunkRecord> left = blob.chunks.stream()
                 .filter(chunk -> !blob.beforeFreed.containsKey(chunk.id()))
                 .toList();

@@ -194,6 +194,8 @@ final class ModelQueries {
                             .toList());
         } else if (query instanceof Query.GetStripe get) {
             return ModelStripes.of(state.blobs, get.shard()).filter(stripe -> state.blobs.isLive(get.shard()));
+        } else if (query instanceof Query.ScanSlices scan) {
+            return new ModelSuccessors(state).scan(scan);
         } else if (query instanceof Query.GetStripeCounts) {
             return ModelStripes.counts(state.blobs);
         }

@@ -240,6 +240,10 @@ public final class ModelState implements ReplicatedState {
             return copies.drop(new Copy(drop.node(), drop.chunk()), List.of(), drop.checkedAt());
         } else if (command instanceof Command.DropShard drop) {
             return copies.dropShard(drop);
+        } else if (command instanceof Command.AddSuccessor add) {
+            return new ModelSuccessors(this).add(add);
+        } else if (command instanceof Command.ReplaceBlobs replace) {
+            return new ModelSuccessors(this).replace(replace);
         } else if (command instanceof Command.AlignChunks align) {
             return copies.align(align);
         }

@@ -43,6 +43,11 @@ final class ModelWorkers {
         all.put(WorkerCursor.POLICY, new Query.WorkerState(old.cursor(), entry.version(), old.paused()));
     }
 
+    void blobsReplaced() {
+        Query.WorkerState old = find(WorkerCursor.RECODE_BACKUP);
+        all.put(WorkerCursor.RECODE_BACKUP, new Query.WorkerState(old.cursor(), entry.version(), old.paused()));
+    }
+
     void shardMisplaced() {
         Query.WorkerState old = find(WorkerCursor.RETURN_WATCH);
         all.put(WorkerCursor.RETURN_WATCH, new Query.WorkerState(old.cursor(), entry.version(), old.paused()));

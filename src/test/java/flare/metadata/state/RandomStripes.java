@@ -2,6 +2,7 @@ package flare.metadata.state;
 
 import flare.metadata.CodedBlobs;
 import flare.metadata.Command;
+import flare.metadata.Query;
 import flare.model.BlobId;
 import flare.model.ChunkId;
 import flare.model.NodeId;
@@ -68,6 +69,27 @@ final class RandomStripes {
                         verified(shard.id()),
                         model.applied().index() - (random.nextInt(4) == 0 ? 50 : 0));
         };
+    }
+
+    /** Returns a command that adds a successor to a blob, or switches a version to the successors of its blobs. */
+    Command<?> recodeCommand(long term) {
+        List<Query.ScannedSlice> slices = model.query(new Query.ScanSlices(Query.SlicePosition.START, 1000))
+                .slices();
+        if (slices.isEmpty()) {
+            return new Command.ReplaceBlobs(77, List.of(ids.blob()), term);
+        }
+        Query.ScannedSlice slice = slices.get(random.nextInt(slices.size()));
+        if (random.nextInt(slice.latest().equals(slice.blob()) ? 8 : 2) == 0) {
+            return new Command.ReplaceBlobs(slice.position().version(), List.of(slice.blob(), ids.blob()), term);
+        }
+        BlobId id = ids.newBlob(ids.session());
+        long size = slice.size() + random.nextInt(12) / 11;
+        Command.NewContent.Blob successor = random.nextBoolean()
+                ? CodedBlobs.of(
+                        id, scheme(), size, 30, ordinal -> List.of(new NodeId(1 + ordinal % (RandomIds.NODES - 1))))
+                : new Command.NewContent.Blob(
+                        id, 1 + random.nextInt(2), List.of(new ChunkRecord(new ChunkId(id, 0), size, 0, ids.nodes())));
+        return new Command.AddSuccessor(random.nextInt(6) == 0 ? ids.blob() : slice.latest(), successor, term);
     }
 
     /** Returns most locations in the shard's blob, including its own and those of other stripes, and a wrong one. */

@@ -45,6 +45,9 @@ final class StateDump {
                 new Query.ListBucketSpace("", ALL),
                 new Query.ListDeadBlobs(ALL),
                 new Query.ListPending(ALL),
+                new Query.GetWorker(WorkerCursor.RECODE_BACKUP),
+                new Query.ScanSlices(Query.SlicePosition.START, ALL),
+                new Query.ScanSlices(Query.SlicePosition.START, 3),
                 new Query.ScanChunks(Optional.empty(), ALL)));
         List<ChunkId> chunks = new ArrayList<>();
         for (BlobId blob : blobs) {
@@ -81,6 +84,9 @@ final class StateDump {
         users(state, dump, queries);
         queries.forEach(query -> dump.put(query.toString(), result(state, query)));
         repairs(state, dump);
+        state.query(new Query.ScanSlices(Query.SlicePosition.START, 2))
+                .next()
+                .ifPresent(next -> dump.put("second page of slices", result(state, new Query.ScanSlices(next, 2))));
         dump.put("stripe totals", text(state.query(new Query.GetStripeCounts())));
         for (int bucket = 1; bucket <= 4; bucket++) {
             byte[] none = {};

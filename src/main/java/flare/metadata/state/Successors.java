@@ -1,0 +1,170 @@
+package flare.metadata.state;
+
+import flare.metadata.ClusterState;
+import flare.metadata.Command;
+import flare.metadata.FeatureLevel;
+import flare.metadata.Query;
+import flare.metadata.WorkerCursor;
+import flare.metadata.codec.CodingCodec;
+import flare.metadata.codec.ValueCodec;
+import flare.metadata.rows.EntryBatch;
+import flare.metadata.rows.Family;
+import flare.metadata.rows.Keys;
+import flare.metadata.rows.RowReader;
+import flare.metadata.rows.RowScan;
+import flare.metadata.wire.BlobRow;
+import flare.metadata.wire.ExtentsRow;
+import flare.metadata.wire.SliceRow;
+import flare.model.BlobId;
+import flare.model.ChunkId;
+import flare.model.Fault;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * The commands and the query of recoding (invariant E7). A rewritten blob first becomes the successor of the old blob,
+ * and each version then switches to it. Slices keep their offsets and their encryption parameters, because both blobs
+ * hold the same stored bytes.
+ */
+final class Successors {
+
+    static final HandlerTable<Successors> HANDLERS = new HandlerTable<Successors>()
+            .on(Command.AddSuccessor.class, Successors::add)
+            .on(Command.ReplaceBlobs.class, Successors::replace);
+
+    private final ApplyContext entry;
+    private final EntryBatch batch;
+    private final ClusterCommands cluster;
+    private final ObjectCommands objects;
+    private final WorkerCommands workers;
+
+    Successors(ApplyContext entry, ClusterCommands cluster, ObjectCommands objects, WorkerCommands workers) {
+        this.entry = entry;
+        this.batch = entry.batch();
+        this.cluster = cluster;
+        this.objects = objects;
+        this.workers = workers;
+    }
+
+    private Command.Done add(Command.AddSuccessor add) {
+        entry.requireTerm(add.term());
+        ClusterState state = cluster.cluster();
+        ApplyContext.require(
+                state != null && state.featureLevel() >= FeatureLevel.RECODING,
+                Fault.CONFLICT,
+                () -> "Recoding needs feature level " + FeatureLevel.RECODING);
+        ApplyContext.require(!workers.isPaused(WorkerCursor.RECODE), Fault.CONFLICT, () -> "Recoding was canceled");
+        BlobRow old = new CopyRows(batch).liveBlob(new ChunkId(add.blob(), 0));
+        ApplyContext.require(
+                !old.hasSuccessor(), Fault.CONFLICT, () -> "Blob " + add.blob() + " already has a successor");
+        ApplyContext.require(
+                old.getSize() == add.successor().size(),
+                Fault.INVALID_ARGUMENT,
+                () -> "Blob " + add.blob() + " has " + old.getSize() + " bytes, but its successor has "
+                        + add.successor().size());
+        objects.createBlob(add.successor(), old.getSize(), 0);
+        batch.put(
+                Family.BLOB,
+                Keys.blob(add.blob()),
+                old.toBuilder()
+                        .setSuccessor(ValueCodec.encode(add.successor().id()))
+                        .build());
+        return new Command.Done();
+    }
+
+    private long replace(Command.ReplaceBlobs replace) {
+        entry.requireTerm(replace.term());
+        byte[] key = Keys.number(replace.version());
+        ExtentsRow extents = batch.read(Family.EXTENTS, key, ExtentsRow.parser());
+        if (extents == null) {
+            return 0;
+        }
+        Set<BlobId> listed = Set.copyOf(replace.blobs());
+        ExtentsRow.Builder changed = extents.toBuilder();
+        ExtentsRow.Builder removed = ExtentsRow.newBuilder();
+        ExtentsRow.Builder added = ExtentsRow.newBuilder();
+        for (int index = 0; index < extents.getSlicesCount(); index++) {
+            SliceRow slice = extents.getSlices(index);
+            BlobId blob = blobOf(slice);
+            BlobId latest = slice.hasInline() || !listed.contains(blob) ? blob : latest(batch, blob);
+            if (!latest.equals(blob)) {
+                SliceRow replacement = slice.toBuilder()
+                        .setSession(latest.session())
+                        .setCounter(latest.counter())
+                        .build();
+                changed.setSlices(index, replacement);
+                removed.addSlices(slice);
+                added.addSlices(replacement);
+            }
+        }
+        if (added.getSlicesCount() > 0) {
+            boolean counted = batch.space().isCounted(Family.EXTENTS, key);
+            objects.references().share(added.build(), counted);
+            objects.references().release(removed.build(), counted);
+            objects.references().put(replace.version(), changed.build());
+            workers.blobsReplaced();
+        }
+        return added.getSlicesCount();
+    }
+
+    static Query.SlicePage scan(RowReader rows, Query.ScanSlices query) {
+        CopyQueries.checkLimit(query.limit());
+        List<Query.ScannedSlice> slices = new ArrayList<>();
+        int examined = 0;
+        try (RowScan scan = rows.scan(Family.EXTENTS, Keys.number(query.from().version()), Keys.LAST)) {
+            while (scan.next()) {
+                long version = ByteBuffer.wrap(scan.key()).getLong();
+                ExtentsRow extents = EntryBatch.parse(Family.EXTENTS, scan.value(), ExtentsRow.parser());
+                int first = version == query.from().version() ? query.from().slice() : 0;
+                for (int index = first; index < Math.max(1, extents.getSlicesCount()); index++) {
+                    Query.SlicePosition position = new Query.SlicePosition(version, index);
+                    if (examined++ == query.limit()) {
+                        return new Query.SlicePage(slices, Optional.of(position));
+                    }
+                    if (index < extents.getSlicesCount()
+                            && !extents.getSlices(index).hasInline()) {
+                        slices.add(describe(rows, position, blobOf(extents.getSlices(index))));
+                    }
+                }
+            }
+        }
+        return new Query.SlicePage(slices, Optional.empty());
+    }
+
+    private static Query.ScannedSlice describe(RowReader rows, Query.SlicePosition position, BlobId id) {
+        BlobRow blob = row(rows, id);
+        BlobId latestId = blob.hasSuccessor() ? latest(rows, id) : id;
+        BlobRow latest = blob.hasSuccessor() ? row(rows, latestId) : blob;
+        return new Query.ScannedSlice(
+                position,
+                id,
+                blob.getSize(),
+                blob.getReferences(),
+                latestId,
+                latest.hasCoding() ? Optional.of(CodingCodec.decode(latest.getCoding())) : Optional.empty());
+    }
+
+    /** Follows the chain of successors. The chain has no cycle, because a successor is always a new blob. */
+    private static BlobId latest(RowReader rows, BlobId first) {
+        BlobId id = first;
+        for (BlobRow blob = row(rows, id); blob.hasSuccessor(); blob = row(rows, id)) {
+            id = ValueCodec.decode(blob.getSuccessor());
+        }
+        return id;
+    }
+
+    private static BlobRow row(RowReader rows, BlobId id) {
+        BlobRow blob = rows.read(Family.BLOB, Keys.blob(id), BlobRow.parser());
+        if (blob == null) {
+            throw new IllegalStateException("Blob " + id + " is referenced, but has no row");
+        }
+        return blob;
+    }
+
+    private static BlobId blobOf(SliceRow slice) {
+        return new BlobId(slice.getSession(), slice.getCounter());
+    }
+}

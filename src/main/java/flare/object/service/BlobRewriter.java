@@ -1,0 +1,115 @@
+package flare.object.service;
+
+import flare.chunk.CrcCombiner;
+import flare.metadata.ClusterSettings;
+import flare.metadata.Command;
+import flare.metadata.Extent;
+import flare.metadata.Metadata;
+import flare.model.BlobId;
+import flare.model.Fault;
+import flare.model.FlareException;
+import flare.model.layout.ChunkRecord;
+import flare.model.layout.Coding;
+import flare.model.layout.Shard;
+import flare.object.common.Failures;
+import flare.object.read.ChunkPages;
+import flare.object.read.ChunkRange;
+import flare.object.read.ReadPath;
+import flare.object.write.WritePath;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.apache.pekko.util.ByteString;
+
+/**
+ * Rewrites a blob in another layout through the normal read and write paths, and records the result as the blob's
+ * successor (invariant E7). It needs no encryption key, because it copies the stored bytes, and neither the position nor
+ * the nonce of an encrypted frame depends on the blob's id or on its chunks.
+ */
+public final class BlobRewriter {
+
+    private final Metadata metadata;
+    private final ReadPath reads;
+    private final WritePath writes;
+
+    BlobRewriter(Metadata metadata, ReadPath reads, WritePath writes) {
+        this.metadata = metadata;
+        this.reads = reads;
+        this.writes = writes;
+    }
+
+    /**
+     * Rewrites the blob in the layout that the settings prescribe. Fails with DATA_DAMAGED if the blob cannot be read,
+     * with UNAVAILABLE if the complete layout cannot be written, and with the errors of {@link Command.AddSuccessor}.
+     *
+     * @param bytesPerSecond the maximum rate at which the blob is read
+     */
+    public CompletionStage<Command.Done> rewrite(
+            BlobId blob, long size, ClusterSettings cluster, int bytesPerSecond, long term) {
+        Optional<Coding> scheme = cluster.coding().schemeFor(size);
+        return Failures.converting(recordedCrc(blob, size)
+                .thenCompose(crc -> reads.withStoredBytes(
+                        blob,
+                        size,
+                        bytes -> writes.rewrite(
+                                size,
+                                cluster,
+                                bytes.throttle(bytesPerSecond, Duration.ofSeconds(1), ByteString::size),
+                                successor -> {
+                                    requireScheme(successor, scheme);
+                                    requireCrc(blob, crc, successor);
+                                    return new Command.AddSuccessor(blob, successor, term);
+                                }))));
+    }
+
+    /** Combines the checksums in the blob's chunk records, so that the result does not depend on the read path's bytes. */
+    private CompletionStage<Long> recordedCrc(BlobId blob, long size) {
+        ChunkPages pages = ChunkPages.of(metadata, List.of(new Extent.Slice(blob, 0, size)), List.of());
+        return recordedCrc(pages, ChunkPages.start(), 0);
+    }
+
+    private static CompletionStage<Long> recordedCrc(ChunkPages pages, ChunkPages.Position from, long crcSoFar) {
+        if (pages.isEnd(from)) {
+            return CompletableFuture.completedFuture(crcSoFar);
+        }
+        return pages.page(from)
+                .thenCompose(page -> recordedCrc(
+                        pages,
+                        page.next(),
+                        combine(
+                                crcSoFar,
+                                page.ranges().stream().map(ChunkRange::chunk).toList())));
+    }
+
+    private static long combine(long crcSoFar, List<ChunkRecord> chunks) {
+        long crc = crcSoFar;
+        for (ChunkRecord chunk : chunks) {
+            if (!chunk.isParity()) {
+                crc = CrcCombiner.CRC32C.combine(crc, Integer.toUnsignedLong(chunk.crc32c()), chunk.length());
+            }
+        }
+        return crc;
+    }
+
+    /** Rejects the narrower stripes or the copies that the write path falls back to during an outage. */
+    private static void requireScheme(Command.NewContent.Blob successor, Optional<Coding> scheme) {
+        if (!successor.chunks().get(0).shard().map(Shard::coding).equals(scheme)) {
+            throw new FlareException(
+                    Fault.UNAVAILABLE,
+                    "Too few data nodes are usable for the coding scheme "
+                            + scheme.map(Coding::toString).orElse("off"));
+        }
+    }
+
+    private static void requireCrc(BlobId blob, long expected, Command.NewContent.Blob successor) {
+        long actual = combine(0, successor.chunks());
+        if (actual != expected) {
+            throw new FlareException(
+                    Fault.INTERNAL,
+                    "Blob " + blob + " has the CRC32C " + Long.toHexString(expected) + ", but its rewritten bytes have "
+                            + Long.toHexString(actual) + ". The blob was left unchanged. Check this server's memory.");
+        }
+    }
+}
