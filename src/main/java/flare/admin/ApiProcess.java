@@ -26,6 +26,10 @@ public record ApiProcess(
         return new MetadataAdministration(reader, Clock.systemUTC());
     }
 
+    public RecodeAdministration recode() {
+        return new RecodeAdministration(reader);
+    }
+
     public SpaceAdministration space() {
         return new SpaceAdministration(reader, nodes);
     }

@@ -215,7 +215,9 @@ public final class ClusterNodes {
                     Fault.CONFLICT,
                     "Cannot drain node " + node.id() + ": the stored " + stored.get() + " stripes need "
                             + stored.get().width() + " active nodes, one per shard, and only " + zones.size()
-                            + " would remain. " + addNode + ". With --force, the drain starts now, but it cannot move"
+                            + " would remain. " + addNode
+                            + ". Alternatively, set a narrower scheme and run 'flare recode start'"
+                            + ". With --force, the drain starts now, but it cannot move"
                             + " the shards of full stripes until you add a node");
         }
         Optional<Coding> current = policy.scheme().filter(scheme -> policy.slots(scheme, zones) < scheme.width());

@@ -3,6 +3,7 @@ package flare.admin;
 import flare.admin.doctor.SingleVoterRisk;
 import flare.admin.json.CertificateStatus;
 import flare.admin.json.NodeStatus;
+import flare.admin.json.RecodeStatus;
 import flare.admin.json.Status;
 import flare.admin.json.StripeStatus;
 import flare.metadata.ClusterState;
@@ -88,17 +89,23 @@ public final class ClusterStatus implements ProcessStatus {
         CompletableFuture<Query.Space> space = reader.read(new Query.GetSpace());
         CompletableFuture<Query.StripeCounts> stripes = reader.read(new Query.GetStripeCounts());
         CompletableFuture<Survival> survival = survivalReader.read(cluster, nodes, stripes);
-        return CompletableFuture.allOf(cluster, nodes, sessions, counts, space, stripes, survival)
+        CompletableFuture<RecodeStatus> recode = new RecodeAdministration(reader).status();
+        return CompletableFuture.allOf(cluster, nodes, sessions, counts, space, stripes, survival, recode)
                 .handle((done, failure) -> failure == null
                         ? status(
                                 cluster.join(),
                                 nodes.join(),
                                 sessions.join(),
-                                new Stored(counts.join(), space.join(), stripes.join(), survival.join()))
+                                new Stored(counts.join(), space.join(), stripes.join(), survival.join(), recode.join()))
                         : withoutMetadata(describeReadFailure(failure)));
     }
 
-    private record Stored(Query.Counts counts, Query.Space space, Query.StripeCounts stripes, Survival survival) {}
+    private record Stored(
+            Query.Counts counts,
+            Query.Space space,
+            Query.StripeCounts stripes,
+            Survival survival,
+            RecodeStatus recode) {}
 
     private Status status(
             Optional<ClusterState> cluster, List<NodeStatus> nodes, Query.Sessions sessions, Stored stored) {
@@ -123,11 +130,12 @@ public final class ClusterStatus implements ProcessStatus {
                 SpaceSums.of(stored.space(), nodes, cluster),
                 SurvivalSummary.toJson(stored.survival()),
                 stripes(stored.stripes()),
+                stored.recode(),
                 work.workers(),
                 certificate.get().orElse(null),
                 cluster.isPresent() ? null : NOT_INITIALIZED,
                 notReadyReasons(clusterProblem(cluster)),
-                warnings(copies, coded, nodes));
+                warnings(copies, coded, nodes, stored.recode()));
     }
 
     private static StripeStatus stripes(Query.StripeCounts counts) {
@@ -139,7 +147,7 @@ public final class ClusterStatus implements ProcessStatus {
     }
 
     /** Returns warnings about risks of data loss and about partial outages. */
-    private List<String> warnings(int copies, boolean coded, List<NodeStatus> nodes) {
+    private List<String> warnings(int copies, boolean coded, List<NodeStatus> nodes, RecodeStatus recode) {
         List<URI> urls = nodes.stream()
                 .filter(node -> !node.wasRemoved())
                 .map(node -> URI.create(node.url()))
@@ -150,7 +158,8 @@ public final class ClusterStatus implements ProcessStatus {
         Optional<String> shortage = metadata.shortage()
                 .map(reason -> "this process rejects new data, but still serves reads and deletes: " + reason);
         Optional<String> diskLoss = DiskLossRisk.warning(copies, coded, nodes);
-        return Stream.of(singleVoter.stream(), shortage.stream(), keys.warnings().stream(), diskLoss.stream())
+        Stream<String> export = recode.exportNeeded() ? Stream.of(RecodeStatus.EXPORT_NEEDED) : Stream.empty();
+        return Stream.of(singleVoter.stream(), export, shortage.stream(), keys.warnings().stream(), diskLoss.stream())
                 .flatMap(Function.identity())
                 .toList();
     }

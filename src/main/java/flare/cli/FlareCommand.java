@@ -68,6 +68,7 @@ public final class FlareCommand implements Runnable {
                 .addSubcommand(NodeCommand.class)
                 .addSubcommand(ReclaimCommand.class)
                 .addSubcommand(RebalanceCommand.class)
+                .addSubcommand(RecodeCommand.class)
                 .addSubcommand(RepairCommand.class)
                 .addSubcommand(ClusterCommand.class)
                 .addSubcommand(BucketCommand.class)

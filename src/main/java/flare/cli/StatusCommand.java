@@ -105,6 +105,9 @@ final class StatusCommand implements Callable<Integer> {
             out.println("space     " + SpaceCommand.line(status.space()));
         }
         ProtectionLines.print(status, out);
+        Optional.ofNullable(status.recode())
+                .flatMap(RecodeCommand::summary)
+                .ifPresent(line -> out.println("recode    " + line));
         if (status.certificate() != null) {
             out.println("https     " + certificate(status.certificate()));
         }

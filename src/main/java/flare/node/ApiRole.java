@@ -28,6 +28,7 @@ import flare.metadata.Metadata;
 import flare.object.EncryptionKeys;
 import flare.object.EncryptionSource;
 import flare.object.common.ObjectEnvironment;
+import flare.object.service.BlobRewriter;
 import flare.object.service.MetadataBucketService;
 import flare.object.service.MetadataUserService;
 import flare.object.service.ObjectLocator;
@@ -167,16 +168,16 @@ final class ApiRole {
 
         KnownNodes nodes = new KnownNodes(
                 system, settings, metadata, new ConnectedDataNodes(local.nodes(), clients), state.settings());
-        Repair repair = repair(local, clients, nodes);
+        MemoryBudget heap = new MemoryBudget(settings.object().clientBudget());
+        ObjectEnvironment environment = environment(local, secret, cluster, nodes, heap);
+        StreamingObjectService objects = new StreamingObjectService(environment);
+        Repair repair = repair(local, clients, nodes, objects.rewriter());
         nodes.onFeatureLevel(level -> {
             cluster.learnLevel(level);
             local.adoptLevel(level);
         });
         nodes.refresh();
 
-        MemoryBudget heap = new MemoryBudget(settings.object().clientBudget());
-        ObjectEnvironment environment = environment(local, secret, cluster, nodes, heap);
-        StreamingObjectService objects = new StreamingObjectService(environment);
         watchKeys(objects.keys());
         UserService users = new MetadataUserService(metadata, settings.object().commitTimeout());
         RequestTelemetry telemetry = telemetry();
@@ -221,12 +222,17 @@ final class ApiRole {
                 opened::hasInitialLevel);
     }
 
-    private Repair repair(DataRole local, DataNodeClients clients, KnownNodes nodes) {
+    private Repair repair(DataRole local, DataNodeClients clients, KnownNodes nodes, BlobRewriter rewriter) {
         List<URI> ownNodes =
                 Hosts.isAny(settings.node().bind()) ? local.urlsAt(opened.raft().host()) : local.urls();
         Repair repair = new Repair(
                 new Repair.Dependencies(
-                        opened.metadata(), nodes.connected(), nodes.placement(), nodes.map(), opened.createdCluster()),
+                        opened.metadata(),
+                        nodes.connected(),
+                        nodes.placement(),
+                        nodes.map(),
+                        rewriter::rewrite,
+                        opened.createdCluster()),
                 new Repair.NodeSources(
                         () -> Stream.concat(ownNodes.stream(), settings.node().dataNodes().stream())
                                 .toList(),

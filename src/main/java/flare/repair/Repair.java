@@ -46,6 +46,8 @@ import flare.repair.nodes.AutoCodingWorker;
 import flare.repair.nodes.NodeAdmission;
 import flare.repair.nodes.NodeSync;
 import flare.repair.nodes.NodeWatch;
+import flare.repair.recode.RecodeConditions;
+import flare.repair.recode.RecodeWorker;
 import flare.worker.BlockingMetadata;
 import flare.worker.Coordinator;
 import flare.worker.PausableWorker;
@@ -99,7 +101,12 @@ public final class Repair {
      *     immediately, because a new cluster has no older version to downgrade to.
      */
     public record Dependencies(
-            Metadata metadata, DataNodes dataNodes, Placement placement, NodeMap nodeMap, boolean founded) {}
+            Metadata metadata,
+            DataNodes dataNodes,
+            Placement placement,
+            NodeMap nodeMap,
+            RecodeWorker.Rewriter rewriter,
+            boolean founded) {}
 
     /**
      * Inputs for data node discovery.
@@ -283,6 +290,7 @@ public final class Repair {
                         RepairControl.REPAIR_PAUSE),
                 new PolicyWorker(metadata, settings.interval(), settings.batch(), term),
                 new ZoneCheckWorker(metadata, settings, nanoTime, term),
+                recode(term),
                 new AutoCodingWorker(metadata, dependencies.nodeMap()::find, settings, nanoTime, term),
                 new SpaceWorker(metadata, settings.batch(), term),
                 scrub.worker(metadata, term),
@@ -293,6 +301,21 @@ public final class Repair {
                         settings.interval(),
                         settings.batch(),
                         term));
+    }
+
+    private Worker recode(long term) {
+        LongSupplier repaired = () -> board.reports().stream()
+                .filter(report -> report.worker().equals(HealWorker.NAME))
+                .mapToLong(Progress::done)
+                .sum();
+        RecodeConditions conditions =
+                new RecodeConditions(metadata, dependencies.nodeMap()::nodes, repaired, settings, nanoTime);
+        return new RecodeWorker(
+                metadata,
+                new RecodeWorker.Services(dependencies.rewriter(), conditions, dependencies.metadata()::referents),
+                settings,
+                nanoTime,
+                term);
     }
 
     private List<Worker> localWorkers() {

@@ -1,6 +1,7 @@
 package flare.admin.http;
 
 import flare.admin.json.NodeStatus;
+import flare.admin.json.RecodeStatus;
 import flare.admin.json.SpaceTotals;
 import flare.admin.json.Status;
 import flare.admin.json.StripeStatus;
@@ -61,6 +62,7 @@ final class ClusterMetrics {
                 Status.Counts::repairs);
         space();
         protection();
+        recode();
         bucketBytes = rows("flare.bucket.bytes", "Bytes in the bucket, including noncurrent versions and open uploads");
         bucketObjects = rows("flare.bucket.objects", "Objects in the bucket");
         gauge(
@@ -136,6 +138,24 @@ final class ClusterMetrics {
                 "Shards that are on no node and must be rebuilt",
                 Status::stripes,
                 StripeStatus::missingShards);
+    }
+
+    private void recode() {
+        gauge(
+                "flare.recode.remaining.bytes",
+                "Estimated bytes that the recode in progress has yet to rewrite",
+                Status::recode,
+                recode -> recode.inProgress() ? (double) (recode.totalBytes() - recode.doneBytes()) : 0);
+        gauge(
+                "flare.recode.skipped.blobs",
+                "Blobs that the latest recode could not rewrite",
+                Status::recode,
+                RecodeStatus::skippedBlobs);
+        gauge(
+                "flare.recode.export.needed",
+                "1 if data was recoded since the last export of the metadata",
+                Status::recode,
+                recode -> recode.exportNeeded() ? 1 : 0);
     }
 
     private void stored(String kind, ToDoubleFunction<SpaceTotals.Stored> value) {

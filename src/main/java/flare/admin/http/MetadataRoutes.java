@@ -2,9 +2,12 @@ package flare.admin.http;
 
 import flare.admin.BackgroundWork;
 import flare.admin.MetadataAdministration;
+import flare.admin.RecodeAdministration;
 import flare.backup.BackupSource;
 import flare.model.Fault;
 import flare.model.FlareException;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.http.javadsl.model.ContentTypes;
 import org.apache.pekko.http.javadsl.model.HttpEntities;
@@ -17,10 +20,13 @@ import org.apache.pekko.util.ByteString;
 /** Routes that export and check the metadata, compare it with the disks, and reset the Raft log's clock. */
 final class MetadataRoutes extends AdminRoutes {
     private final MetadataAdministration metadata;
+    private final RecodeAdministration recode;
     private final BackgroundWork work;
     private final SlowResponses slow;
 
-    MetadataRoutes(MetadataAdministration metadata, BackgroundWork work, SlowResponses slow) {
+    MetadataRoutes(
+            MetadataAdministration metadata, RecodeAdministration recode, BackgroundWork work, SlowResponses slow) {
+        this.recode = recode;
         this.metadata = metadata;
         this.work = work;
         this.slow = slow;
@@ -38,10 +44,17 @@ final class MetadataRoutes extends AdminRoutes {
 
     /** Streams a backup to the client. A failure aborts the response, so a partial backup never looks complete. */
     private Route export() {
+        return onSuccess(recode.beforeExport(), this::export);
+    }
+
+    private Route export(Supplier<CompletionStage<?>> recordExport) {
         return onSuccess(metadata.export(), backup -> {
             Source<ByteString, NotUsed> bytes = Source.unfoldResource(
                             () -> backup, BackupSource::next, BackupSource::close)
-                    .map(ByteString::fromArrayUnsafe);
+                    .map(ByteString::fromArrayUnsafe)
+                    .concatLazy(Source.lazyCompletionStage(
+                            () -> recordExport.get().thenApply(recorded -> ByteString.emptyByteString())))
+                    .filter(ByteString::nonEmpty);
             return complete(HttpEntities.createChunked(ContentTypes.APPLICATION_OCTET_STREAM, bytes));
         });
     }

@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
  * @param raft null in a process that runs only data nodes
  * @param survives null if the metadata cannot be read, and from an older server
  * @param stripes null in the same cases as {@code survives}
+ * @param recode null in the same cases as {@code survives}
  * @param workers the background workers, which make progress only in the coordinator's process
  * @param certificate null if the S3 endpoint does not use TLS
  * @param obstacles the reasons why this process is not ready, as in {@code GET /health/ready}
@@ -26,6 +27,7 @@ public record Status(
         @Nullable SpaceTotals space,
         @Nullable Survives survives,
         @Nullable StripeStatus stripes,
+        @Nullable RecodeStatus recode,
         List<WorkerStatus> workers,
         @Nullable CertificateStatus certificate,
         @Nullable String problem,
@@ -52,6 +54,7 @@ public record Status(
                 null,
                 raft,
                 List.of(),
+                null,
                 null,
                 null,
                 null,

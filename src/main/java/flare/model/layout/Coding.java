@@ -25,6 +25,11 @@ public record Coding(int data, int parity) {
         return data + parity;
     }
 
+    /** Returns the disk space that full stripes use for each byte of data. */
+    public double spaceFactor() {
+        return (double) width() / data;
+    }
+
     /** Returns the number of shards beyond its data shards that a stripe needs before a write is acknowledged. */
     public int requiredSpares() {
         return (parity + 1) / 2;

@@ -1,0 +1,121 @@
+package flare.cli;
+
+import flare.admin.json.RecodeStatus;
+import java.io.PrintWriter;
+import java.util.Optional;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+@Command(
+        name = "recode",
+        mixinStandardHelpOptions = true,
+        description = {
+            "Rewrite stored objects in the current coding scheme, or as copies if coding is off.",
+            "Objects stay readable and do not change. Metadata backups made before a recode cannot restore the recoded objects."
+        },
+        footerHeading = "%nExamples:%n",
+        footer = {
+            "  flare settings set coding=4+2    Choose the scheme",
+            "  flare recode start --wait        Recode everything that has another scheme",
+            "  flare metadata export FILE       Make a new backup afterward"
+        })
+final class RecodeCommand extends CommandGroup {
+
+    private static final String PATH = "/admin/recode";
+
+    @Command(name = "status", mixinStandardHelpOptions = true, description = "Show the progress of the latest recode.")
+    void status(@Mixin AdminConnection server) {
+        server.get(PATH, RecodeStatus.class, RecodeCommand::print);
+    }
+
+    @Command(
+            name = "start",
+            mixinStandardHelpOptions = true,
+            description = {
+                "Start recoding.",
+                "Metadata backups made before a recode cannot restore the recoded objects, so export the metadata afterward."
+            })
+    int start(
+            @Mixin AdminConnection server,
+            @Option(
+                            names = "--wait",
+                            description =
+                                    "Wait until recoding is done. Exit with status 1 if it is canceled or skips an object.")
+                    boolean wait) {
+        if (!wait) {
+            server.post(PATH + "/start", RecodeStatus.class, (status, out) -> {
+                out.println(
+                        "Recoding to " + target(status) + " has started. 'flare recode status' shows the progress.");
+                out.println("Note: " + RecodeStatus.EXPORT_NEEDED + ".");
+            });
+            return 0;
+        }
+        server.sendQuietly("POST", PATH + "/start");
+        server.printText(out -> out.println("Note: " + RecodeStatus.EXPORT_NEEDED + "."));
+        new ProgressPoller(server, spec.commandLine().getErr())
+                .until(
+                        PATH,
+                        RecodeStatus.class,
+                        now -> now.inProgress() ? Math.max(1, now.totalBytes() - now.doneBytes()) : 0,
+                        RecodeCommand::progress);
+        RecodeStatus ended = server.get(PATH, RecodeStatus.class, RecodeCommand::print);
+        return ended.state().equals("done") && ended.skippedBlobs() == 0 ? 0 : ExitCode.FAILURE;
+    }
+
+    @Command(
+            name = "cancel",
+            mixinStandardHelpOptions = true,
+            description = "Stop recoding. Objects that were already recoded stay that way.")
+    void cancel(@Mixin AdminConnection server) {
+        server.post(PATH + "/cancel", RecodeStatus.class, RecodeCommand::print);
+    }
+
+    /** Returns the line for {@code flare status}, or empty if recoding needs no attention. */
+    static Optional<String> summary(RecodeStatus status) {
+        if (status.skippedBlobs() > 0) {
+            return Optional.of(progress(status) + "; " + Text.count(status.skippedBlobs(), "blob")
+                    + " skipped, see 'flare recode status'");
+        }
+        return status.inProgress() ? Optional.of(progress(status)) : Optional.ofNullable(status.advice());
+    }
+
+    private static void print(RecodeStatus status, PrintWriter out) {
+        out.println("Recode: " + progress(status));
+        if (status.skippedBlobs() > 0) {
+            out.println("Skipped " + Text.count(status.skippedBlobs(), "blob")
+                    + " that could not be rewritten. The leader's log has the reasons. Affected:");
+            status.skipped().forEach(name -> out.println("  " + name));
+        }
+        if (status.advice() != null) {
+            out.println(status.advice() + ".");
+        }
+        if (status.exportNeeded()) {
+            out.println("Warning: " + RecodeStatus.EXPORT_NEEDED + ".");
+        }
+    }
+
+    private static String progress(RecodeStatus status) {
+        String done = Text.bytes(status.doneBytes());
+        String part = done + " of " + Text.bytes(status.totalBytes()) + " rewritten as " + target(status);
+        Long secondsLeft = status.secondsLeft();
+        return switch (status.state()) {
+            case "idle" -> "never started";
+            case "counting" ->
+                "counting the data to rewrite as " + target(status) + ", " + Text.bytes(status.totalBytes())
+                        + " so far";
+            case "running" ->
+                secondsLeft == null
+                        ? part
+                        : part + ", " + Text.bytes(status.bytesPerSecond()) + "/s, ends in "
+                                + Text.duration(secondsLeft);
+            case "waiting" -> part + "; waiting because " + status.waitingFor();
+            case "done" -> "done, " + done + " rewritten as " + target(status);
+            default -> status.state() + ", " + part;
+        };
+    }
+
+    private static String target(RecodeStatus status) {
+        return status.coding().equals("off") ? "copies" : status.coding();
+    }
+}
