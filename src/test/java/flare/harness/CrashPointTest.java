@@ -1,7 +1,9 @@
 package flare.harness;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import flare.telemetry.CrashPoint;
 import flare.testing.Seed;
 import java.io.IOException;
@@ -16,6 +18,7 @@ import java.util.Random;
 import java.util.SplittableRandom;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -40,6 +43,8 @@ class CrashPointTest {
     /** Returns all crash points, or a seeded sample if a number is configured. */
     static List<CrashPoint> points() {
         List<CrashPoint> points = new ArrayList<>(List.of(CrashPoint.values()));
+        // A separate test covers this point, because it needs a recode.
+        points.remove(CrashPoint.SUCCESSOR_RECORDED);
         Collections.shuffle(points, new Random(Seed.VALUE));
         return points.subList(0, Math.min(points.size(), Integer.getInteger("storm.crash-points", points.size())));
     }
@@ -69,6 +74,36 @@ class CrashPointTest {
                     .isEmpty();
             assertThat(Admin.reclaim(server).path("complete").asBoolean()).isTrue();
             DiskCensus.assertExact(server);
+        }
+    }
+
+    @Test
+    @Tag("full")
+    void recodeContinuesAfterACrashBeforeTheSwitch() throws IOException {
+        try (ServerProcess server = server("armed").jvm("-Dflare-test.crash-point=" + CrashPoint.SUCCESSOR_RECORDED)) {
+            server.start().awaitReady();
+            ObjectClient client = new ObjectClient(() -> server.object("/"));
+            for (int seed = 0; seed < 12; seed++) {
+                write(client, "k" + seed, Optional.of(new Body(seed, 5 * CHUNK_BYTES)));
+            }
+            Admin.awaitUsableNodes(server, 3);
+            Admin.post(server, "/admin/settings?coding=2%2B1");
+            Admin.post(server, "/admin/recode/start");
+            assertThat(server.awaitExit(REACH_LIMIT)).isEqualTo(HALTED_BY_CRASH_POINT);
+        }
+        try (ServerProcess server = server("after")) {
+            server.start().awaitReady();
+            await().atMost(REACH_LIMIT)
+                    .until(() -> Admin.get(server, "/admin/recode")
+                            .path("state")
+                            .asText()
+                            .equals("done"));
+            DiskCensus.awaitExact(() -> server, server.directory(), REACH_LIMIT);
+            assertThat(KillStormTest.verifyAll(ledger, new ObjectClient(() -> server.object("/"))))
+                    .isEmpty();
+            JsonNode status = Admin.status(server);
+            assertThat(status.at("/counts/blobs").asInt()).isEqualTo(12);
+            assertThat(status.at("/stripes/bytesByScheme/2+1").asInt()).isEqualTo(12 * 5 * CHUNK_BYTES);
         }
     }
 

@@ -42,6 +42,9 @@ public final class RecordingMetadata implements Metadata, Session {
     public volatile Consumer<Object> beforeEachCall = request -> {};
     /** Replaces each command with another command of the same type before it is submitted. */
     volatile UnaryOperator<Command<?>> rewrite = UnaryOperator.identity();
+    /** Replaces the result of each query with another result of the same type. */
+    volatile UnaryOperator<Object> rewriteResult = UnaryOperator.identity();
+
     /** If set, lookups of buckets and chunk locations fail with this. */
     volatile @Nullable RuntimeException lookupFailure;
 
@@ -70,7 +73,12 @@ public final class RecordingMetadata implements Metadata, Session {
         if (failure != null && (query instanceof Query.FindWriteTarget || query instanceof Query.ListChunks)) {
             return CompletableFuture.failedFuture(failure);
         }
-        return delegate.read(query);
+        return delegate.read(query).thenApply(this::rewritten);
+    }
+
+    @SuppressWarnings("unchecked")
+    private <R> R rewritten(R result) {
+        return (R) rewriteResult.apply(result);
     }
 
     public <C extends Command<?>> List<C> commands(Class<C> type) {

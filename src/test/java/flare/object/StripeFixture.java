@@ -71,7 +71,7 @@ abstract class StripeFixture extends ReadFixture {
         return flare;
     }
 
-    private static ObjectSettings settings(Duration stallTimeout, int hedgePercent) {
+    static ObjectSettings settings(Duration stallTimeout, int hedgePercent) {
         ObjectSettings base = ObjectFixture.settings(Etag.MD5);
         return new ObjectSettings(
                 base.chunkSize(),

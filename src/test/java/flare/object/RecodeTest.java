@@ -1,0 +1,361 @@
+package flare.object;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import flare.cluster.DiskSpace;
+import flare.metadata.Command;
+import flare.metadata.Query;
+import flare.metadata.RecodeProgress;
+import flare.metadata.RecodeProgress.Obstacle;
+import flare.metadata.Referent;
+import flare.metadata.WorkerCursor;
+import flare.model.BlobId;
+import flare.model.ByteRange;
+import flare.model.ChunkId;
+import flare.model.CiphertextSize;
+import flare.model.NodeId;
+import flare.model.NodeState;
+import flare.model.ObjectAttributes;
+import flare.model.ObjectInfo;
+import flare.model.ObjectKey;
+import flare.model.UploadRef;
+import flare.model.VersionId;
+import flare.model.WriteCondition;
+import flare.model.layout.ChunkRecord;
+import flare.model.layout.Coding;
+import flare.model.layout.CodingPolicy;
+import flare.worker.Worker;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Recoding changes no byte, keeps blobs shared, and frees nothing that a read needs (invariant E7). */
+class RecodeTest extends RecodeFixture {
+
+    @Test
+    void convertsBetweenCopiesAndSchemesWithoutChangingObjects() {
+        Map<String, byte[]> objects = Map.of(
+                "large",
+                put("large", LARGE),
+                "parts",
+                putInParts("parts", 5),
+                "small",
+                put("small", CodingPolicy.SMALL_BLOB_BYTES),
+                "inline",
+                put("inline", 10));
+        List<ObjectInfo> before = objects.keySet().stream().map(this::head).toList();
+        long replicatedBytes = diskBytes();
+
+        for (Coding scheme : List.of(SCHEME, new Coding(2, 2))) {
+            recodeTo(scheme);
+            reclaim();
+            assertThat(codedBytes()).isEqualTo(Map.of(scheme, 6L * LARGE));
+            assertThat(progress().doneBytes()).isEqualTo(6L * LARGE);
+            assertThat(diskBytes()).isLessThan(replicatedBytes * 3 / 4);
+            objects.forEach(this::assertContent);
+        }
+        turnCodingOff();
+        start();
+        assertThat(progress().totalBytes()).isEqualTo(6L * LARGE);
+        finish();
+        reclaim();
+
+        assertThat(codedBytes()).isEmpty();
+        assertThat(diskBytes()).isEqualTo(replicatedBytes);
+        assertThat(rewrites()).isEqualTo(3 * 6);
+        objects.forEach(this::assertContent);
+        assertThat(objects.keySet().stream().map(this::head)).containsExactlyElementsOf(before);
+        assertThat(flare.metadata.commands(Command.ReplaceBlobs.class))
+                .allMatch(replace -> replace.blobs().size() < 5);
+    }
+
+    @Test
+    void recodesEncryptedObjectsWithoutTheirKeys() {
+        Optional<CustomerKey> key = Optional.of(CustomerKey.of(ObjectFixture.randomBytes(1, CustomerKey.BYTES)));
+        byte[] managed = put("sse-s3", LARGE, Optional.of(Encryption.SSE_S3));
+        byte[] secret = put("sse-c", LARGE, Optional.of(new Encryption(key)));
+
+        recodeTo(SCHEME);
+        reclaim();
+
+        assertThat(codedBytes()).isEqualTo(Map.of(SCHEME, 2 * CiphertextSize.of(LARGE)));
+        assertContent("sse-s3", managed);
+        assertContent(open("sse-c", key, Optional.empty()), secret);
+        assertContent(
+                open("sse-c", key, Optional.of(new ByteRange(190_000, 300_000))),
+                Arrays.copyOfRange(secret, 190_000, 490_000));
+    }
+
+    @Test
+    void rewritesASharedBlobOnceAndLeavesOpenUploadsAlone() {
+        byte[] bytes = put("source", LARGE);
+        for (int copy = 0; copy < 6; copy++) {
+            copy("source", "copy" + copy);
+        }
+        UploadRef upload = createUpload("sliced");
+        copyPart(upload, 1, "source", new ByteRange(100, 400_000));
+        flare.withCoding(SCHEME);
+        start();
+        assertThat(progress().totalBytes()).isBetween(LARGE / 2L, (long) LARGE);
+        finish();
+        assertThat(slices())
+                .extracting(Query.ScannedSlice::blob)
+                .hasSize(7)
+                .containsOnly(slices().get(0).latest());
+
+        recodeTo(new Coding(3, 2));
+        reclaim();
+        complete(upload);
+        assertContent("sliced", Arrays.copyOfRange(bytes, 100, 400_100));
+        recodeTo(new Coding(3, 2));
+        reclaim();
+
+        assertThat(rewrites()).isEqualTo(2);
+        assertThat(metadata.read(new Query.GetCounts()).blobs()).isOne();
+        assertContent("sliced", Arrays.copyOfRange(bytes, 100, 400_100));
+        assertContent("copy5", bytes);
+    }
+
+    @Test
+    void readThatStartedBeforeTheSwitchKeepsTheOldBlobs() {
+        byte[] bytes = putInParts("parts", 3);
+        long replicatedBytes = diskBytes();
+        // The read has listed only the chunks of the first part so far.
+        ObjectService.ObjectRead read = open("parts", Optional.empty(), Optional.empty());
+
+        recodeTo(SCHEME);
+        reclaim();
+
+        assertThat(diskBytes()).isGreaterThan(replicatedBytes);
+        assertContent(read, bytes);
+        Awaitility.await().until(() -> flare.metadata.openPins.get() == 0);
+        reclaim();
+        assertThat(diskBytes()).isLessThan(replicatedBytes * 2 / 3);
+        assertContent("parts", bytes);
+    }
+
+    @ParameterizedTest
+    @ValueSource(classes = {Command.AddSuccessor.class, Command.ReplaceBlobs.class})
+    void followsAnObjectThatIsRenamedAndOverwrittenDuringItsRewrite(Class<?> command) {
+        byte[] bytes = put("old", LARGE);
+        flare.withCoding(SCHEME);
+        before(command, () -> {
+            copy("old", "renamed");
+            metadata.submit(new Command.PutObject(
+                    BUCKET_ID,
+                    ObjectKey.of("old"),
+                    1,
+                    "e",
+                    ObjectAttributes.NONE,
+                    new Command.NewContent.Inline(new byte[1]),
+                    WriteCondition.NONE));
+        });
+
+        start();
+        finish();
+        reclaim();
+
+        assertContent("old", new byte[1]);
+        assertContent("renamed", bytes);
+        assertThat(rewrites()).isOne();
+        assertThat(metadata.read(new Query.GetCounts()).blobs()).isOne();
+        assertThat(slices().get(0).coding()).hasValue(SCHEME);
+    }
+
+    @ParameterizedTest
+    @ValueSource(classes = {Query.ListChunks.class, Command.AddSuccessor.class, Command.ReplaceBlobs.class})
+    void leavesNothingOfAnObjectThatIsDeletedDuringItsRewrite(Class<?> call) {
+        put("key", LARGE);
+        before(call, () -> {
+            delete("key");
+            reclaim();
+        });
+
+        recodeTo(SCHEME);
+
+        assertThat(progress().skippedBlobs()).isZero();
+        Awaitility.await().until(() -> flare.metadata.inFlight().isEmpty());
+        reclaim();
+        assertThat(diskBytes()).isZero();
+    }
+
+    @Test
+    void newLeaderContinuesWithoutRewritingAgain() {
+        byte[] bytes = put("key", LARGE);
+        flare.withCoding(SCHEME);
+        start();
+        before(Command.ReplaceBlobs.class, flare.metadata.delegate::elect);
+        assertThatThrownBy(worker::step).hasMessageContaining("term");
+
+        worker = newWorker();
+        finish();
+        reclaim();
+
+        assertThat(rewrites()).isOne();
+        assertThat(metadata.read(new Query.GetCounts()).blobs()).isOne();
+        assertContent("key", bytes);
+    }
+
+    @Test
+    void doesNotSwitchToASuccessorThatHasBeenLostSince() {
+        byte[] bytes = put("key", LARGE);
+        UploadRef upload = createUpload("late");
+        copyPart(upload, 1, "key", new ByteRange(0, LARGE));
+        BlobId old = slices().get(0).blob();
+        recodeTo(new Coding(2, 1));
+        complete(upload);
+        for (ChunkRecord shard : metadata.read(
+                        new Query.ListChunks(slices().get(0).blob(), 0, 3))
+                .subList(0, 2)) {
+            metadata.submit(new Command.SetNodeState(shard.nodes().get(0), NodeState.LOST));
+        }
+
+        start();
+        worker.step();
+        nowNanos += Duration.ofHours(1).toNanos();
+        finish();
+
+        assertThat(progress().skippedBlobs()).isOne();
+        assertThat(slices().get(1).blob()).isEqualTo(old);
+        assertContent("late", bytes);
+    }
+
+    @Test
+    void runsOnlyBetweenStartAndCancel() {
+        byte[] bytes = put("key", LARGE);
+        flare.withCoding(SCHEME);
+        worker.step();
+        assertThat(flare.metadata.commands(Command.SaveCursor.class)).isEmpty();
+
+        start();
+        before(Command.AddSuccessor.class, () -> control(Command.WorkerAction.PAUSE));
+        worker.step();
+        worker.step();
+
+        assertThat(rewrites()).isOne();
+        assertThat(codedBytes()).isEmpty();
+        assertContent("key", bytes);
+    }
+
+    @Test
+    void skipsAndNamesADamagedObject() {
+        put("damaged", LARGE);
+        byte[] bytes = put("sound", LARGE);
+        ChunkId chunk = new ChunkId(slices().get(0).blob(), 1);
+        flare.holders(chunk).forEach(node -> node.copies.remove(chunk));
+        referents = List.of(new Referent.Version(ObjectFixture.BUCKET, ObjectKey.of("damaged"), VersionId.NULL, true));
+        flare.withCoding(SCHEME);
+
+        start();
+        for (int step = 0; step < 10; step++) {
+            nowNanos += Duration.ofHours(1).toNanos();
+            worker.step();
+        }
+
+        assertThat(progress().phase()).isEqualTo(RecodeProgress.Phase.DONE);
+        assertThat(progress().skippedBlobs()).isOne();
+        assertThat(progress().skippedNames()).containsExactly("object/damaged");
+        assertThat(slices())
+                .extracting(Query.ScannedSlice::coding)
+                .containsExactly(Optional.empty(), Optional.of(SCHEME));
+        assertContent("sound", bytes);
+    }
+
+    @Test
+    void keepsTheOldBlobIfTheChecksumsDiffer() {
+        put("key", LARGE);
+        flare.withCoding(SCHEME);
+        start();
+        // Only the lookup of the expected checksum sees wrong records. It precedes the read, which holds a pin.
+        flare.metadata.rewriteResult = result -> result instanceof List<?> list && flare.metadata.openPins.get() == 0
+                ? list.stream()
+                        .map(item -> item instanceof ChunkRecord chunk
+                                ? new ChunkRecord(chunk.id(), chunk.length(), chunk.crc32c() ^ 1, chunk.nodes())
+                                : item)
+                        .toList()
+                : result;
+
+        worker.step();
+
+        assertThat(worker.stats().note()).contains("CRC32C");
+        assertThat(rewrites()).isZero();
+    }
+
+    @Test
+    void keepsTheOldBlobUntilEveryShardIsDurable() {
+        put("key", LARGE);
+        flare.withCoding(SCHEME);
+        start();
+        flare.node(2).failPutAt = 0;
+
+        worker.step();
+        assertThat(progress().obstacle()).isEqualTo(Obstacle.RETRY);
+        assertThat(codedBytes()).isEmpty();
+
+        flare.node(2).failPutAt = -1;
+        finish();
+        assertThat(codedBytes()).containsOnlyKeys(SCHEME);
+    }
+
+    @Test
+    void waitsForNodesSpaceAndTheOperator() {
+        put("key", LARGE);
+        flare.withCoding(SCHEME);
+        start();
+
+        flare.unusable.add(new NodeId(1));
+        assertWaits(Obstacle.NODES);
+        flare.unusable.clear();
+        space = new DiskSpace(1L << 30, 1L << 40, 0, 0, "");
+        assertWaits(Obstacle.SPACE);
+        metadata.submit(new Command.ControlWorker("heal", Command.WorkerAction.PAUSE));
+        assertWaits(Obstacle.REPAIR_PAUSED);
+        metadata.submit(new Command.ControlWorker(WorkerCursor.RECLAIM, Command.WorkerAction.PAUSE));
+        assertWaits(Obstacle.RESTORED);
+        turnCodingOff();
+        assertWaits(Obstacle.SCHEME_CHANGED);
+    }
+
+    @Test
+    void waitsForRepairOnlyWhileRepairMakesProgress() {
+        put("key", LARGE);
+        ChunkRecord chunk = metadata.read(new Query.ListChunks(slices().get(0).blob(), 0, 1))
+                .get(0);
+        metadata.submit(new Command.DropCopy(chunk.id(), chunk.nodes().get(0), OptionalLong.empty()));
+        flare.withCoding(SCHEME);
+        start();
+
+        for (int hour = 0; hour < 3; hour++) {
+            repaired++;
+            assertWaits(Obstacle.REPAIR);
+            nowNanos += Duration.ofHours(1).toNanos();
+        }
+
+        assertThat(worker.step()).isEqualTo(new Worker.Step.Busy(LARGE * 3L / 2));
+    }
+
+    private void assertWaits(Obstacle obstacle) {
+        assertThat(worker.step()).isInstanceOf(Worker.Step.Idle.class);
+        assertThat(progress().obstacle()).isEqualTo(obstacle);
+        assertThat(rewrites()).isZero();
+    }
+
+    /** Runs the action once, just before the first command or query of the given type. */
+    private void before(Class<?> type, Runnable action) {
+        AtomicBoolean done = new AtomicBoolean();
+        flare.metadata.beforeEachCall = call -> {
+            if (type.isInstance(call) && !done.getAndSet(true)) {
+                action.run();
+            }
+        };
+    }
+}
