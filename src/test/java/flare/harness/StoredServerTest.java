@@ -23,7 +23,7 @@ class StoredServerTest {
     Path directory;
 
     @ParameterizedTest
-    @CsvSource({"0.1.0, 1", "level-4, 4", "level-6, 6"})
+    @CsvSource({"0.1.0, 1", "level-4, 4", "level-6, 6", "level-7, 7"})
     void readsAndWritesDataDirectoriesOfReleasedVersions(String version, int level) throws Exception {
         String archive = "server-" + version + ".zip";
         try (InputStream stored = StoredServerTest.class.getResourceAsStream(archive)) {
@@ -45,6 +45,7 @@ class StoredServerTest {
             assertThat(featureLevel(again)).isEqualTo(FeatureLevel.SUPPORTED);
             assertThat(new GoldenServer(again.objects()).read("/open/later")).isEqualTo("later");
             assertWhole(again, level);
+if (level >= 7) { new GoldenServer(again.objects()).assertSuccessorIsReused(again.admin()); }
         }
     }
 
@@ -54,9 +55,7 @@ class StoredServerTest {
         if (writtenAtLevel >= 4) {
             server.assertLevel4Intact();
         }
-        if (writtenAtLevel >= 6) {
-            server.assertLevel6Intact(flare.admin());
-        }
+        if (writtenAtLevel >= 7) { server.assertLevel7Intact(flare.admin()); } else if (writtenAtLevel == 6) { server.assertLevel6Intact(flare.admin()); }
     }
 
     private static int featureLevel(Flare flare) throws IOException {
@@ -68,6 +67,7 @@ class StoredServerTest {
     private Flare start() {
         return Flare.start(Settings.load("""
                 flare.data-dir = "%s", flare.http.port = 0, flare.admin.port = 0, flare.raft.port = 0, flare.data.port = 0
+                flare.repair.interval = 200ms
                 flare.session { renew-every = 500ms, expire-after = 3s }
                 flare.cluster-secret = "%s", flare.s3 { root-access-key = root, root-secret-key = "%s" }
                 """.formatted(directory, Topology.SECRET, GoldenServer.ROOT_SECRET)));

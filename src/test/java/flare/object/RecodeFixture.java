@@ -157,8 +157,8 @@ abstract class RecodeFixture {
         for (List<BlobId> dead = deadBlobs(); !dead.isEmpty(); dead = deadBlobs()) {
             dead.forEach(blob -> metadata.submit(new Command.FreeBlob(blob, 1000, term)));
         }
-        flare.metadata.delegate.renew();
-        flare.metadata.delegate.renew();
+        // The first renewal frees abandoned copies, and the read mark lags one renewal behind.
+for (int renewal = 0; renewal < 3; renewal++) { flare.metadata.delegate.renew(); }
         long below = metadata.read(new Query.ListSessions()).lowestReadMark();
         for (int node = 1; node <= flare.nodes.size(); node++) {
             for (Command.FreedCopy copy :

@@ -70,7 +70,7 @@ public final class CodingCheck implements Check {
                     "the usable nodes can hold " + slots + " of the " + scheme.width() + " shards of " + scheme
                             + ", so objects are stored as "
                             + (data < Coding.MIN_DATA ? "copies" : new Coding(data, scheme.parity())),
-                    "These objects take more space and are not converted later. Fix the unusable data nodes or add one");
+                    "These objects take more space. Fix the unusable data nodes or add one, then run 'flare recode start'");
         }
         long zoneCount = zones.stream().distinct().count();
         if (policy.domain() == FailureDomain.DISK
