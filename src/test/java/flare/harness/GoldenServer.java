@@ -1,10 +1,9 @@
 package flare.harness;
 
-import java.util.TreeMap;
-import com.fasterxml.jackson.databind.JsonNode;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import flare.sigv4.AccessKeyId;
 import flare.sigv4.SecretKey;
 import flare.sigv4.Signer;
@@ -27,6 +26,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -49,7 +49,7 @@ final class GoldenServer {
     static final Signer ANNA = signer("ANNA", ANNAS_SECRET);
 
     private static final Duration LIMIT = Duration.ofMinutes(1);
-private static final int CHUNK_BYTES = 64 * 1024;
+    private static final int CHUNK_BYTES = 64 * 1024;
     /** The fixture writes more log entries than this, so that it contains both a snapshot and later entries. */
     private static final int SNAPSHOT_ENTRIES = 20;
 
@@ -101,9 +101,9 @@ private static final int CHUNK_BYTES = 64 * 1024;
             // Written before the bucket is encrypted, because ciphertext would make the archive much larger.
             golden.put("/open/coded", CODED);
             golden.assertLevel6Intact(server.admin("/"));
-golden.writeLevel7(server.admin("/"));
-golden.writeLevel4(server.admin("/"));
-golden.assertLevel7Intact(server.admin("/"));
+            golden.writeLevel7(server.admin("/"));
+            golden.writeLevel4(server.admin("/"));
+            golden.assertLevel7Intact(server.admin("/"));
             server.kill();
         }
         pack(directory, archive);
@@ -180,11 +180,13 @@ golden.assertLevel7Intact(server.admin("/"));
     }
 
     /** Checks the erasure coded object, its stripe totals and the coding scheme. */
-    void assertLevel6Intact(URI admin) throws Exception { assertCoded(admin, CODED.length()); }
+    void assertLevel6Intact(URI admin) throws Exception {
+        assertCoded(admin, CODED.length());
+    }
 
-private void assertCoded(URI admin, int codedBytes) throws Exception {
-assertThat(read("/open/coded")).isEqualTo(CODED);
-assertThat(Admin.status(admin).at("/stripes/bytesByScheme/2+1").asInt()).isEqualTo(codedBytes);
+    private void assertCoded(URI admin, int codedBytes) throws Exception {
+        assertThat(read("/open/coded")).isEqualTo(CODED);
+        assertThat(Admin.status(admin).at("/stripes/bytesByScheme/2+1").asInt()).isEqualTo(codedBytes);
         assertThat(Admin.send(HttpRequest.newBuilder(admin.resolve("/admin/settings")))
                         .path("coding")
                         .asText())
@@ -192,53 +194,67 @@ assertThat(Admin.status(admin).at("/stripes/bytesByScheme/2+1").asInt()).isEqual
     }
 
     /** Recodes a blob that two objects and an open upload share. The upload keeps the old blob with its successor. */
-private void writeLevel7(URI admin) throws Exception {
-Admin.post(admin, "/admin/settings?coding=off");
-// Uploads see a change of the settings only after a short delay.
-await().atMost(LIMIT).until(() -> {
-put("/open/recoded", RECODED);
-return Admin.status(admin).at("/stripes/bytesByScheme/2+1").asInt() == CODED.length();
-});
-copy("/open/recoded", "/open/recoded-copy");
-copy("/open/recoded", "/open/unfinished?partNumber=1&uploadId=" + first("UploadId", send(ROOT, "POST", "/open/unfinished?uploads", "")));
-Admin.post(admin, "/admin/settings?coding=2%2B1");
-assertThat(recode(admin)).isEqualTo(RECODED.length());
-}
+    private void writeLevel7(URI admin) throws Exception {
+        Admin.post(admin, "/admin/settings?coding=off");
+        // Uploads see a change of the settings only after a short delay.
+        await().atMost(LIMIT).until(() -> {
+            put("/open/recoded", RECODED);
+            return Admin.status(admin).at("/stripes/bytesByScheme/2+1").asInt() == CODED.length();
+        });
+        copy("/open/recoded", "/open/recoded-copy");
+        copy(
+                "/open/recoded",
+                "/open/unfinished?partNumber=1&uploadId="
+                        + first("UploadId", send(ROOT, "POST", "/open/unfinished?uploads", "")));
+        Admin.post(admin, "/admin/settings?coding=2%2B1");
+        assertThat(recode(admin)).isEqualTo(RECODED.length());
+    }
 
-/** Checks the data of levels 6 and 7, and the saved state of the recode. */
-void assertLevel7Intact(URI admin) throws Exception {
-assertCoded(admin, CODED.length() + RECODED.length());
-assertThat(read("/open/recoded")).isEqualTo(RECODED);
-assertThat(read("/open/recoded-copy")).isEqualTo(RECODED);
-JsonNode recode = Admin.status(admin).path("recode");
-assertThat(recode.path("state").asText()).isEqualTo("done");
-assertThat(recode.path("doneBytes").asInt()).isEqualTo(RECODED.length());
-assertThat(recode.path("exportNeeded").asBoolean()).isTrue();
-assertThat(Admin.post(admin, "/admin/fsck").path("problems").asInt(-1)).isZero();
-}
+    /** Checks the data of levels 6 and 7, and the saved state of the recode. */
+    void assertLevel7Intact(URI admin) throws Exception {
+        assertCoded(admin, CODED.length() + RECODED.length());
+        assertThat(read("/open/recoded")).isEqualTo(RECODED);
+        assertThat(read("/open/recoded-copy")).isEqualTo(RECODED);
+        JsonNode recode = Admin.status(admin).path("recode");
+        assertThat(recode.path("state").asText()).isEqualTo("done");
+        assertThat(recode.path("doneBytes").asInt()).isEqualTo(RECODED.length());
+        assertThat(recode.path("exportNeeded").asBoolean()).isTrue();
+        assertThat(Admin.post(admin, "/admin/fsck").path("problems").asInt(-1)).isZero();
+    }
 
-/** Completes the open upload of level 7, and checks that a recode switches it to the stored successor. */
-void assertSuccessorIsReused(URI admin) throws Exception {
-String upload = "/open/unfinished?uploadId=" + first("UploadId", send(ROOT, "GET", "/open?uploads", ""));
-send(ROOT, "POST", upload, "<CompleteMultipartUpload><Part><PartNumber>1</PartNumber><ETag>" + first("ETag", send(ROOT, "GET", upload, "")) + "</ETag></Part></CompleteMultipartUpload>");
-long before = Admin.status(admin).at("/space/stored/blobBytes").asLong();
-assertThat(recode(admin)).as("bytes rewritten").isZero();
-assertThat(Admin.status(admin).at("/space/stored/blobBytes").asLong()).isEqualTo(before - RECODED.length());
-assertThat(read("/open/unfinished")).isEqualTo(RECODED);
-}
+    /** Completes the open upload of level 7, and checks that a recode switches it to the stored successor. */
+    void assertSuccessorIsReused(URI admin) throws Exception {
+        String upload = "/open/unfinished?uploadId=" + first("UploadId", send(ROOT, "GET", "/open?uploads", ""));
+        send(
+                ROOT,
+                "POST",
+                upload,
+                "<CompleteMultipartUpload><Part><PartNumber>1</PartNumber><ETag>"
+                        + first("ETag", send(ROOT, "GET", upload, "")) + "</ETag></Part></CompleteMultipartUpload>");
+        long before = Admin.status(admin).at("/space/stored/blobBytes").asLong();
+        assertThat(recode(admin)).as("bytes rewritten").isZero();
+        assertThat(Admin.status(admin).at("/space/stored/blobBytes").asLong()).isEqualTo(before - RECODED.length());
+        assertThat(read("/open/unfinished")).isEqualTo(RECODED);
+    }
 
-/** Runs a recode, and returns the number of bytes that it rewrote. */
-private static long recode(URI admin) throws IOException {
-Admin.post(admin, "/admin/recode/start");
-return await().atMost(LIMIT).until(() -> Admin.status(admin).path("recode"), recode -> recode.path("state").asText().equals("done")).path("doneBytes").asLong();
-}
+    /** Runs a recode, and returns the number of bytes that it rewrote. */
+    private static long recode(URI admin) throws IOException {
+        Admin.post(admin, "/admin/recode/start");
+        return await().atMost(LIMIT)
+                .until(
+                        () -> Admin.status(admin).path("recode"),
+                        recode -> recode.path("state").asText().equals("done"))
+                .path("doneBytes")
+                .asLong();
+    }
 
-private void copy(String source, String target) throws Exception {
-HttpResponse<String> response = answer(Optional.of(ROOT), "PUT", target, "", Map.of("x-amz-copy-source", source));
-assertThat(response.statusCode()).as(response.body()).isEqualTo(200);
-}
+    private void copy(String source, String target) throws Exception {
+        HttpResponse<String> response =
+                answer(Optional.of(ROOT), "PUT", target, "", Map.of("x-amz-copy-source", source));
+        assertThat(response.statusCode()).as(response.body()).isEqualTo(200);
+    }
 
-private String oldestVersion() throws Exception {
+    private String oldestVersion() throws Exception {
         return all("VersionId", read("/versioned?versions")).get(2);
     }
 
@@ -284,24 +300,29 @@ private String oldestVersion() throws Exception {
     }
 
     private HttpResponse<String> answer(Optional<Signer> signer, String method, String target, String body)
-            throws Exception { return answer(signer, method, target, body, Map.of()); }
+            throws Exception {
+        return answer(signer, method, target, body, Map.of());
+    }
 
-private HttpResponse<String> answer(Optional<Signer> signer, String method, String target, String body, Map<String, String> headers) throws Exception {
-URI plain = objects.resolve(target);
-Map<String, List<String>> signedHeaders = new TreeMap<>(Map.of("host", List.of(plain.getAuthority())));
-headers.forEach((name, value) -> signedHeaders.put(name, List.of(value)));
+    private HttpResponse<String> answer(
+            Optional<Signer> signer, String method, String target, String body, Map<String, String> headers)
+            throws Exception {
+        URI plain = objects.resolve(target);
+        Map<String, List<String>> signedHeaders = new TreeMap<>(Map.of("host", List.of(plain.getAuthority())));
+        headers.forEach((name, value) -> signedHeaders.put(name, List.of(value)));
         WireRequest request = new WireRequest(
                 method,
                 plain.getRawPath(),
                 Optional.ofNullable(plain.getRawQuery()).orElse(""),
-                signedHeaders); WireRequest signed = signer.map(by -> by.presign(request, Instant.now(), Duration.ofMinutes(5)))
+                signedHeaders);
+        WireRequest signed = signer.map(by -> by.presign(request, Instant.now(), Duration.ofMinutes(5)))
                 .orElse(request);
         String query = signed.rawQuery().isEmpty() ? "" : "?" + signed.rawQuery();
         byte[] md5 = MessageDigest.getInstance("MD5").digest(body.getBytes(StandardCharsets.UTF_8));
         HttpRequest.Builder builder = HttpRequest.newBuilder(objects.resolve(signed.rawPath() + query));
-headers.forEach(builder::header);
-return http.send(builder
-                        .header("Content-MD5", Base64.getEncoder().encodeToString(md5))
+        headers.forEach(builder::header);
+        return http.send(
+                builder.header("Content-MD5", Base64.getEncoder().encodeToString(md5))
                         .method(method, BodyPublishers.ofString(body))
                         .build(),
                 BodyHandlers.ofString());

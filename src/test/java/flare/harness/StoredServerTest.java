@@ -45,7 +45,9 @@ class StoredServerTest {
             assertThat(featureLevel(again)).isEqualTo(FeatureLevel.SUPPORTED);
             assertThat(new GoldenServer(again.objects()).read("/open/later")).isEqualTo("later");
             assertWhole(again, level);
-if (level >= 7) { new GoldenServer(again.objects()).assertSuccessorIsReused(again.admin()); }
+            if (level >= 7) {
+                new GoldenServer(again.objects()).assertSuccessorIsReused(again.admin());
+            }
         }
     }
 
@@ -55,7 +57,11 @@ if (level >= 7) { new GoldenServer(again.objects()).assertSuccessorIsReused(agai
         if (writtenAtLevel >= 4) {
             server.assertLevel4Intact();
         }
-        if (writtenAtLevel >= 7) { server.assertLevel7Intact(flare.admin()); } else if (writtenAtLevel == 6) { server.assertLevel6Intact(flare.admin()); }
+        if (writtenAtLevel >= 7) {
+            server.assertLevel7Intact(flare.admin());
+        } else if (writtenAtLevel == 6) {
+            server.assertLevel6Intact(flare.admin());
+        }
     }
 
     private static int featureLevel(Flare flare) throws IOException {

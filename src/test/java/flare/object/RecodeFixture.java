@@ -158,7 +158,9 @@ abstract class RecodeFixture {
             dead.forEach(blob -> metadata.submit(new Command.FreeBlob(blob, 1000, term)));
         }
         // The first renewal frees abandoned copies, and the read mark lags one renewal behind.
-for (int renewal = 0; renewal < 3; renewal++) { flare.metadata.delegate.renew(); }
+        for (int renewal = 0; renewal < 3; renewal++) {
+            flare.metadata.delegate.renew();
+        }
         long below = metadata.read(new Query.ListSessions()).lowestReadMark();
         for (int node = 1; node <= flare.nodes.size(); node++) {
             for (Command.FreedCopy copy :

@@ -41,10 +41,13 @@ record RecodeBatch(
             slices.add(slice);
         }
         // Only a batch without work ends the scan, because clients can copy old blobs to new versions during a rewrite.
-Optional<Query.SlicePosition> next = page.next().or(() -> slices.stream()
- .map(Query.ScannedSlice::position).reduce((earlier, later) -> later)
- .map(last -> new Query.SlicePosition(last.version(), last.slice() + 1)));
-return new RecodeBatch(slices, List.copyOf(rewrites.values()), next); }
+        Optional<Query.SlicePosition> next = page.next()
+                .or(() -> slices.stream()
+                        .map(Query.ScannedSlice::position)
+                        .reduce((earlier, later) -> later)
+                        .map(last -> new Query.SlicePosition(last.version(), last.slice() + 1)));
+        return new RecodeBatch(slices, List.copyOf(rewrites.values()), next);
+    }
 
     static boolean needsRewrite(Query.ScannedSlice slice, CodingPolicy policy) {
         return !slice.coding().equals(policy.schemeFor(slice.size()));

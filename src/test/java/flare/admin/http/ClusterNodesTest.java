@@ -82,7 +82,7 @@ class ClusterNodesTest extends AdminPortFixture {
 
         assertThat(json(setState("draining")).path("error").asText())
                 .contains("the stored 2+2 stripes need 4 active nodes", "Add a node first")
-                .doesNotContain("narrower");
+                .contains("flare recode start");
         assertThat(metadata.submitted).isEmpty();
 
         metadata.nodes = 5;
@@ -90,7 +90,7 @@ class ClusterNodesTest extends AdminPortFixture {
     }
 
     @Test
-    void suggestsANarrowerSchemeOnlyIfTheStoredStripesFit() {
+    void suggestsARecodeIfTheStoredStripesDoNotFit() {
         metadata.nodes = 4;
         health.set(2, healthy(3));
         metadata.setCoding(3, new CodingPolicy(Optional.of(new Coding(2, 2)), true, FailureDomain.DISK));
@@ -100,7 +100,7 @@ class ClusterNodesTest extends AdminPortFixture {
         metadata.stripes = new Query.StripeCounts(Map.of(new Coding(2, 2), 8L), 8, 0, Map.of(2, 1L));
         assertThat(json(setState("draining")).path("error").asText())
                 .contains("repeat the drain before coding=auto widens the scheme")
-                .doesNotContain("narrower");
+                .contains("flare recode start");
     }
 
     @Test

@@ -141,8 +141,10 @@ class FsckRepairTest {
                 Map<String, String> before = rows(replica);
                 for (byte[] key : replica.keys(Family.BLOB)) {
                     BlobRow blob = blob(replica, key);
-                    // Freeing a blob also unlinks its successor. A repair does not restore that link, which holds no data.
-if (blob.getReferences() > 0 && isLocated(replica, key) && !blob.hasSuccessor()) { free(replica, key, blob);
+                    // Freeing a blob also unlinks its successor. A repair does not restore that link, which holds no
+                    // data.
+                    if (blob.getReferences() > 0 && isLocated(replica, key) && !blob.hasSuccessor()) {
+                        free(replica, key, blob);
                         freed++;
                     }
                 }
