@@ -183,7 +183,7 @@ public final class WritePath {
         return CompletableFuture.completedFuture(spec)
                 .thenCompose(admitted -> {
                     Upload upload =
-                            new Upload(environment, metrics, admission, new OutstandingBytes(copyBuffers), admitted);
+                            new Upload(environment, metrics, parityMemory, new OutstandingBytes(copyBuffers), admitted);
                     return upload.store(new Body.Streamed(storedBytes, environment.materializer()))
                             .thenCompose(stored -> upload.commit(
                                     stored, written -> command.apply((Command.NewContent.Blob) written.content())));
