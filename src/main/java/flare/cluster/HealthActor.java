@@ -121,8 +121,12 @@ final class HealthActor extends AbstractBehavior<HealthActor.Command> {
         }
         endRound();
         Probe probe = completed.probe();
-        if (probe == null) {
-            failed("no response from " + node.url() + ": " + describe(completed.failure()));
+        Throwable failure = completed.failure();
+        if (failure != null && FlareException.unwrap(failure) instanceof Prober.OfflineException offline) {
+            consecutiveFailures = settings.failures();
+            failed(describe(offline));
+        } else if (probe == null) {
+            failed("no response from " + node.url() + ": " + describe(failure));
         } else {
             evaluate(probe);
         }

@@ -8,4 +8,11 @@ import java.util.concurrent.CompletionStage;
 public interface Prober {
 
     CompletionStage<Probe> probe(NodeInfo node);
+
+    /** Fails a probe whose node is known to be out of service, so that no further probe has to confirm it. */
+    final class OfflineException extends RuntimeException {
+        public OfflineException(String reason) {
+            super(reason);
+        }
+    }
 }

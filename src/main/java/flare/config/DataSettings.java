@@ -20,7 +20,9 @@ public record DataSettings(
         int readErrorLimit,
         Duration readErrorWindow,
         boolean packs,
-        boolean directWrites) {
+        boolean directWrites,
+        Duration diskCheckInterval,
+        Duration diskCheckTimeout) {
 
     public DataSettings {
         Allowed.port("port", port);
@@ -34,5 +36,7 @@ public record DataSettings(
         Allowed.atLeast("max-calls", maxCalls, 1);
         Allowed.atLeast("read-error-limit", readErrorLimit, 1);
         Allowed.positive("read-error-window", readErrorWindow);
+        Allowed.positive("disk-check-interval", diskCheckInterval);
+        Allowed.positive("disk-check-timeout", diskCheckTimeout);
     }
 }

@@ -21,6 +21,7 @@ public record ObjectSettings(
         int readAhead,
         ByteSize copyLagLimit,
         Duration copyLagTime,
+        Duration slowDiskWait,
         Duration commitTimeout,
         Duration readStallTimeout,
         Duration readHedgeAfter,

@@ -46,6 +46,14 @@ public record Settings(
             throw new InvalidSettingException("flare.commit-timeout = "
                     + object.commitTimeout().toMillis() + "ms is not allowed: expected at least 6s");
         }
+        if (!node.disks().isEmpty() && !data.dirs().isEmpty()) {
+            throw new InvalidSettingException("flare.disks and flare.data.dirs cannot be used together. Move the"
+                    + " directories from flare.data.dirs to flare.disks (docs/disks.md).");
+        }
+        if (!node.disks().isEmpty() && !node.isData()) {
+            throw new InvalidSettingException("flare.disks needs the role data, because each disk is a data node."
+                    + " Add it to flare.roles, or use flare.data-dir instead.");
+        }
         Exposure.check(node, s3, raft);
         Exposure.checkUrls(node, nodesTls);
     }
@@ -90,7 +98,8 @@ public record Settings(
     }
 
     /** Validates a configuration. Throws {@link InvalidSettingException} for the first invalid setting. */
-    public static Settings of(Config config) {
+    public static Settings of(Config given) {
+        Config config = DiskDefaults.apply(given);
         Block block = new RecordBinder(ROOT).bind(block(config), Block.class);
         return new Settings(
                 block.node,
@@ -113,6 +122,11 @@ public record Settings(
                 block.encryption,
                 block.warmUp,
                 config);
+    }
+
+    /** Returns true if the operator did not set the key, and its default was derived from {@code flare.disks}. */
+    public boolean isDerivedFromDisks(String key) {
+        return config.getValue(key).origin().description().equals(DiskDefaults.ORIGIN);
     }
 
     /** Omits {@link #config}, which contains all system properties and may contain secrets. */

@@ -88,7 +88,7 @@ final class ValueReader {
     }
 
     /** Also accepts a comma-separated string, because environment variables and {@code -D} cannot express lists. */
-    private static List<String> texts(Config block, String key, Class<?> element) {
+    static List<String> texts(Config block, String key, Class<?> element) {
         boolean splits = element == String.class || element == URI.class || element == AddressBlock.class;
         if (!splits || block.getValue(key).valueType() != ConfigValueType.STRING) {
             return block.getStringList(key);

@@ -4,7 +4,7 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** Thrown if a data node rejects or fails a request. */
-public final class DataNodeException extends RuntimeException {
+public class DataNodeException extends RuntimeException {
 
     /** The category of the failure, which determines what the caller does next. */
     public enum Kind {

@@ -1,8 +1,12 @@
 package flare.metadata;
 
+import flare.model.NodeId;
 import java.util.Collections;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The progress that a worker saves across restarts and leader changes. Each worker defines the meaning of the values.
@@ -46,6 +50,8 @@ public record WorkerCursor(String position, Map<String, Long> numbers) {
 
     /** The name of a marker whose start number is raised whenever recoding makes older metadata backups incomplete. */
     public static final String RECODE_BACKUP = "recode-backup";
+    /** The name of the cursor that has the ids of the nodes whose disks were replaced as its position. */
+    public static final String REPLACED_DISKS = "replaced-disks";
 
     /** Explains to operators why a restore paused the reclaim worker. The text is appended to other messages. */
     public static final String RESTORED =
@@ -67,6 +73,20 @@ public record WorkerCursor(String position, Map<String, Long> numbers) {
     /** Returns true if this cursor of {@link #ZONE_CHECK} is valid for the worker's current start number. */
     public boolean confirmsZones(long started) {
         return equals(zonesConfirmed(started));
+    }
+
+    /** Creates a cursor whose position is a set of node ids. */
+    public static WorkerCursor ofNodes(Set<NodeId> nodes) {
+        return new WorkerCursor(
+                nodes.stream().sorted().map(NodeId::toString).collect(Collectors.joining(" ")), Map.of());
+    }
+
+    /** Returns the node ids of a cursor that {@link #ofNodes} has created. */
+    public Set<NodeId> nodes() {
+        return Stream.of(position.split(" ", -1))
+                .filter(id -> !id.isEmpty())
+                .map(id -> new NodeId(Integer.parseInt(id)))
+                .collect(Collectors.toSet());
     }
 
     /** Returns the named value, or 0 if it is not set. */

@@ -23,6 +23,7 @@ import flare.iam.RootAccount;
 import flare.iam.UserService;
 import flare.io.DiskSet;
 import flare.memory.MemoryBudget;
+import flare.metadata.ClusterSettings;
 import flare.metadata.ClusterState;
 import flare.metadata.Metadata;
 import flare.object.EncryptionKeys;
@@ -116,6 +117,7 @@ final class ApiRole {
             Optional<Logins> logins,
             ApiProcess admin,
             Doctor doctor,
+            Supplier<ClusterSettings> settings,
             BooleanSupplier level) {
 
         /** Waits until writes are possible. On timeout it only warns, because data nodes may start later. */
@@ -219,6 +221,7 @@ final class ApiRole {
                 root.map(known -> new Logins(known, users, Clock.systemUTC())),
                 admin,
                 doctor,
+                nodes::clusterSettings,
                 opened::hasInitialLevel);
     }
 

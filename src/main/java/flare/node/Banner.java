@@ -2,10 +2,13 @@ package flare.node;
 
 import flare.config.S3Settings;
 import flare.config.Settings;
+import flare.metadata.ClusterSettings;
+import flare.node.disks.DiskState;
 import flare.telemetry.BuildInfo;
 import java.io.PrintWriter;
 import java.net.URI;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 
 /** The text that a server prints once it has started. Scripts wait for "started in". It must not contain secrets. */
@@ -18,16 +21,39 @@ final class Banner {
         node.objectPort().ifPresent(url -> out.printf("  S3 endpoint %s  (%s)%n", url, access(settings.s3())));
         console(settings, node).ifPresent(url -> out.printf("  Console     %s%n", url));
         out.printf("  Admin API   %s  (/health/ready, /metrics)%n", node.adminPort());
-        for (URI url : node.dataPorts()) {
-            out.printf("  Data node   %s%n", url);
+        if (settings.node().disks().isEmpty()) {
+            node.dataPorts().forEach(url -> out.printf("  Data node   %s%n", url));
+            out.printf(
+                    "  Data dir    %s%n",
+                    settings.node().dataDir().toAbsolutePath().normalize());
+        } else {
+            printDisks(out, node);
         }
-        out.printf(
-                "  Data dir    %s%n", settings.node().dataDir().toAbsolutePath().normalize());
         // Prefer the public URL, because a certificate is valid for the public name and not for the bind address.
         node.objectPort()
                 .map(url -> settings.http().publicUrl().orElse(url))
                 .ifPresent(url -> out.print(example(settings.s3(), url)));
         out.flush();
+    }
+
+    private static void printDisks(PrintWriter out, Node node) {
+        List<DiskState> disks = node.listedDisks();
+        for (int index = 0; index < disks.size(); index++) {
+            DiskState disk = disks.get(index);
+            out.printf(
+                    "  Disk        %s  (%s)%n",
+                    disk.path(),
+                    disk.online().isPresent() ? node.dataPorts().get(index) : "OUT OF SERVICE: " + disk.reason());
+        }
+        node.clusterSettings().ifPresent(cluster -> out.printf("  Coding      %s%n", coding(cluster)));
+    }
+
+    private static String coding(ClusterSettings cluster) {
+        String copies = cluster.wantedCopies() == 1 ? "1 copy" : cluster.wantedCopies() + " copies";
+        return cluster.coding()
+                .scheme()
+                .map(scheme -> scheme + (cluster.coding().auto() ? " (auto)" : "") + ", small objects in " + copies)
+                .orElse("off, all objects in " + copies);
     }
 
     /** Returns commands that store and fetch an object with the server's credentials. */

@@ -5,28 +5,38 @@ import flare.admin.doctor.CheckedDirectory;
 import flare.config.Settings;
 import flare.data.DataNode;
 import flare.data.DataNodeException;
+import flare.data.store.ChunkStore;
 import flare.data.store.FileChunkStore;
 import flare.data.store.LocalDataNode;
 import flare.data.store.StoreIdentity;
 import flare.data.wire.DataNodeClients;
 import flare.data.wire.DataNodeServer;
+import flare.data.wire.DiskPort;
 import flare.http.server.HttpServer;
 import flare.http.token.ClusterSecret;
 import flare.http.token.SteadyClock;
+import flare.node.disks.DiskState;
+import flare.node.disks.ManagedDisks;
+import java.net.InetSocketAddress;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.BiFunction;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.stream.Materializer;
 
@@ -37,12 +47,15 @@ final class DataRole {
 
     private static final Duration BIND_LIMIT = Duration.ofSeconds(20);
 
-    private final Map<UUID, LocalDataNode> nodes = new LinkedHashMap<>();
+    private final Map<UUID, LocalDataNode> nodes = new ConcurrentHashMap<>();
     private final LocalDisks disks = new LocalDisks();
     private final List<HttpServer> ports = new CopyOnWriteArrayList<>();
     private final List<URI> urls = new ArrayList<>();
     private final List<CheckedDirectory> checkedDirectories = new ArrayList<>();
     private final Map<Path, UUID> identities = new LinkedHashMap<>();
+
+    private Optional<ManagedDisks> listed = Optional.empty();
+    private double reserve;
 
     private DataRole() {}
 
@@ -53,49 +66,126 @@ final class DataRole {
     static DataRole start(
             ActorSystem<?> system,
             Settings settings,
+            Optional<ManagedDisks> listed,
             ClusterSecret secret,
             ClusterIdentity cluster,
             DataNodeClients peers,
             NodesTls tls,
             ShutdownStack shutdown) {
         DataRole role = new DataRole();
+        Wiring wiring = new Wiring(system, settings, secret, cluster, peers, listed);
+        if (listed.isPresent()) {
+            role.startListed(listed.get(), wiring, tls, shutdown);
+            return role;
+        }
         List<LocalDataNode> opened = new ArrayList<>();
         for (Path directory : directories(settings)) {
-            LocalDataNode node = open(system, settings, directory, cluster, peers);
+            LocalDataNode node = open(directory, wiring);
             shutdown.add("data node in " + directory, node);
             opened.add(node);
             role.nodes.put(node.uuid(), node);
             role.disks.add(node);
             role.identities.put(StoreIdentity.file(directory), node.uuid());
-            role.checkedDirectories.add(new CheckedDirectory(
-                    "data node " + node.uuid(),
-                    directory,
-                    "flare.data.reserve",
-                    settings.data().reserve()));
+            role.checkedDirectories.add(
+                    checked(node.uuid(), directory, settings.data().reserve()));
         }
-        Duration limit = settings.node().shutdownLimit();
-        shutdown.add("data node ports", () -> role.stopPorts(limit));
-        int port = settings.data().port();
-        for (LocalDataNode node : opened) {
-            DataNodeServer server = new DataNodeServer(
+        role.bindPorts(
+                opened.size(),
+                settings,
+                shutdown,
+                (index, port) ->
+                        wiring.server(opened.get(index)).bind(settings.node().bind(), port, tls.certificate()));
+        return role;
+    }
+
+    /** Creates the parts of a data node. */
+    private record Wiring(
+            ActorSystem<?> system,
+            Settings settings,
+            ClusterSecret secret,
+            ClusterIdentity cluster,
+            DataNodeClients peers,
+            Optional<ManagedDisks> listed) {
+
+        LocalDataNode node(ChunkStore store) {
+            return new LocalDataNode(
+                    store,
+                    order -> peers.at(order.sourceUuid(), order.sourceUrl()),
+                    Materializer.matFromSystem(system.classicSystem()));
+        }
+
+        DataNodeServer server(LocalDataNode node) {
+            return new DataNodeServer(
                     system,
                     node,
                     secret,
                     (id, level) -> {
                         node.store().adoptCluster(id);
                         cluster.learn(id);
+                        listed.ifPresent(disks -> disks.adoptCluster(id));
                         adoptLevel(node, level);
                     },
                     settings.data(),
                     new SteadyClock());
-            HttpServer bound = ListenPort.DATA.awaitBound(
-                    port, server.bind(settings.node().bind(), port, tls.certificate()), BIND_LIMIT);
-            role.ports.add(bound);
-            role.urls.add(URI.create(settings.nodesTls().scheme() + "://"
-                    + Hosts.reachable(settings.node().bind()) + ":" + bound.port()));
-            port = port == 0 ? 0 : port + 1;
         }
-        return role;
+    }
+
+    /** Binds a port for each listed directory, whether or not its disk is in service. */
+    private void startListed(ManagedDisks managed, Wiring wiring, NodesTls tls, ShutdownStack shutdown) {
+        Settings settings = wiring.settings();
+        listed = Optional.of(managed);
+        reserve = settings.data().reserve();
+        managed.cluster().ifPresent(wiring.cluster()::learn);
+        List<DiskPort> slots = managed.directories().stream()
+                .map(directory -> new DiskPort(wiring.system()))
+                .toList();
+        managed.onChange(() -> follow(managed, slots, wiring));
+        follow(managed, slots, wiring);
+        bindPorts(
+                slots.size(),
+                settings,
+                shutdown,
+                (index, port) -> slots.get(index)
+                        .bind(new InetSocketAddress(settings.node().bind(), port), settings.data(), tls.certificate()));
+    }
+
+    /** Serves exactly the stores that are in service. Local calls to any other node go to its port, and fail there. */
+    private synchronized void follow(ManagedDisks managed, List<DiskPort> slots, Wiring wiring) {
+        List<DiskState> states = managed.states();
+        Map<UUID, LocalDataNode> online = new HashMap<>();
+        for (int index = 0; index < states.size(); index++) {
+            DiskState state = states.get(index);
+            if (state.online().isEmpty()) {
+                slots.get(index).reject(state.describeFailure());
+                continue;
+            }
+            ChunkStore store = state.online().get().store();
+            LocalDataNode node = nodes.get(store.uuid());
+            if (node == null || !node.store().equals(store)) {
+                node = wiring.node(store);
+                slots.get(index).serve(wiring.server(node));
+            }
+            online.put(node.uuid(), node);
+        }
+        nodes.putAll(online);
+        nodes.keySet().retainAll(online.keySet());
+        disks.follow(states, online);
+    }
+
+    private void bindPorts(
+            int count,
+            Settings settings,
+            ShutdownStack shutdown,
+            BiFunction<Integer, Integer, CompletionStage<HttpServer>> bind) {
+        Duration limit = settings.node().shutdownLimit();
+        shutdown.add("data node ports", () -> stopPorts(limit));
+        for (int index = 0; index < count; index++) {
+            int port = settings.data().port() == 0 ? 0 : settings.data().port() + index;
+            HttpServer bound = ListenPort.DATA.awaitBound(port, bind.apply(index, port), BIND_LIMIT);
+            ports.add(bound);
+            urls.add(URI.create(settings.nodesTls().scheme() + "://"
+                    + Hosts.reachable(settings.node().bind()) + ":" + bound.port()));
+        }
     }
 
     /** Stops all ports in parallel, because each port may take the entire shutdown timeout to stop. */
@@ -107,9 +197,6 @@ final class DataRole {
     }
 
     private static List<Path> directories(Settings settings) {
-        if (!settings.node().disks().isEmpty()) {
-            return settings.node().disks();
-        }
         if (!settings.data().dirs().isEmpty()) {
             return settings.data().dirs();
         }
@@ -118,16 +205,13 @@ final class DataRole {
                 .toList();
     }
 
-    private static LocalDataNode open(
-            ActorSystem<?> system, Settings settings, Path directory, ClusterIdentity cluster, DataNodeClients peers) {
+    private static LocalDataNode open(Path directory, Wiring wiring) {
         try {
-            FileChunkStore store = FileChunkStore.open(directory, Optional.empty(), settings.data(), Clock.systemUTC());
+            FileChunkStore store = FileChunkStore.open(
+                    directory, Optional.empty(), wiring.settings().data(), Clock.systemUTC());
             try {
-                store.cluster().ifPresent(cluster::learn);
-                return new LocalDataNode(
-                        store,
-                        order -> peers.at(order.sourceUuid(), order.sourceUrl()),
-                        Materializer.matFromSystem(system.classicSystem()));
+                store.cluster().ifPresent(wiring.cluster()::learn);
+                return wiring.node(store);
             } catch (RuntimeException | Error e) {
                 store.close();
                 throw e;
@@ -137,9 +221,9 @@ final class DataRole {
         }
     }
 
-    /** Returns this process's data nodes, which can be called without HTTP. */
+    /** Returns a live view of this process's data nodes, which can be called without HTTP. */
     Map<UUID, DataNode> nodes() {
-        return Map.copyOf(nodes);
+        return Collections.unmodifiableMap(nodes);
     }
 
     List<URI> urls() {
@@ -153,8 +237,21 @@ final class DataRole {
                 .toList();
     }
 
+    /** Returns the directories of the data nodes, without listed disks that are out of service. */
     List<CheckedDirectory> checkedDirectories() {
-        return List.copyOf(checkedDirectories);
+        Stream<CheckedDirectory> online = listedDisks().stream()
+                .flatMap(state -> state.online().stream())
+                .map(disk -> checked(disk.store().uuid(), disk.disk().directory(), reserve));
+        return Stream.concat(checkedDirectories.stream(), online).toList();
+    }
+
+    private static CheckedDirectory checked(UUID node, Path directory, double reserve) {
+        return new CheckedDirectory("data node " + node, directory, "flare.data.reserve", reserve);
+    }
+
+    /** Returns the state of each directory in {@code flare.disks}. */
+    List<DiskState> listedDisks() {
+        return listed.map(ManagedDisks::states).orElse(List.of());
     }
 
     /** Returns the identity file of each data node, with the node's id. */
@@ -168,7 +265,12 @@ final class DataRole {
 
     /** Records the cluster id in each data directory that does not have one yet. */
     void adoptCluster(UUID id) {
-        nodes.values().forEach(node -> node.store().adoptCluster(id));
+        if (listed.isPresent()) {
+            listed.get().adoptCluster(id);
+            listed.get().awaitRecordStored();
+        } else {
+            nodes.values().forEach(node -> node.store().adoptCluster(id));
+        }
     }
 
     /** Enables the storage formats of a feature level. Older versions of Flare may then be unable to open the disks. */

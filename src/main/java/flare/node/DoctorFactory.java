@@ -9,6 +9,7 @@ import flare.admin.doctor.DataNodeReport;
 import flare.admin.doctor.DiskCheck;
 import flare.admin.doctor.Doctor;
 import flare.admin.doctor.EncryptionKeyCheck;
+import flare.admin.doctor.ListedDisksCheck;
 import flare.admin.doctor.NodeCertificateCheck;
 import flare.admin.doctor.NodesCheck;
 import flare.admin.doctor.OpenFilesCheck;
@@ -29,7 +30,10 @@ import flare.metadata.Metadata;
 import flare.metadata.Query;
 import flare.model.Fault;
 import flare.model.FlareException;
+import flare.model.NodeInfo;
+import flare.model.NodeState;
 import flare.model.layout.Coding;
+import flare.node.disks.DiskState;
 import flare.object.EncryptionKeys;
 import java.nio.file.Path;
 import java.time.Clock;
@@ -38,8 +42,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.DispatcherSelector;
 
@@ -65,8 +75,39 @@ final class DoctorFactory {
             NodesTls tls,
             DataRole data,
             ProcessStatus process) {
-        return new Doctor(
-                localChecks(system, settings, secret, tls, data.checkedDirectories(), process), CHECK_TIMEOUT);
+        List<Check> checks = localChecks(system, settings, secret, tls, data::checkedDirectories, process);
+        listedDisks(data, () -> CompletableFuture.completedStage(Set.of())).ifPresent(checks::add);
+        return new Doctor(checks, CHECK_TIMEOUT);
+    }
+
+    private static Optional<Check> listedDisks(DataRole data, Supplier<CompletionStage<Set<UUID>>> removedNodes) {
+        return data.listedDisks().isEmpty()
+                ? Optional.empty()
+                : Optional.of(new ListedDisksCheck(
+                        () -> data.listedDisks().stream()
+                                .map(DoctorFactory::listedDisk)
+                                .toList(),
+                        removedNodes));
+    }
+
+    private static ListedDisksCheck.Disk listedDisk(DiskState state) {
+        return new ListedDisksCheck.Disk(
+                state.path(),
+                state.node(),
+                state.online().map(online -> online.disk().volume()).orElse(""),
+                state.online().filter(DiskState.Online::rootVolume).isPresent(),
+                state.online().isPresent() ? Optional.empty() : Optional.of(state.describeFailure()));
+    }
+
+    private static CompletionStage<Set<UUID>> removedNodes(Metadata metadata, Duration timeout) {
+        return metadata.read(new Query.ListNodes())
+                .thenApply(nodes -> nodes.stream()
+                        .map(Query.NodeUsage::node)
+                        .filter(node -> node.state() == NodeState.REMOVED)
+                        .map(NodeInfo::uuid)
+                        .collect(Collectors.toSet()))
+                .toCompletableFuture()
+                .orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS);
     }
 
     static Doctor ofCluster(
@@ -77,14 +118,21 @@ final class DoctorFactory {
             DataRole data,
             ProcessStatus process,
             ClusterServices services) {
-        List<CheckedDirectory> directories = new ArrayList<>();
-        directories.add(new CheckedDirectory(
+        CheckedDirectory meta = new CheckedDirectory(
                 "metadata",
                 settings.node().dataDir().resolve("meta"),
                 "flare.raft.reserve",
-                settings.raft().reserve()));
-        directories.addAll(data.checkedDirectories());
+                settings.raft().reserve());
+        // With flare.disks, the metadata is on the disks of the data nodes.
+        Supplier<List<CheckedDirectory>> directories = () -> Stream.concat(
+                        settings.node().disks().isEmpty() ? Stream.of(meta) : Stream.empty(),
+                        data.checkedDirectories().stream())
+                .toList();
         List<Check> checks = localChecks(system, settings, secret, tls, directories, process);
+        listedDisks(
+                        data,
+                        () -> removedNodes(services.metadata(), settings.raft().readTimeout()))
+                .ifPresent(checks::add);
         checks.add(new RaftCheck(
                 services.metadata(), services.renamesDurable(), settings.raft().bootstrapsAlone()));
         checks.add(new NodesCheck(
@@ -116,7 +164,7 @@ final class DoctorFactory {
             Settings settings,
             Secrets.Loaded secret,
             NodesTls tls,
-            List<CheckedDirectory> directories,
+            Supplier<List<CheckedDirectory>> directories,
             ProcessStatus process) {
         List<Check> checks = new ArrayList<>();
         checks.add(new ReadyCheck(process::notReadyReasons));
@@ -131,7 +179,7 @@ final class DoctorFactory {
 
     private static long neededFiles(Settings settings) {
         long clients = settings.node().isApi() ? settings.http().maxConnections() : 0;
-        int dirs = settings.data().dirs().size();
+        int dirs = settings.data().dirs().size() + settings.node().disks().size();
         long nodes = settings.node().isData() ? (dirs == 0 ? settings.data().nodes() : dirs) : 0;
         return clients + nodes * settings.data().maxConnections() + OTHER_FILES;
     }

@@ -36,6 +36,7 @@ final class InitialCoding {
 
     private static final Logger LOG = LoggerFactory.getLogger(InitialCoding.class);
     private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
+    private static final Duration DISKS_SETTLE_TIME = Duration.ofSeconds(10);
     private static final int MIN_NODES = Coding.MIN_DATA + 1;
 
     private final Settings settings;
@@ -43,6 +44,8 @@ final class InitialCoding {
     private final KnownNodes nodes;
     private final Repair repair;
     private volatile Optional<String> notReadyReason;
+    private int lastNodeCount = -1;
+    private long nodeCountSinceNanos;
 
     InitialCoding(Settings settings, Metadata metadata, KnownNodes nodes, Repair repair) {
         this.settings = settings;
@@ -98,6 +101,9 @@ final class InitialCoding {
                 return waitingFor(
                         "coding=auto is waiting for the data nodes of the other peers. Start them, or run 'flare settings set coding=auto' to store copies until then");
             }
+            if (choice.auto() && expectsMoreDisks()) {
+                return waitingFor("coding=auto is waiting for the disks of the other peers");
+            }
             metadata.await(administration.changeCoding(new CodingChange(Optional.of(choice), initialDomain()), false));
         } else if (pending) {
             metadata.submit(new Command.ControlWorker(WorkerCursor.INITIAL_CODING, Command.WorkerAction.RESUME));
@@ -107,7 +113,7 @@ final class InitialCoding {
             nodes.refresh();
             return waitingFor("this process is loading the new settings");
         }
-        if (!choice.isOff() && CodingChoice.of(stored).isOff()) {
+        if (!choice.isOff() && CodingChoice.of(stored).isOff() && !settings.isDerivedFromDisks("flare.coding")) {
             LOG.warn(
                     "Ignoring flare.coding = {}, which applies only when a cluster is created. This cluster does not "
                             + "use erasure coding. To turn it on, run 'flare settings set coding={}'.",
@@ -148,6 +154,17 @@ final class InitialCoding {
         return settings.node().isData()
                 && settings.raft().peers().size() >= MIN_NODES
                 && nodes.map().nodes().size() < MIN_NODES;
+    }
+
+    /** Returns true while the peers have fewer disks than this process, and their number has changed recently. */
+    private boolean expectsMoreDisks() {
+        int known = nodes.map().nodes().size();
+        if (known != lastNodeCount) {
+            lastNodeCount = known;
+            nodeCountSinceNanos = System.nanoTime();
+        }
+        return known < settings.node().disks().size() * settings.raft().peers().size()
+                && System.nanoTime() - nodeCountSinceNanos < DISKS_SETTLE_TIME.toNanos();
     }
 
     private CodingPolicy storedPolicy() {

@@ -9,16 +9,19 @@ import flare.cluster.Probe;
 import flare.cluster.Prober;
 import flare.config.Settings;
 import flare.data.DataNode;
+import flare.data.DiskOfflineException;
 import flare.data.wire.ConnectedDataNodes;
 import flare.metadata.ClusterSettings;
 import flare.metadata.ClusterState;
 import flare.metadata.Metadata;
+import flare.model.FlareException;
 import flare.model.NodeId;
 import flare.placement.ActorPlacement;
 import flare.placement.PlacementActor;
 import flare.placement.SlowNodeTracker;
 import flare.repair.nodes.NodeMapFeed;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.IntConsumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -125,7 +128,11 @@ final class KnownNodes {
                 .findToProbe(node.id())
                 .orElseThrow(() -> new IllegalStateException("Node " + node.id() + " is not connected"))
                 .health()
-                .thenApply(KnownNodes::probe);
+                .thenApply(KnownNodes::probe)
+                .exceptionallyCompose(failure -> CompletableFuture.failedStage(
+                        FlareException.unwrap(failure) instanceof DiskOfflineException offline
+                                ? new Prober.OfflineException(String.valueOf(offline.getMessage()))
+                                : failure));
     }
 
     private static Probe probe(DataNode.NodeHealth health) {

@@ -3,11 +3,14 @@ package flare.node;
 import flare.admin.json.DiskStatus;
 import flare.data.DataNode;
 import flare.data.store.LocalDataNode;
+import flare.node.disks.DiskState;
 import java.time.Duration;
-import java.util.ArrayList;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
@@ -23,17 +26,33 @@ final class LocalDisks {
     /** The interval between chunk counts. Counting is expensive, because it lists every chunk. */
     private static final Duration COUNT_EVERY = Duration.ofMinutes(5);
 
-    private final List<Disk> disks = new ArrayList<>();
+    private volatile List<Disk> disks = List.of();
+    /** The directories in {@code flare.disks}; empty without that setting. */
+    private volatile List<DiskState> listed = List.of();
 
     void add(LocalDataNode node) {
-        disks.add(new Disk(node));
+        disks = appended(disks, Stream.of(new Disk(node)));
+    }
+
+    /** Switches to the current state of the listed directories, and to the nodes that are in service there. */
+    void follow(List<DiskState> states, Map<UUID, LocalDataNode> online) {
+        disks = online.values().stream()
+                .map(node -> disks.stream()
+                        .filter(disk -> disk.node.equals(node))
+                        .findFirst()
+                        .orElseGet(() -> new Disk(node)))
+                .toList();
+        listed = states;
     }
 
     /**
      * Returns a reason for each disk that cannot serve requests. A full disk is not listed, because it still serves
-     * reads and deletes. The returned stage never completes exceptionally.
+     * reads and deletes. A process with {@code flare.disks} is ready while any disk is in service. The returned stage never completes exceptionally.
      */
     CompletionStage<List<String>> notReadyReasons() {
+        if (!listed.isEmpty()) {
+            return CompletableFuture.completedStage(disks.isEmpty() ? failures() : packsNotReady());
+        }
         CompletionStage<List<String>> all = CompletableFuture.completedStage(packsNotReady());
         for (Disk disk : disks) {
             all = all.thenCombine(disk.notReadyReason(), (before, next) -> appended(before, next.stream()));
@@ -41,22 +60,53 @@ final class LocalDisks {
         return all;
     }
 
+    private List<String> failures() {
+        return listed.stream()
+                .filter(state -> state.online().isEmpty())
+                .map(DiskState::describeFailure)
+                .toList();
+    }
+
+    /** With {@code flare.disks}, a minority of disks without a pack index is tolerated like any other disk failure. */
     List<String> packsNotReady() {
-        return disks.stream()
+        List<String> reasons = disks.stream()
                 .filter(disk -> disk.node.store().isWaitingForPacks())
                 .map(disk ->
                         "data node " + disk.node.uuid() + " cannot read small chunks until its pack index is loaded;"
                                 + " if this lasts, see the server's log")
                 .toList();
+        return listed.isEmpty() || 2 * reasons.size() >= disks.size() ? reasons : List.of();
     }
 
     /** Returns the status of each disk. Never fails. */
     CompletionStage<List<DiskStatus>> status() {
         CompletionStage<List<DiskStatus>> all = CompletableFuture.completedStage(List.of());
-        for (Disk disk : disks) {
-            all = all.thenCombine(disk.status(), (before, next) -> appended(before, Stream.of(next)));
+        List<CompletionStage<DiskStatus>> each = listed.isEmpty()
+                ? disks.stream().map(Disk::status).toList()
+                : listed.stream().map(this::status).toList();
+        for (CompletionStage<DiskStatus> status : each) {
+            all = all.thenCombine(status, (before, next) -> appended(before, Stream.of(next)));
         }
         return all;
+    }
+
+    private CompletionStage<DiskStatus> status(DiskState state) {
+        DiskStatus failed = new DiskStatus(state.node().map(UUID::toString).orElse(""), "failed", -1, -1, -1);
+        return state.online()
+                .flatMap(online -> disks.stream()
+                        .filter(disk -> disk.node.store().equals(online.store()))
+                        .findFirst())
+                .map(Disk::status)
+                .orElse(CompletableFuture.completedStage(failed))
+                .thenApply(status -> new DiskStatus(
+                        status.uuid(),
+                        status.state(),
+                        status.freeBytes(),
+                        status.totalBytes(),
+                        status.chunks(),
+                        state.path().toString(),
+                        state.since().truncatedTo(ChronoUnit.SECONDS).toString(),
+                        state.reason().isEmpty() ? null : state.reason()));
     }
 
     private static <T> List<T> appended(List<T> before, Stream<T> next) {

@@ -11,6 +11,9 @@ import flare.data.wire.DataNodeClients;
 import flare.data.wire.NodeCredentials;
 import flare.http.token.SteadyClock;
 import flare.io.DiskSet;
+import flare.metadata.ClusterSettings;
+import flare.node.disks.DataDirRecords;
+import flare.node.disks.DiskState;
 import flare.node.disks.ManagedDisks;
 import flare.rocksdb.RocksLibrary;
 import flare.telemetry.Metrics;
@@ -24,6 +27,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.CoordinatedShutdown;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -41,19 +45,22 @@ public final class Node implements AutoCloseable {
     private final ShutdownStack shutdown;
     private final Optional<URI> objectPort;
     private final URI adminPort;
-    private final List<URI> dataPorts;
+    private final DataRole data;
+    private final Supplier<Optional<ClusterSettings>> clusterSettings;
     private final RequiredFilesCheck requiredFiles;
 
     private Node(
             ShutdownStack shutdown,
             Optional<URI> objectPort,
             URI adminPort,
-            List<URI> dataPorts,
+            DataRole data,
+            Supplier<Optional<ClusterSettings>> clusterSettings,
             RequiredFilesCheck requiredFiles) {
         this.shutdown = shutdown;
         this.objectPort = objectPort;
         this.adminPort = adminPort;
-        this.dataPorts = dataPorts;
+        this.data = data;
+        this.clusterSettings = clusterSettings;
         this.requiredFiles = requiredFiles;
     }
 
@@ -81,11 +88,8 @@ public final class Node implements AutoCloseable {
 
     private static Node wire(
             Settings settings, ShutdownStack shutdown, Consumer<Throwable> onFailure, Consumer<Metrics> warmUp) {
-        DataDirectory.create(settings.node().dataDir());
-        Optional<DiskSet> disks = settings.node().disks().isEmpty()
-                ? Optional.empty()
-                : Optional.of(ManagedDisks.open(settings.node().disks()));
-        disks.ifPresent(present -> loadRocksLibrary(settings));
+        Optional<ManagedDisks> listed = openDirectories(settings, shutdown);
+        Optional<DiskSet> disks = listed.map(DiskSet.class::cast);
         Secrets.Loaded secret = Secrets.load(settings, disks);
         Metrics metrics = new Metrics();
         shutdown.add("metrics", metrics);
@@ -108,7 +112,7 @@ public final class Node implements AutoCloseable {
                 tls.certificate());
         shutdown.add("connections to data nodes", clients);
         DataRole data = settings.node().isData()
-                ? DataRole.start(system, settings, secret.secret(), cluster, clients, tls, shutdown)
+                ? DataRole.start(system, settings, listed, secret.secret(), cluster, clients, tls, shutdown)
                 : DataRole.none();
         RequiredFilesCheck files = RequiredFiles.start(system, metrics, shutdown);
         RequiredFiles.add(files, settings, secret, data);
@@ -118,7 +122,7 @@ public final class Node implements AutoCloseable {
                     .with(files);
             URI adminPort = admin.open(process, doctor, data.disks(), Optional.empty());
             shutdown.add("readiness", admin::stopping);
-            return new Node(shutdown, Optional.empty(), adminPort, data.urls(), files);
+            return new Node(shutdown, Optional.empty(), adminPort, data, Optional::empty, files);
         }
         ApiRole api = new ApiRole(system, settings, disks, metrics, tls, shutdown);
         AtomicBoolean warming = new AtomicBoolean();
@@ -138,7 +142,25 @@ public final class Node implements AutoCloseable {
         started.awaitReady();
         started.warn();
         return new Node(
-                shutdown, Optional.of(objectUrl(settings, started.objectPort())), adminPort, data.urls(), files);
+                shutdown,
+                Optional.of(objectUrl(settings, started.objectPort())),
+                adminPort,
+                data,
+                () -> Optional.of(started.settings().get()),
+                files);
+    }
+
+    private static Optional<ManagedDisks> openDirectories(Settings settings, ShutdownStack shutdown) {
+        if (settings.node().disks().isEmpty()) {
+            DataDirRecords.rejectStoreWithDisks(settings);
+            DataDirectory.create(settings.node().dataDir());
+            return Optional.empty();
+        }
+        // Load the library first, because opening a store would map it from that store's disk.
+        loadRocksLibrary(settings);
+        ManagedDisks disks = new ManagedDisks(settings);
+        shutdown.add("disks", disks);
+        return Optional.of(shutdown.runInterruptibly(disks::start));
     }
 
     /**
@@ -198,7 +220,16 @@ public final class Node implements AutoCloseable {
     }
 
     List<URI> dataPorts() {
-        return dataPorts;
+        return data.urls();
+    }
+
+    List<DiskState> listedDisks() {
+        return data.listedDisks();
+    }
+
+    /** Returns the current settings of the cluster, or empty if this process does not have the API role. */
+    Optional<ClusterSettings> clusterSettings() {
+        return clusterSettings.get();
     }
 
     @Override

@@ -198,7 +198,7 @@ final class OpenedMetadata {
         ClusterState state = await(metadata().submit(new Command.InitCluster(proposed, seed)));
         createdCluster = state.clusterId().equals(proposed);
         int copies = state.settings().wantedCopies();
-        if (settings.object().copies() > copies) {
+        if (settings.object().copies() > copies && !settings.isDerivedFromDisks("flare.copies")) {
             LOG.warn(
                     "Ignoring flare.copies = {}, which applies only when a cluster is created. This cluster"
                             + " uses copies={}. To change the number of copies for new and existing objects, run "

@@ -103,16 +103,16 @@ final class RequiredFiles {
     }
 
     /** Adds the settings file. Only the server command calls this, because an embedded Flare has no known file. */
-    static void addSettingsFile(RequiredFilesCheck files, Settings inUse) {
+    static void addSettingsFile(RequiredFilesCheck files, Settings inUse, String overrides) {
         String file = System.getProperty("config.file");
         if (file != null) {
-            files.add(Path.of(file), () -> criticalChanges(inUse), PUT_BACK);
+            files.add(Path.of(file), () -> criticalChanges(inUse, overrides), PUT_BACK);
         }
     }
 
-    private static Optional<String> criticalChanges(Settings inUse) {
+    private static Optional<String> criticalChanges(Settings inUse, String overrides) {
         SettingsFile.check();
-        Settings next = Settings.load();
+        Settings next = Settings.load(overrides);
         List<String> changed = CRITICAL.stream()
                 .filter(setting ->
                         !setting.value().apply(inUse).equals(setting.value().apply(next)))

@@ -1,7 +1,9 @@
 package flare.node;
 
+import com.typesafe.config.ConfigUtil;
 import flare.StartFailedException;
 import flare.cli.ExitCode;
+import flare.config.DiskList;
 import flare.config.InvalidSettingException;
 import flare.config.Settings;
 import flare.config.SettingsFile;
@@ -15,6 +17,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 /** Runs a server until it receives a signal to stop. */
@@ -25,6 +28,8 @@ import picocli.CommandLine.Spec;
         footerHeading = "%nExamples:%n",
         footer = {
             "  flare server",
+            "  flare server /srv/flare",
+            "  flare server /mnt/disk{1...6}",
             "  FLARE_DATA_DIR=/srv/flare FLARE_PORT=9900 flare server",
             "  flare server -Dflare.copies=2 -Dflare.etag=fast",
             "  flare server -Dconfig.file=/etc/flare.conf",
@@ -39,6 +44,25 @@ public final class ServerCommand implements Callable<Integer> {
     @SuppressWarnings("NullAway.Init") // set by picocli
     private CommandSpec spec;
 
+    @Parameters(
+            paramLabel = "DIR",
+            arity = "0..*",
+            description = "One directory holds all data (flare.data-dir). Several directories are one disk each"
+                    + " (flare.disks), and the server survives the loss of disks. {1...6} is expanded.")
+    private List<String> directories = List.of();
+
+    /** Returns the settings that the directories on the command line stand for, in HOCON syntax. */
+    static String overrides(List<String> directories) {
+        List<String> paths = DiskList.expand(directories).stream()
+                .map(path -> ConfigUtil.quoteString(path.toString()))
+                .toList();
+        return switch (paths.size()) {
+            case 0 -> "";
+            case 1 -> "flare.data-dir = " + paths.get(0);
+            default -> "flare.disks = [" + String.join(", ", paths) + "]";
+        };
+    }
+
     @Override
     public Integer call() throws InterruptedException {
         PrintWriter out = spec.commandLine().getOut();
@@ -46,7 +70,8 @@ public final class ServerCommand implements Callable<Integer> {
         try {
             long begin = System.nanoTime();
             List<String> warnings = SettingsFile.check();
-            Settings settings = Settings.load();
+            String overrides = overrides(directories);
+            Settings settings = Settings.load(overrides);
             Logging.configure(settings.log());
             warnings.forEach(LOG::warn);
             ShutdownStack shutdown = new ShutdownStack();
@@ -57,7 +82,7 @@ public final class ServerCommand implements Callable<Integer> {
             try {
                 Node node = Node.start(
                         settings, shutdown, ServerCommand::halt, metrics -> WarmUp.begin(settings, metrics, shutdown));
-                RequiredFiles.addSettingsFile(node.requiredFiles(), settings);
+                RequiredFiles.addSettingsFile(node.requiredFiles(), settings, overrides);
                 Banner.print(out, settings, node, Duration.ofNanos(System.nanoTime() - begin));
             } catch (RuntimeException | Error e) {
                 if (removeHook(stop)) {

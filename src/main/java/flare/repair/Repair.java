@@ -43,6 +43,7 @@ import flare.repair.heal.RebuildTracker;
 import flare.repair.heal.ReturnWatch;
 import flare.repair.heal.ZoneCheckWorker;
 import flare.repair.nodes.AutoCodingWorker;
+import flare.repair.nodes.DiskReplacements;
 import flare.repair.nodes.NodeAdmission;
 import flare.repair.nodes.NodeSync;
 import flare.repair.nodes.NodeWatch;
@@ -273,6 +274,8 @@ public final class Repair {
                                 nodesWhere(NodeView::diskFailed),
                                 nodesWhere(Repair::isHealthy),
                                 node -> !distrusted.contains(node)),
+                        new DiskReplacements(
+                                metadata, dependencies.nodeMap()::find, node -> !distrusted.contains(node), term)::step,
                         settings,
                         nanoTime,
                         term),

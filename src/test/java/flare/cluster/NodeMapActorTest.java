@@ -68,6 +68,17 @@ class NodeMapActorTest {
     }
 
     @Test
+    void aDiskThatIsOutOfServiceIsUnresponsiveAfterOneProbe() {
+        healthy(ONE);
+        answers.put(ONE.id(), () -> CompletableFuture.failedStage(new Prober.OfflineException("/mnt/disk3 failed")));
+        tick();
+        assertThat(candidates()).containsExactly(candidate(ONE, false));
+        assertThat(map.find(ONE.id()).orElseThrow())
+                .matches(NodeView::isUnresponsive)
+                .returns("/mnt/disk3 failed", NodeView::reason);
+    }
+
+    @Test
     void takesSeveralFailuresToTurnUnhealthyAndSeveralSuccessesToRecover() {
         healthy(ONE);
         fail(ONE);

@@ -33,7 +33,7 @@ class RequiredSettingsFileTest {
     void start() throws IOException {
         Files.writeString(file(), SETTINGS);
         System.setProperty("config.file", file().toString());
-        RequiredFiles.addSettingsFile(check, Settings.load());
+        RequiredFiles.addSettingsFile(check, Settings.load(), "");
     }
 
     @AfterEach

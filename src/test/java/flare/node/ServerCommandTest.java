@@ -8,6 +8,7 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -19,6 +20,13 @@ class ServerCommandTest {
     void forgetConfigFile() {
         System.clearProperty("config.file");
         ConfigFactory.invalidateCaches();
+    }
+
+    @Test
+    void oneDirectoryIsTheDataDirectoryAndSeveralAreDisks() {
+        assertThat(ServerCommand.overrides(List.of())).isEmpty();
+        assertThat(ServerCommand.overrides(List.of("/my data/"))).isEqualTo("flare.data-dir = \"/my data\"");
+        assertThat(ServerCommand.overrides(List.of("/d{1...2}"))).isEqualTo("flare.disks = [\"/d1\", \"/d2\"]");
     }
 
     @Test

@@ -123,6 +123,15 @@ public final class ObjectFixture implements AutoCloseable {
     }
 
     private static ObjectSettings settings(Etag etag, int readAhead, Duration lagTime, int writeQuorum) {
+        return settings(etag, readAhead, lagTime, writeQuorum, Duration.ZERO);
+    }
+
+    static ObjectSettings withSlowDiskWait(Duration wait) {
+        return settings(Etag.MD5, 1, SHORT_LAG_TIME, 0, wait);
+    }
+
+    private static ObjectSettings settings(
+            Etag etag, int readAhead, Duration lagTime, int writeQuorum, Duration slowDiskWait) {
         return new ObjectSettings(
                 new ByteSize(CHUNK_BYTES),
                 Math.max(1, writeQuorum),
@@ -140,6 +149,7 @@ public final class ObjectFixture implements AutoCloseable {
                 readAhead,
                 new ByteSize(100 * 1024),
                 lagTime,
+                slowDiskWait,
                 Duration.ofMillis(400),
                 Duration.ofMillis(400),
                 Duration.ofMillis(50),

@@ -106,6 +106,7 @@ final class PathBench {
                 1,
                 ByteSize.mebibytes(4),
                 Duration.ofSeconds(5),
+                base.slowDiskWait(),
                 Duration.ofSeconds(20),
                 Duration.ofSeconds(10),
                 base.readHedgeAfter(),

@@ -90,6 +90,7 @@ abstract class StripeFixture extends ReadFixture {
                 base.readAhead(),
                 base.copyLagLimit(),
                 NEVER,
+                base.slowDiskWait(),
                 NEVER,
                 stallTimeout,
                 base.readHedgeAfter(),

@@ -29,6 +29,7 @@ import flare.placement.Candidate;
 import flare.placement.FakePlacement;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -335,6 +336,32 @@ class StripeWriteFaultsTest {
 
         await(upload);
         assertThat(stripes(flare).get(0).nodes()).hasSize(5).doesNotContain(new NodeId(1));
+    }
+
+    @Test
+    void withSlowDiskWaitAwaitsEveryShardAndCopyUntilItsNodeIsUnresponsive() {
+        for (int size : List.of(BYTES.length, 50_000)) {
+            ObjectFixture flare =
+                    register(new ObjectFixture(system, 6, 6, ObjectFixture.withSlowDiskWait(Duration.ofDays(365)))
+                            .withCoding(SCHEME));
+            flare.node(1).neverAcknowledges = true;
+            CompletableFuture<ObjectInfo> upload = flare.service
+                    .put(request(size), body(Arrays.copyOf(BYTES, size)))
+                    .toCompletableFuture();
+            await().atMost(TIMEOUT)
+                    .until(() -> flare.nodes.stream()
+                                    .filter(node -> !node.copies.isEmpty())
+                                    .count()
+                            >= 5);
+
+            await().during(Duration.ofMillis(200)).atMost(TIMEOUT).until(() -> {
+                flare.skippedNanos.addAndGet(Duration.ofSeconds(1).toNanos());
+                return !upload.isDone();
+            });
+            flare.unresponsive.add(new NodeId(1));
+
+            assertThat(await(upload).size()).isEqualTo(size);
+        }
     }
 
     @Test

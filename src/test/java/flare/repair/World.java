@@ -159,6 +159,7 @@ public final class World {
         return new NodeWatch(
                 new BlockingMetadata(through, SETTINGS.callTimeout()),
                 new NodeWatch.NodeChecks(id -> node(id.value()).up, id -> false, id -> node(id.value()).up, id -> true),
+                Set::of,
                 settings(lostAfter, returnAfter),
                 () -> nowNanos,
                 metadata.term());

@@ -14,6 +14,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
 
 /**
  * Checks the fsync latency and the free space of this process's disks, and warns about in-memory file systems. The
@@ -32,13 +33,13 @@ public final class DiskCheck implements Check {
 
     private static final Set<String> IN_MEMORY = Set.of("tmpfs", "ramfs");
 
-    private final List<CheckedDirectory> directories;
+    private final Supplier<List<CheckedDirectory>> directories;
     private final Executor executor;
     private final AtomicBoolean measuring = new AtomicBoolean();
 
     /** @param executor an executor whose threads may block */
-    public DiskCheck(List<CheckedDirectory> directories, Executor executor) {
-        this.directories = List.copyOf(directories);
+    public DiskCheck(Supplier<List<CheckedDirectory>> directories, Executor executor) {
+        this.directories = directories;
         this.executor = executor;
     }
 
@@ -58,7 +59,7 @@ public final class DiskCheck implements Check {
 
     private List<Finding> measure() {
         List<Finding> findings = new ArrayList<>();
-        for (CheckedDirectory checked : directories) {
+        for (CheckedDirectory checked : directories.get()) {
             try {
                 findings.add(syncs(checked));
                 findings.add(space(checked));

@@ -10,6 +10,7 @@ import java.nio.file.AccessDeniedException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -38,6 +39,7 @@ public final class FailStopDisk implements Disk {
     private final ReadFaults readFaults;
     private final SystemErrors errors;
     private final AtomicReference<@Nullable String> failure = new AtomicReference<>();
+    private final AtomicLong syncs = new AtomicLong();
 
     public FailStopDisk(Disk disk, Path directory, ReadFaults readFaults) {
         this(disk, directory, readFaults, SystemErrors.ofThisProcess());
@@ -52,6 +54,11 @@ public final class FailStopDisk implements Disk {
 
     public Optional<String> failure() {
         return Optional.ofNullable(failure.get());
+    }
+
+    /** Returns the number of completed file syncs, which distinguishes a busy disk from one that hangs. */
+    public long completedSyncs() {
+        return syncs.get();
     }
 
     public void checkNotFailed() {
@@ -282,6 +289,7 @@ public final class FailStopDisk implements Disk {
         @Override
         public void sync() {
             change("fsync", path, file::sync);
+            syncs.incrementAndGet();
         }
 
         @Override

@@ -6,6 +6,7 @@ import flare.data.DataNode.CopyContent;
 import flare.data.DataNode.CopyReceipt;
 import flare.data.DataNode.DiskState;
 import flare.data.DataNode.NodeHealth;
+import flare.data.DataNode.Slot;
 import flare.data.DataNodeException;
 import flare.data.DataNodeException.Kind;
 import flare.data.disk.Disk;
@@ -80,6 +81,7 @@ public final class FileChunkStore implements ChunkStore {
     private final AtomicBoolean opening = new AtomicBoolean();
 
     private volatile boolean closed;
+    private volatile Slot slot = Slot.NONE;
 
     private FileChunkStore(
             FailStopDisk disk, StoreLayout layout, StoreDirectory directory, DataSettings settings, Platform platform)
@@ -330,8 +332,18 @@ public final class FileChunkStore implements ChunkStore {
                     space.reserveBytes(),
                     trash.usage().bytes() + copies.packs().map(Packs::deadBytes).orElse(0L),
                     volume,
-                    !isWaitingForPacks());
+                    !isWaitingForPacks(),
+                    slot);
         });
+    }
+
+    /** Sets the place in {@code flare.disks} that {@link #health} reports. */
+    public void setSlot(Slot place) {
+        slot = place;
+    }
+
+    public StoreProbe probe() {
+        return new StoreProbe(disk, layout, uuid());
     }
 
     @Override

@@ -21,8 +21,9 @@ public final class ConnectedDataNodes implements DataNodes {
 
     private record Known(Map<NodeId, DataNode> connected, Map<NodeId, DataNode> lost) {}
 
+    /** @param local a thread-safe view of the nodes in this process, which changes when a disk fails or is replaced */
     public ConnectedDataNodes(Map<UUID, DataNode> local, DataNodeClients clients) {
-        this.local = Map.copyOf(local);
+        this.local = local;
         this.clients = clients;
     }
 
@@ -32,9 +33,8 @@ public final class ConnectedDataNodes implements DataNodes {
         Map<NodeId, DataNode> away = new HashMap<>();
         for (NodeInfo node : map) {
             if (node.state() != NodeState.REMOVED) {
-                DataNode inProcess = local.get(node.uuid());
                 Map<NodeId, DataNode> to = node.state() == NodeState.LOST ? away : connected;
-                to.put(node.id(), inProcess != null ? inProcess : clients.at(node.uuid(), node.url()));
+                to.put(node.id(), clients.at(node.uuid(), node.url()));
             }
         }
         known = new Known(Map.copyOf(connected), Map.copyOf(away));
@@ -43,7 +43,9 @@ public final class ConnectedDataNodes implements DataNodes {
     /** Like {@link #find}, but includes LOST nodes. Use the result only for health checks. */
     public Optional<DataNode> findToProbe(NodeId node) {
         Known now = known;
-        return Optional.ofNullable(now.connected.get(node)).or(() -> Optional.ofNullable(now.lost.get(node)));
+        return Optional.ofNullable(now.connected.get(node))
+                .or(() -> Optional.ofNullable(now.lost.get(node)))
+                .map(this::preferLocal);
     }
 
     @Override
@@ -53,12 +55,16 @@ public final class ConnectedDataNodes implements DataNodes {
 
     @Override
     public Optional<DataNode> find(NodeId node) {
-        return Optional.ofNullable(known.connected.get(node));
+        return Optional.ofNullable(known.connected.get(node)).map(this::preferLocal);
+    }
+
+    private DataNode preferLocal(DataNode remote) {
+        return local.getOrDefault(remote.uuid(), remote);
     }
 
     @Override
     public boolean isLocal(NodeId node) {
         DataNode connected = known.connected.get(node);
-        return connected != null && local.get(connected.uuid()) == connected;
+        return connected != null && local.containsKey(connected.uuid());
     }
 }

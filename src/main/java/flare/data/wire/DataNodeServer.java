@@ -102,14 +102,23 @@ public final class DataNodeServer {
 
     /** @param tls if present, clients must use TLS and present a node certificate */
     public CompletionStage<HttpServer> bind(String host, int port, Optional<NodeCertificate> tls) {
+        return bind(system, settings, new InetSocketAddress(host, port), tls, handler());
+    }
+
+    static CompletionStage<HttpServer> bind(
+            ActorSystem<?> system,
+            DataSettings settings,
+            InetSocketAddress address,
+            Optional<NodeCertificate> tls,
+            Function<HttpRequest, CompletionStage<HttpResponse>> handler) {
         return HttpServer.bind(
                 system,
                 new HttpServer.Listening(
-                        new InetSocketAddress(host, port),
+                        address,
                         new HttpServer.Limits(settings.maxConnections(), IDLE_TIMEOUT, FIRST_BYTE_TIMEOUT),
                         ServerSettings.create(system.classicSystem()),
                         tls),
-                handler());
+                handler);
     }
 
     /**
@@ -117,7 +126,7 @@ public final class DataNodeServer {
      * on the connection's thread and responds on the thread that completes the work.
      */
     @SuppressWarnings("deprecation") // asyncHandler is deprecated, but its replacement takes no execution context.
-    private Function<HttpRequest, CompletionStage<HttpResponse>> handler() {
+    Function<HttpRequest, CompletionStage<HttpResponse>> handler() {
         ExecutionContextExecutor sameThread = ExecutionContext.fromExecutor(Runnable::run);
         var classic = system.classicSystem();
         DataNodeRoutes routes = new DataNodeRoutes(system, node, settings, clock);
@@ -186,12 +195,16 @@ public final class DataNodeServer {
 
     /** Discards the body of a request that no handler has accepted, and returns the error response. */
     private HttpResponse discardAndFail(HttpRequest request, Throwable failure) {
+        discardBody(request, system);
+        return NodeErrorResponses.of(node.uuid(), request, failure);
+    }
+
+    static void discardBody(HttpRequest request, ActorSystem<?> system) {
         request.entity()
                 .withSizeLimit(DISCARDED_BYTES)
                 .getDataBytes()
                 .to(Sink.ignore())
                 .run(system);
-        return NodeErrorResponses.of(node.uuid(), request, failure);
     }
 
     private static void rejectIfMarked(HttpRequest request, String header, NodeError error) {

@@ -5,6 +5,7 @@ import flare.config.DataSettings;
 import flare.data.DataNode;
 import flare.data.DataNodeException;
 import flare.data.DataNodeException.Kind;
+import flare.data.DiskOfflineException;
 import flare.http.token.NodeToken;
 import flare.model.ByteRange;
 import flare.model.ChunkId;
@@ -367,6 +368,9 @@ final class HttpDataNode implements DataNode {
         }
         return text(response).handle((body, failure) -> {
             String message = failure == null ? NodeWire.errorMessage(body) : "no message";
+            if (error == NodeError.DISK_OFFLINE) {
+                throw new DiskOfflineException(message);
+            }
             throw new ErrorResponseException(error, response.status().intValue() + " " + error + ": " + message);
         });
     }

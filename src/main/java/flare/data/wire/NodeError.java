@@ -30,6 +30,8 @@ enum NodeError {
     TOO_LARGE(413, Kind.REFUSED),
     /** The copy was not deleted, because it is newer than the copy that the request refers to (invariant I12). */
     STALE_GENERATION(409, Kind.CONFLICT),
+    /** The port belongs to a disk in {@code flare.disks} that is out of service. */
+    DISK_OFFLINE(503, Kind.UNREACHABLE),
     /** An unexpected error on the node. The outcome of the request is unknown. */
     INTERNAL(500, Kind.UNREACHABLE);
 

@@ -45,7 +45,7 @@ final class NodeErrorResponses {
         return of(NodeError.INTERNAL, "Internal error; see the data node's log");
     }
 
-    private static HttpResponse of(NodeError error, @Nullable String message) {
+    static HttpResponse of(NodeError error, @Nullable String message) {
         return HttpResponse.create()
                 .withStatus(StatusCodes.get(error.status()))
                 .addHeader(RawHeader.create(NodeWire.ERROR, error.name()))

@@ -1,51 +1,168 @@
 package flare.node.disks;
 
-import flare.StartFailedException;
+import flare.config.Settings;
 import flare.io.DiskSet;
-import flare.io.IoReason;
-import flare.io.Volume;
-import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
-/** The disks of this process. All of them must be present at the start, and they stay in use. */
-public final class ManagedDisks implements DiskSet {
+/** The disks in {@code flare.disks}, each with its chunk store. See decision 0057. */
+public final class ManagedDisks implements DiskSet, AutoCloseable {
 
-    private final List<Disk> disks;
+    private static final Logger LOG = LoggerFactory.getLogger(ManagedDisks.class);
+    private static final Duration CLOSE_LIMIT = Duration.ofSeconds(40);
 
-    private ManagedDisks(List<Disk> disks) {
-        this.disks = List.copyOf(disks);
+    private final Settings settings;
+    private final DiskRegistry registry;
+    private final List<DiskMonitor> monitors;
+    private final DataDirRecords dataDir;
+    private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
+    private final ScheduledExecutorService watchdog = newThread("disk-watchdog");
+    private final ScheduledExecutorService dataDirThread = newThread("disk-record");
+    private volatile boolean formatting;
+    private volatile boolean started;
+
+    public ManagedDisks(Settings settings) {
+        this(settings, Mount::of, path -> {});
     }
 
-    public static ManagedDisks open(List<Path> directories) {
-        List<Disk> disks = new ArrayList<>();
-        for (Path listed : directories) {
-            Path directory = listed.toAbsolutePath().normalize();
+    ManagedDisks(Settings settings, Mount.Finder mounts, Consumer<Path> beforeCheck) {
+        List<Path> paths = settings.node().disks();
+        this.settings = settings;
+        this.registry = new DiskRegistry(paths);
+        this.dataDir = new DataDirRecords(settings);
+        DiskMonitor.Context context = new DiskMonitor.Context(
+                registry, settings.data(), mounts, beforeCheck, this::mayFormat, this::notifyListeners);
+        this.monitors = IntStream.range(0, paths.size())
+                .mapToObj(index -> new DiskMonitor(index, paths.get(index), context))
+                .toList();
+    }
+
+    static ScheduledExecutorService newThread(String name) {
+        return Executors.newSingleThreadScheduledExecutor(work -> {
+            Thread thread = new Thread(work, name);
+            thread.setDaemon(true);
+            return thread;
+        });
+    }
+
+    /** Opens the disks and starts to check them. Waits until one disk is present, or the thread is interrupted. */
+    public ManagedDisks start() {
+        new DiskStartup(settings, monitors, registry, dataDir, dataDirThread, () -> formatting = true).run();
+        started = true;
+        awaitRecordStored();
+        monitors.forEach(DiskMonitor::schedule);
+        repeat(watchdog, settings.data().diskCheckTimeout().dividedBy(HangDetector.TICKS_PER_TIMEOUT), this::watch);
+        repeat(dataDirThread, settings.data().diskCheckInterval(), () -> dataDir.write(registry.record()));
+        return this;
+    }
+
+    private static void repeat(ScheduledExecutorService thread, Duration period, Runnable task) {
+        var unused = thread.scheduleWithFixedDelay(task, 0, Math.max(1, period.toNanos()), TimeUnit.NANOSECONDS);
+    }
+
+    /** If all disks vanish at once, they were probably unmounted, and there would be nothing to rebuild from. */
+    private boolean mayFormat() {
+        return formatting && (!started || monitors.stream().anyMatch(DiskMonitor::isOnline));
+    }
+
+    private void watch() {
+        List<DiskMonitor> responsive =
+                monitors.stream().filter(DiskMonitor::isResponsive).toList();
+        monitors.forEach(monitor -> monitor.watch(responsive.stream().anyMatch(other -> !other.equals(monitor))));
+    }
+
+    private void notifyListeners() {
+        for (Runnable listener : listeners) {
             try {
-                Files.createDirectories(directory);
-            } catch (IOException e) {
-                throw new StartFailedException("Cannot create " + directory + ": " + IoReason.of(e), e);
+                listener.run();
+            } catch (RuntimeException e) {
+                LOG.error("Cannot apply a change of the disks", e);
             }
-            disks.add(new Disk(disks.size(), directory, Volume.of(directory), 1));
         }
-        return new ManagedDisks(disks);
+    }
+
+    public Optional<UUID> cluster() {
+        return registry.record().cluster();
+    }
+
+    /** Records the cluster that this process has joined. The disks store it with their next check. */
+    public void adoptCluster(UUID cluster) {
+        if (cluster().isEmpty()) {
+            registry.update(record -> record.withCluster(cluster));
+            monitors.forEach(DiskMonitor::requestCheck);
+        }
+    }
+
+    /** Waits until the current record is stored everywhere, but no longer than a disk may hang. */
+    public void awaitRecordStored() {
+        List<CompletableFuture<Void>> writes = new ArrayList<>();
+        writes.add(CompletableFuture.runAsync(() -> dataDir.write(registry.record()), dataDirThread));
+        monitors.stream().filter(DiskMonitor::isOnline).forEach(monitor -> writes.add(monitor.stepNow()));
+        DiskStartup.await(
+                () -> writes.stream().allMatch(CompletableFuture::isDone),
+                settings.data().diskCheckTimeout());
+    }
+
+    /** Returns the state of each listed directory, ordered by index. */
+    public List<DiskState> states() {
+        return monitors.stream().map(DiskMonitor::state).toList();
     }
 
     @Override
     public List<Path> directories() {
-        return disks.stream().map(Disk::directory).toList();
+        return settings.node().disks();
     }
 
     @Override
     public List<Disk> healthy() {
-        return disks;
+        return states().stream()
+                .flatMap(state -> state.online().stream())
+                .map(DiskState.Online::disk)
+                .toList();
+    }
+
+    /** The listener also runs when only the reason for a disk's failure changes. */
+    @Override
+    public void onChange(Runnable listener) {
+        listeners.add(listener);
     }
 
     @Override
-    public void onChange(Runnable listener) {}
+    public void reportError(Disk disk, Throwable cause) {
+        LOG.debug("Checking {} after an error: {}", disk.directory(), cause.toString());
+        monitors.get(disk.index()).requestCheck();
+    }
 
+    /** Closes all stores. Waits only briefly for a disk that is out of service, because it may hang forever. */
     @Override
-    public void reportError(Disk disk, Throwable cause) {}
+    public void close() {
+        watchdog.shutdown();
+        dataDirThread.shutdown();
+        CompletableFuture<?>[] stopped = monitors.stream()
+                .map(monitor -> {
+                    Duration limit =
+                            monitor.isOnline() ? CLOSE_LIMIT : settings.data().diskCheckTimeout();
+                    return monitor.stop()
+                            .orTimeout(limit.toMillis(), TimeUnit.MILLISECONDS)
+                            .exceptionally(failure -> {
+                                LOG.warn("The disk {} did not close: {}", monitor.path(), failure.toString());
+                                return null;
+                            });
+                })
+                .toArray(CompletableFuture<?>[]::new);
+        CompletableFuture.allOf(stopped).join();
+    }
 }

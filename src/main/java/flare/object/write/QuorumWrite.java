@@ -11,7 +11,9 @@ import flare.object.common.ObjectMetrics;
 import flare.telemetry.CrashPoint;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletionStage;
@@ -42,6 +44,8 @@ final class QuorumWrite {
     private final CopyFailures failures;
     /** The node of each copy, indexed by copy number. */
     private final List<NodeId> nodes = new ArrayList<>();
+    /** The time at which each copy was first found to be late, by copy number. */
+    private final Map<Integer, Long> lateSinceNanos = new HashMap<>();
 
     private int awaitedReplacements;
 
@@ -205,6 +209,9 @@ final class QuorumWrite {
     void dropLate(long lagLimitBytes) {
         stragglers.setLagLimit(lagLimitBytes);
         for (int late : stragglers.findStragglers(environment.nanos().getAsLong(), this::isUnresponsive)) {
+            if (isStillAwaited(late)) {
+                continue;
+            }
             environment.slowWriteNodes().recordTransfer(nodes.get(late), true);
             drop(late, isUnresponsive(late) ? "the node does not respond" : "too far behind the other copies");
         }
@@ -216,10 +223,18 @@ final class QuorumWrite {
         boolean waitsForNode = sender.isBlocked(copy) || sender.endedNanos().isPresent();
         if (waitsForNode
                 && stragglers.isStalled(copy, environment.nanos().getAsLong())
+                && !isStillAwaited(copy)
                 && stripe.tryGiveUp(plan.chunk(), sender.isBlocked(copy))) {
             environment.slowWriteNodes().recordTransfer(nodes.get(copy), true);
             drop(copy, "the node made no progress within copy-lag-time");
         }
+    }
+
+    /** Returns true if a late copy's node is responsive and {@code slow-disk-wait} has not passed yet. */
+    private boolean isStillAwaited(int copy) {
+        long nowNanos = environment.nanos().getAsLong();
+        long waitedNanos = nowNanos - lateSinceNanos.computeIfAbsent(copy, late -> nowNanos);
+        return waitedNanos < environment.settings().slowDiskWait().toNanos() && !isUnresponsive(copy);
     }
 
     private boolean isUnresponsive(int copy) {

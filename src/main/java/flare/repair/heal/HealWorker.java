@@ -4,6 +4,7 @@ import flare.config.PlacementSettings.Strategy;
 import flare.config.RepairSettings;
 import flare.metadata.ClusterState;
 import flare.metadata.Query;
+import flare.metadata.WorkerCursor;
 import flare.model.ChunkId;
 import flare.model.NodeId;
 import flare.model.NodeInfo;
@@ -206,12 +207,19 @@ public final class HealWorker implements Worker {
 
     /**
      * Raises an alarm and returns true if too many nodes are LOST. When many nodes are lost at once, the cause is more
-     * likely an operator error or a network failure than failed disks.
+     * likely an operator error or a network failure than failed disks. Nodes whose disks were replaced do not count.
      */
     private boolean tooManyLost(List<Query.NodeUsage> usages) {
-        long lost = usages.stream()
+        Set<NodeId> lostNodes = usages.stream()
                 .filter(usage -> usage.node().state() == NodeState.LOST && usage.copies() > 0)
-                .count();
+                .map(usage -> usage.node().id())
+                .collect(Collectors.toCollection(HashSet::new));
+        if (!lostNodes.isEmpty()) {
+            lostNodes.removeAll(metadata.read(new Query.GetWorker(WorkerCursor.REPLACED_DISKS))
+                    .cursor()
+                    .nodes());
+        }
+        long lost = lostNodes.size();
         long members = usages.stream()
                 .filter(usage -> usage.node().state() != NodeState.REMOVED)
                 .count();

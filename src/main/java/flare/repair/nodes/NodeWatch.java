@@ -18,9 +18,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -61,6 +63,7 @@ public final class NodeWatch implements Worker {
 
     private final BlockingMetadata metadata;
     private final NodeChecks checks;
+    private final Supplier<Set<NodeId>> replacements;
     private final long lostAfterNanos;
     private final long drainAfterNanos;
     private final long returnAfterNanos;
@@ -86,8 +89,15 @@ public final class NodeWatch implements Worker {
     private long lastConnectedNanos;
     private long done;
 
+    /** @param replacements runs {@link DiskReplacements#step} */
     public NodeWatch(
-            BlockingMetadata metadata, NodeChecks checks, RepairSettings settings, LongSupplier nanoTime, long term) {
+            BlockingMetadata metadata,
+            NodeChecks checks,
+            Supplier<Set<NodeId>> replacements,
+            RepairSettings settings,
+            LongSupplier nanoTime,
+            long term) {
+        this.replacements = replacements;
         this.metadata = metadata;
         this.checks = checks;
         this.lostAfterNanos = settings.lostAfter().toNanos();
@@ -113,7 +123,10 @@ public final class NodeWatch implements Worker {
 
     @Override
     public Step step() {
-        List<Query.NodeUsage> usages = metadata.read(new Query.ListNodes());
+        Set<NodeId> replaced = replacements.get();
+        List<Query.NodeUsage> usages = metadata.read(new Query.ListNodes()).stream()
+                .filter(usage -> !replaced.contains(usage.node().id()))
+                .toList();
         List<NodeInfo> nodes = usages.stream().map(Query.NodeUsage::node).toList();
         long now = nanoTime.getAsLong();
         long unseenNanos = now - lastCheckNanos;

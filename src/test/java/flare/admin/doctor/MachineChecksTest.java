@@ -31,7 +31,7 @@ class MachineChecksTest {
     @Test
     void measuresSyncsAndLeavesNothingBehind() throws Exception {
         List<Finding> findings = look(new DiskCheck(
-                List.of(new CheckedDirectory("metadata", directory, "flare.raft.reserve", 0.05)), Runnable::run));
+                () -> List.of(new CheckedDirectory("metadata", directory, "flare.raft.reserve", 0.05)), Runnable::run));
 
         assertThat(findings).extracting(Finding::check).containsExactly("fsync", "space");
         assertThat(findings).allSatisfy(finding -> assertThat(finding.subject()).isEqualTo("metadata in " + directory));
@@ -44,7 +44,7 @@ class MachineChecksTest {
     @Test
     void reportsUnwritableDirectoryAndContinues() throws Exception {
         List<Finding> findings = look(new DiskCheck(
-                List.of(
+                () -> List.of(
                         new CheckedDirectory("gone", directory.resolve("gone"), "flare.raft.reserve", 0.05),
                         new CheckedDirectory("metadata", directory, "flare.raft.reserve", 0.05)),
                 Runnable::run));

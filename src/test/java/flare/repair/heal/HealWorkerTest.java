@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import flare.metadata.Command;
 import flare.metadata.Query;
+import flare.metadata.WorkerCursor;
 import flare.model.ByteSize;
 import flare.model.ChunkId;
 import flare.model.NodeId;
@@ -289,6 +290,20 @@ class HealWorkerTest {
         World.untilIdle(heal);
         assertThat(heal.stats().alarm().orElseThrow()).contains("2 of 4 nodes are LOST");
         assertThat(world.records().get(0).nodes()).hasSize(1);
+    }
+
+    @Test
+    void replacedDisksDoNotStopRepair() {
+        world.put("key", 1, 2, 1, 3);
+        world.put("other", 1, 2, 2, 4);
+        Set<NodeId> replaced = Set.of(new NodeId(3), new NodeId(4));
+        world.blockingMetadata.submit(new Command.SaveCursor(
+                WorkerCursor.REPLACED_DISKS, WorkerCursor.ofNodes(replaced), world.metadata.term()));
+        replaced.forEach(node -> world.blockingMetadata.submit(new Command.SetNodeState(node, NodeState.LOST)));
+        World.untilIdle(heal);
+        assertThat(heal.stats().alarm()).isEmpty();
+        assertThat(world.records())
+                .allSatisfy(chunk -> assertThat(chunk.nodes()).containsExactlyInAnyOrder(new NodeId(1), new NodeId(2)));
     }
 
     @Test

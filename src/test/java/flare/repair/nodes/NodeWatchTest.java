@@ -35,6 +35,7 @@ class NodeWatchTest {
                         id -> world.node(id.value()).up && sick.contains(id),
                         id -> world.node(id.value()).up && !sick.contains(id),
                         id -> !distrusted.contains(id)),
+                Set::of,
                 World.SETTINGS,
                 () -> world.nowNanos,
                 world.metadata.term());

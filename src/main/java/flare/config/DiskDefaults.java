@@ -1,0 +1,66 @@
+package flare.config;
+
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigException;
+import com.typesafe.config.ConfigFactory;
+import com.typesafe.config.ConfigValueFactory;
+import com.typesafe.config.ConfigValueType;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/** Expands {@code flare.disks}, and changes the defaults of the settings that depend on the number of disks. */
+final class DiskDefaults {
+
+    static final String ORIGIN = "the defaults for flare.disks";
+
+    private static final String DISKS = "flare.disks";
+    private static final String COPIES = "flare.copies";
+    private static final int MAX_COPIES = 3;
+    private static final int MIN_DISKS_FOR_CODING = 3;
+
+    private DiskDefaults() {}
+
+    static Config apply(Config config) {
+        try {
+            List<Path> disks = DiskList.expand(
+                    isText(config, DISKS) ? DiskList.split(config.getString(DISKS)) : config.getStringList(DISKS));
+            Config expanded = config.withValue(
+                    DISKS,
+                    ConfigValueFactory.fromIterable(
+                            disks.stream().map(Path::toString).toList()));
+            return disks.isEmpty() ? expanded : defaults(config, disks.size()).withFallback(expanded);
+        } catch (ConfigException e) {
+            // A value has the wrong type. Binding the settings reports it, together with the allowed values.
+            return config;
+        }
+    }
+
+    private static Config defaults(Config config, int localDisks) {
+        // The other peers have not started yet, so assume that each of them has as many disks as this process.
+        int disks = localDisks * Math.max(1, count(config, "flare.raft.peers")) + count(config, "flare.data-nodes");
+        Map<String, Object> values = new HashMap<>();
+        values.put(COPIES, Math.min(disks, MAX_COPIES));
+        values.put("flare.slow-disk-wait", "20s");
+        // Coding raises the number of copies, so it would override a lower number that the operator has chosen.
+        boolean enoughCopies = isDefault(config, COPIES) || config.getInt(COPIES) >= Math.min(disks - 1, MAX_COPIES);
+        if (disks >= MIN_DISKS_FOR_CODING && enoughCopies) {
+            values.put("flare.coding", "auto");
+        }
+        values.keySet().removeIf(key -> !isDefault(config, key));
+        return ConfigFactory.parseMap(values, ORIGIN);
+    }
+
+    private static boolean isDefault(Config config, String key) {
+        return "reference.conf".equals(config.getValue(key).origin().resource());
+    }
+
+    private static boolean isText(Config config, String key) {
+        return config.getValue(key).valueType() == ConfigValueType.STRING;
+    }
+
+    private static int count(Config config, String key) {
+        return ValueReader.texts(config, key, String.class).size();
+    }
+}

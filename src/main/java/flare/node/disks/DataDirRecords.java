@@ -1,0 +1,166 @@
+package flare.node.disks;
+
+import flare.StartFailedException;
+import flare.config.Settings;
+import flare.data.store.StoreIdentity;
+import flare.io.DurableFiles;
+import flare.io.IoReason;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The copies of {@link DiskRecord} in {@code flare.data-dir}, which tell a boot without mounted disks from a first start
+ * (invariant D2). Each store has its own file, because stores that are started from one working directory share the
+ * default data directory. Not thread-safe.
+ */
+public final class DataDirRecords {
+
+    private static final Logger LOG = LoggerFactory.getLogger(DataDirRecords.class);
+    private static final String NAME = DiskRecord.FILE + "-[0-9a-f-]{36}";
+    private static final int MAX_FILES = 1000;
+
+    private final Settings settings;
+    private final Path directory;
+    private final List<Path> disks;
+    private @Nullable DiskRecord attempted;
+
+    DataDirRecords(Settings settings) {
+        this.settings = settings;
+        this.directory = settings.node().dataDir().toAbsolutePath().normalize();
+        this.disks = settings.node().disks();
+    }
+
+    /** Keeps a server without {@code flare.disks} from creating a new store in a directory of one that has disks. */
+    public static void rejectStoreWithDisks(Settings settings) {
+        DataDirRecords records = new DataDirRecords(settings);
+        Path directory = records.directory;
+        if (Files.isRegularFile(directory.resolve(DiskRecord.FILE)) && Files.exists(StoreIdentity.file(directory))) {
+            throw StartFailedException.misconfigured(
+                    directory + " is one disk of a store with several disks. List all of them, as in"
+                            + " 'flare server DIR1 DIR2 DIR3', or set FLARE_DISKS.",
+                    null);
+        }
+        List<Path> files = records.list(NAME);
+        if (!files.isEmpty() && settings.node().isApi() && !Files.exists(directory.resolve("meta"))) {
+            throw StartFailedException.misconfigured(
+                    "flare.data-dir = " + directory + " belongs to a store with the disks listed in " + files.get(0)
+                            + ". List these disks, as in 'flare server DIR1 DIR2 DIR3'. To start a separate store,"
+                            + " run 'flare server OTHER_DIR'.",
+                    null);
+        }
+    }
+
+    /**
+     * The files that may concern the listed disks.
+     *
+     * @param records the records that have a path in common with the list
+     * @param unreadable the files whose paths are unknown
+     */
+    record Found(List<DiskRecord> records, List<Path> unreadable) {}
+
+    Found read() {
+        Found found = new Found(new ArrayList<>(), new ArrayList<>());
+        for (Path file : list(NAME)) {
+            Optional<DiskRecord> record;
+            try {
+                record = DiskRecord.read(file);
+            } catch (IOException e) {
+                LOG.debug("Cannot read {}: {}", file, IoReason.of(e));
+                record = Optional.empty();
+            }
+            if (record.isEmpty()) {
+                found.unreadable.add(file);
+            }
+            record.filter(this::hasListedDisk).ifPresent(found.records::add);
+        }
+        return found;
+    }
+
+    private boolean hasListedDisk(DiskRecord record) {
+        return record.entries().stream().anyMatch(entry -> entry.node().isPresent() && disks.contains(entry.path()));
+    }
+
+    Path file(DiskRecord record) {
+        return directory.resolve(DiskRecord.FILE + "-" + record.set());
+    }
+
+    /** Stores the record unless that was already attempted. A failure is only logged, because the disks have copies. */
+    void write(DiskRecord record) {
+        // On a listed disk, the copy would be missing whenever it is needed, and could fill an empty mount point.
+        if (record.equals(attempted) || disks.stream().anyMatch(directory::startsWith)) {
+            return;
+        }
+        attempted = record;
+        try {
+            Files.createDirectories(directory);
+            if (record.cluster().isPresent()) {
+                record.write(file(record));
+                DurableFiles.sync(directory.resolve(".."));
+            }
+        } catch (IOException e) {
+            if (record.cluster().isEmpty()) {
+                return; // The attempt is repeated, and reported, once the cluster is known.
+            }
+            LOG.warn(
+                    "Cannot store the list of disks in flare.data-dir: {}. If no disk is mounted at a later start,"
+                            + " Flare would create a new, empty store. Set FLARE_DATA_DIR to a writable directory.",
+                    IoReason.of(e));
+        }
+    }
+
+    /** Fails the first start with disks if {@code flare.data-dir} holds a store whose data nodes are not listed. */
+    void rejectUnlistedStore(Map<Path, DiskContent> contents) {
+        List<Path> unlisted = list("data-[0-9]+").stream()
+                .filter(node -> Files.exists(StoreIdentity.file(node)) && !isListed(node, contents))
+                .toList();
+        String separate = " To start a separate, new store, set FLARE_DATA_DIR to another directory.";
+        if (!unlisted.isEmpty()) {
+            throw StartFailedException.misconfigured(
+                    "flare.data-dir = " + directory + " already holds a store. To keep using it, also list its data"
+                            + " directories: "
+                            + unlisted.stream().map(Path::toString).collect(Collectors.joining(" ")) + "." + separate,
+                    null);
+        }
+        boolean standalone =
+                settings.raft().peers().isEmpty() && settings.node().dataNodes().isEmpty();
+        if (standalone
+                && settings.node().isApi()
+                && Files.exists(directory.resolve("meta"))
+                && contents.values().stream().allMatch(content -> content.node().isEmpty())) {
+            throw StartFailedException.misconfigured(
+                    "flare.data-dir = " + directory + " holds the metadata of a store, but all listed disks are empty."
+                            + " Mount and list that store's data directories." + separate,
+                    null);
+        }
+    }
+
+    private static boolean isListed(Path node, Map<Path, DiskContent> contents) {
+        Optional<UUID> id = DiskContent.of(node, Mount::of).node();
+        return id.isPresent()
+                && contents.values().stream().anyMatch(content -> content.node().equals(id));
+    }
+
+    private List<Path> list(String pattern) {
+        try (Stream<Path> entries = Files.list(directory)) {
+            return entries.filter(entry -> String.valueOf(entry.getFileName()).matches(pattern))
+                    .limit(MAX_FILES)
+                    .sorted()
+                    .toList();
+        } catch (IOException | UncheckedIOException e) {
+            LOG.debug("Cannot list {}: {}", directory, e.getMessage());
+            return List.of();
+        }
+    }
+}

@@ -1,0 +1,380 @@
+package flare.node.disks;
+
+import flare.config.DataSettings;
+import flare.data.DataNode;
+import flare.data.DataNodeException;
+import flare.data.disk.Disk;
+import flare.data.store.FileChunkStore;
+import flare.data.store.StoreFiles;
+import flare.data.store.StoreProbe;
+import flare.io.DiskSet;
+import flare.io.DurableFiles;
+import flare.io.IoReason;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Clock;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Opens, checks and closes the store of one listed directory. All I/O runs on the monitor's own thread, because it may
+ * hang. A failed store is closed, so that the operator can unmount the disk, and reopening it recovers it as a restart
+ * does (invariant I8).
+ */
+final class DiskMonitor {
+
+    static final String NOT_RESPONDING = "the disk does not respond. Check the disk, its cable and the kernel log";
+
+    private static final Logger LOG = LoggerFactory.getLogger(DiskMonitor.class);
+
+    /**
+     * @param beforeCheck runs at the start of each check, so that tests can make a check hang
+     * @param mayFormat false while nothing proves that the store's other disks are present
+     * @param onChange called after each change of the state, and before a failed store is closed
+     */
+    record Context(
+            DiskRegistry registry,
+            DataSettings settings,
+            Mount.Finder mounts,
+            Consumer<Path> beforeCheck,
+            BooleanSupplier mayFormat,
+            Runnable onChange) {}
+
+    private record OpenStore(FileChunkStore store, StoreProbe probe, DiskContent content) {}
+
+    private final int index;
+    private final Path path;
+    private final Context context;
+    private final DiskRegistry registry;
+    private final ScheduledExecutorService thread;
+    private final AtomicBoolean checkRequested = new AtomicBoolean();
+    private final ReopenBackoff backoff;
+    private final HangDetector hang = new HangDetector();
+
+    private volatile DiskState state;
+    private volatile @Nullable OpenStore open;
+    private volatile boolean locked;
+    private volatile boolean stopping;
+    private long generation;
+
+    // Only the monitor's thread accesses the following fields.
+    private @Nullable FileChunkStore closing;
+    private @Nullable DiskContent lastContent;
+    private @Nullable DiskRecord written;
+    private boolean recordErrorLogged;
+    private long steps;
+
+    DiskMonitor(int index, Path path, Context context) {
+        this.index = index;
+        this.path = path;
+        this.context = context;
+        this.registry = context.registry();
+        this.thread = ManagedDisks.newThread("disk-monitor-" + (index + 1));
+        this.backoff = new ReopenBackoff(context.settings().diskCheckInterval(), System::nanoTime);
+        this.state = new DiskState(path, Optional.empty(), Optional.empty(), Instant.now(), NOT_RESPONDING);
+    }
+
+    Path path() {
+        return path;
+    }
+
+    DiskState state() {
+        DiskState now = state;
+        return new DiskState(
+                path,
+                registry.record().find(path).flatMap(DiskRecord.Entry::node),
+                now.online(),
+                now.since(),
+                now.reason());
+    }
+
+    boolean isOnline() {
+        return state.online().isPresent();
+    }
+
+    /** Returns true if another process held the directory's lock at the last attempt to open it. */
+    boolean isLocked() {
+        return locked;
+    }
+
+    CompletableFuture<DiskContent> examineOnly() {
+        return CompletableFuture.supplyAsync(this::examine, thread);
+    }
+
+    /** Checks the disk if it is open, and otherwise tries to put it into service. */
+    CompletableFuture<Void> stepNow() {
+        return CompletableFuture.runAsync(this::step, thread);
+    }
+
+    void schedule() {
+        long nanos = context.settings().diskCheckInterval().toNanos();
+        var unused = thread.scheduleWithFixedDelay(
+                () -> {
+                    if (open != null || ++steps % 2 == 0) {
+                        step();
+                    }
+                },
+                nanos,
+                nanos,
+                TimeUnit.NANOSECONDS);
+    }
+
+    synchronized void requestCheck() {
+        if (!stopping && checkRequested.compareAndSet(false, true)) {
+            thread.execute(() -> {
+                checkRequested.set(false);
+                if (open != null) {
+                    step();
+                }
+            });
+        }
+    }
+
+    private void step() {
+        try {
+            OpenStore current = open;
+            if (stopping) {
+                return;
+            } else if (current != null) {
+                check(current);
+            } else if (finishClosing()) {
+                tryOpen();
+            }
+        } catch (RuntimeException | OutOfMemoryError e) {
+            // An exception would cancel the schedule, and the disk would never be checked again.
+            LOG.error("Cannot check the disk {}; will retry", path, e);
+        }
+    }
+
+    private DiskContent examine() {
+        DiskContent content = DiskContent.of(path, context.mounts());
+        registry.setContent(path, content);
+        lastContent = content;
+        return content;
+    }
+
+    private void tryOpen() {
+        DiskContent before = lastContent;
+        DiskContent content = examine();
+        Optional<String> refusal = registry.findRefusal(path);
+        if (refusal.isPresent()) {
+            setOffline(refusal.get());
+        } else if (!content.equals(before)) {
+            // Wait until the content is stable, because an operator may still be deleting or mounting.
+            return;
+        } else if (content.node().isEmpty() && !context.mayFormat().getAsBoolean()) {
+            setOffline("the directory is empty or missing, and no other disk of the store is present. Mount the disks");
+        } else if (backoff.isLockedOut(content)) {
+            setOffline("the disk has failed repeatedly. Restart Flare to try it again. " + DiskContent.REPLACE);
+        } else if (backoff.isDue(content)) {
+            content.node()
+                    .flatMap(node -> registry.claim(path, node, content.mount()))
+                    .ifPresentOrElse(this::setOffline, () -> open(content));
+        }
+    }
+
+    private void open(DiskContent content) {
+        FileChunkStore store;
+        try {
+            if (content.node().isEmpty()) {
+                moveLeftovers(content);
+            }
+            store = FileChunkStore.open(path, registry.record().cluster(), context.settings(), Clock.systemUTC());
+        } catch (IOException e) {
+            failOpen(content, IoReason.of(e));
+            return;
+        } catch (DataNodeException e) {
+            locked = e.getCause() instanceof Disk.LockedException;
+            failOpen(content, String.valueOf(e.getMessage()));
+            return;
+        }
+        locked = false;
+        if (content.node().isEmpty()) {
+            registry.record()
+                    .find(path)
+                    .flatMap(DiskRecord.Entry::node)
+                    .ifPresent(old -> LOG.warn(
+                            "The disk {} is empty. It now holds the new data node {}, which replaces node {}.",
+                            path,
+                            store.uuid(),
+                            old));
+        }
+        registry.place(path, store.uuid(), content.mount());
+        OpenStore opened = new OpenStore(store, store.probe(), examine());
+        written = null;
+        open = opened;
+        check(opened);
+    }
+
+    private void failOpen(DiskContent content, String error) {
+        backoff.addOpenFailure(content);
+        setOffline("the directory cannot be opened (" + error + "). Check the disk, its mount and its permissions");
+    }
+
+    /** Moves away the files that survived a wipe, typically because they were written during it. Deletes nothing. */
+    private void moveLeftovers(DiskContent content) throws IOException {
+        List<String> names = content.storeFiles().stream()
+                .filter(name -> !name.equals(StoreFiles.LOCK))
+                .toList();
+        if (!names.isEmpty()) {
+            Path target = Files.createTempDirectory(path, DiskRecord.FILE + ".leftovers-");
+            for (String name : names) {
+                DurableFiles.rename(path.resolve(name), target.resolve(name));
+            }
+            LOG.warn("Moved the remains of the previous data node to {}. Delete them after the rebuild.", target);
+        }
+    }
+
+    private void check(OpenStore current) {
+        Optional<String> failure;
+        hang.beginCheck();
+        try {
+            context.beforeCheck().accept(path);
+            if (isAnotherDirectory(current)) {
+                current.probe.fail("the directory was removed, replaced or unmounted");
+            }
+            failure = current.probe.check();
+            if (failure.isEmpty()) {
+                storeRecord(current.store);
+            }
+        } finally {
+            hang.endCheck();
+        }
+        if (failure.isEmpty()) {
+            setOnline(current);
+            return;
+        }
+        open = null;
+        closing = current.store;
+        lastContent = null;
+        registry.forgetContent(path);
+        backoff.addFailure(current.content);
+        setOffline(failure.get() + ". Check the disk and the kernel log. " + DiskContent.REPLACE);
+        finishClosing();
+    }
+
+    private boolean isAnotherDirectory(OpenStore current) {
+        try {
+            return !DiskContent.fileKey(path).equals(current.content.fileKey());
+        } catch (IOException e) {
+            return true;
+        }
+    }
+
+    private void storeRecord(FileChunkStore store) {
+        DiskRecord record = registry.record();
+        store.setSlot(new DataNode.Slot(
+                path.toString(),
+                record.find(path).map(DiskRecord.Entry::replaces).orElse(List.of())));
+        Path file = path.resolve(DiskRecord.FILE);
+        if (record.cluster().isEmpty() || (record.equals(written) && Files.exists(file))) {
+            return;
+        }
+        try {
+            store.adoptCluster(record.cluster().get());
+            record.write(file);
+            written = record;
+            recordErrorLogged = false;
+        } catch (IOException | DataNodeException e) {
+            // The disk may only be full. If it has failed, the next check finds that out.
+            if (!recordErrorLogged) {
+                LOG.warn("Cannot write {}; will retry: {}", file, e.getMessage());
+            }
+            recordErrorLogged = true;
+        }
+    }
+
+    /** Closes the failed store. Returns false if its operations still hang, so that it still holds its lock. */
+    private boolean finishClosing() {
+        FileChunkStore store = closing;
+        try {
+            if (store != null) {
+                store.close();
+            }
+        } catch (IllegalStateException e) {
+            LOG.warn("Cannot close the data node in {} yet: {}", path, e.getMessage());
+            return false;
+        } catch (RuntimeException e) {
+            LOG.warn("The data node in {} did not close cleanly: {}", path, e.getMessage());
+        }
+        closing = null;
+        return true;
+    }
+
+    /** Returns true if the disk is in service and its checks complete promptly. */
+    boolean isResponsive() {
+        return isOnline() && hang.isResponsive();
+    }
+
+    /** Takes the disk out of service if its check hangs. Called on another thread; see {@link HangDetector#tick}. */
+    void watch(boolean othersRespond) {
+        OpenStore current = open;
+        boolean changed;
+        synchronized (this) {
+            changed = current != null
+                    && hang.tick(current.probe.completedSyncs(), othersRespond)
+                    && changeToOffline(NOT_RESPONDING);
+        }
+        if (changed) {
+            context.onChange().run();
+        }
+    }
+
+    private void setOnline(OpenStore current) {
+        synchronized (this) {
+            if (isOnline()) {
+                return;
+            }
+            Mount mount = current.content.mount();
+            DiskSet.Disk disk = new DiskSet.Disk(index, path, mount.volume(), ++generation);
+            DiskState.Online online = new DiskState.Online(disk, current.store, mount.rootVolume());
+            state = new DiskState(path, Optional.empty(), Optional.of(online), Instant.now(), "");
+        }
+        LOG.info("The disk {} is in service as data node {}", path, current.store.uuid());
+        context.onChange().run();
+    }
+
+    private void setOffline(String reason) {
+        if (changeToOffline(reason)) {
+            context.onChange().run();
+        }
+    }
+
+    private synchronized boolean changeToOffline(String reason) {
+        if (state.reason().equals(reason)) {
+            return false;
+        }
+        if (generation > 0) {
+            LOG.error("The disk {} is out of service: {}.", path, reason);
+        }
+        state = new DiskState(
+                path, Optional.empty(), Optional.empty(), isOnline() ? Instant.now() : state.since(), reason);
+        return true;
+    }
+
+    /** Stops the checks and closes the store. The result does not complete while the disk hangs. */
+    synchronized CompletableFuture<Void> stop() {
+        stopping = true;
+        CompletableFuture<Void> stopped = CompletableFuture.runAsync(
+                () -> {
+                    OpenStore current = open;
+                    open = null;
+                    closing = current == null ? closing : current.store;
+                    finishClosing();
+                },
+                thread);
+        thread.shutdown();
+        return stopped;
+    }
+}

@@ -1,0 +1,156 @@
+package flare.node.disks;
+
+import flare.StartFailedException;
+import flare.data.store.StoreFiles;
+import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.function.BinaryOperator;
+import java.util.function.Function;
+import java.util.function.ToLongFunction;
+import java.util.stream.Collectors;
+
+/** Decides which store the listed directories belong to, and which of them may be used. Does no I/O. */
+final class DiskRules {
+
+    private DiskRules() {}
+
+    /** Throws {@link StartFailedException} if links or bind mounts make two listed paths overlap. */
+    static void requireSeparate(Map<Path, DiskContent> contents) {
+        contents.forEach((path, content) -> contents.forEach((otherPath, other) -> {
+            boolean same = content.realPath().equals(other.realPath())
+                    || (!content.fileKey().isEmpty() && content.fileKey().equals(other.fileKey()));
+            if (!path.equals(otherPath) && (same || content.realPath().startsWith(other.realPath()))) {
+                throw StartFailedException.misconfigured(
+                        "Cannot use both " + path + " and " + otherPath + " in flare.disks: through a link or mount, "
+                                + (same ? "they are the same directory" : "the first is inside the second")
+                                + ". List one directory for each disk.",
+                        null);
+            }
+        }));
+    }
+
+    /**
+     * Returns the newest record of the store that most of the directories belong to, or empty at the first start. If
+     * {@code flare.data-dir} has records, no other store is chosen, even if none of their disks is present.
+     */
+    static Optional<DiskRecord> chooseRecord(Map<Path, DiskContent> contents, List<DiskRecord> inDataDir) {
+        BinaryOperator<DiskRecord> newer = BinaryOperator.maxBy(Comparator.comparingLong(DiskRecord::sequence));
+        Map<UUID, DiskRecord> newest =
+                inDataDir.stream().collect(Collectors.toMap(DiskRecord::set, Function.identity(), newer));
+        contents.values().stream()
+                .flatMap(content -> content.record().stream())
+                .filter(record -> inDataDir.isEmpty() || newest.containsKey(record.set()))
+                .forEach(record -> newest.merge(record.set(), record, newer));
+        ToLongFunction<DiskRecord> present = record -> contents.values().stream()
+                .filter(content -> belongsTo(record, content))
+                .count();
+        List<DiskRecord> ranked = newest.values().stream()
+                .sorted(Comparator.comparingLong(present).reversed())
+                .toList();
+        if (ranked.size() > 1
+                && present.applyAsLong(ranked.get(1)) > 0
+                && present.applyAsLong(ranked.get(1)) == present.applyAsLong(ranked.get(0))
+                && !ranked.get(0).cluster().equals(ranked.get(1).cluster())) {
+            throw mixedClusters(contents);
+        }
+        return ranked.stream().findFirst();
+    }
+
+    private static boolean belongsTo(DiskRecord record, DiskContent content) {
+        return content.identity().isPresent()
+                && (content.cluster().equals(record.cluster())
+                        || content.node().flatMap(record::findNode).isPresent());
+    }
+
+    /** Creates the record at the first start. Directories of an existing installation determine its cluster. */
+    static DiskRecord firstRecord(Map<Path, DiskContent> contents) {
+        List<UUID> clusters = contents.values().stream()
+                .flatMap(content -> content.cluster().stream())
+                .distinct()
+                .toList();
+        if (clusters.size() > 1) {
+            throw mixedClusters(contents);
+        }
+        return DiskRecord.create(clusters.stream().findFirst());
+    }
+
+    private static StartFailedException mixedClusters(Map<Path, DiskContent> contents) {
+        return StartFailedException.misconfigured(
+                "The directories in flare.disks belong to different clusters: "
+                        + contents.entrySet().stream()
+                                .flatMap(disk -> disk.getValue().cluster().stream()
+                                        .map(cluster -> disk.getKey() + " to " + cluster))
+                                .collect(Collectors.joining(", "))
+                        + ". List only the disks of one cluster.",
+                null);
+    }
+
+    /** Returns the reason why a directory must be neither opened nor formatted, with the remedy (invariant D1). */
+    static Optional<String> findRefusal(Path path, DiskRecord record, Map<Path, DiskContent> contents) {
+        DiskContent content = contents.getOrDefault(path, DiskContent.unusable(path, "it has not been examined"));
+        if (content.cluster().isPresent() && !content.cluster().equals(record.cluster())) {
+            return Optional.of("the disk belongs to another cluster ("
+                    + content.cluster().get() + "). Mount the right disk. " + DiskContent.REPLACE);
+        }
+        if (content.problem().isPresent()) {
+            return content.problem();
+        }
+        if (content.node().isPresent()) {
+            return findOriginal(path, content.node().get(), record, contents).map(DiskRules::describeClone);
+        }
+        Optional<DiskRecord.Entry> known = record.find(path);
+        if (known.isPresent()) {
+            return findMissingMount(known.get(), content, hasOwnVolume(path, contents));
+        }
+        boolean interruptedFormat = content.storeFiles().contains(StoreFiles.LOCK) && !content.hasChunks();
+        return content.storeFiles().stream()
+                .findFirst()
+                .filter(name -> !interruptedFormat)
+                .map(DiskContent::describeForeign);
+    }
+
+    /** Returns another listed path that holds the same node and is recorded as its place. */
+    private static Optional<Path> findOriginal(
+            Path path, UUID node, DiskRecord record, Map<Path, DiskContent> contents) {
+        return record.findNode(node)
+                .map(DiskRecord.Entry::path)
+                .filter(place -> !place.equals(path)
+                        && contents.containsKey(place)
+                        && contents.get(place).node().equals(Optional.of(node)));
+    }
+
+    static String describeClone(Path original) {
+        return "the directory holds the same data node as " + original + ". " + DiskContent.REPLACE;
+    }
+
+    private static Optional<String> findMissingMount(DiskRecord.Entry known, DiskContent content, boolean ownVolume) {
+        Path point = content.mount().point();
+        boolean mounted = point.startsWith(known.mountPoint()) || point.equals(content.realPath());
+        if (mounted && (ownVolume || !known.ownVolume())) {
+            return Optional.empty();
+        }
+        return Optional.of("it is an empty mount point: the disk was mounted at " + known.mountPoint()
+                + ", but the directory is now on "
+                + (content.mount().rootVolume()
+                        ? "the root file system"
+                        : mounted ? "the file system of another listed disk" : "the file system of " + point)
+                + ". Mount the disk or its replacement there");
+    }
+
+    /** Returns true if the directory is neither on the root file system nor on that of another listed directory. */
+    static boolean hasOwnVolume(Path path, Map<Path, DiskContent> contents) {
+        DiskContent content = contents.get(path);
+        return content != null
+                && !content.mount().rootVolume()
+                && contents.entrySet().stream()
+                        .noneMatch(other -> !other.getKey().equals(path)
+                                && other.getValue()
+                                        .mount()
+                                        .volume()
+                                        .equals(content.mount().volume()));
+    }
+}

@@ -1,0 +1,253 @@
+package flare.node.disks;
+
+import flare.StartFailedException;
+import flare.config.Settings;
+import flare.model.layout.Coding;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Opens the disks when the process starts. The first start needs all of them. Any later start needs one disk that holds
+ * a node of the store, and waits for it indefinitely, because a process that had given up would need a manual restart.
+ */
+final class DiskStartup {
+
+    private static final Logger LOG = LoggerFactory.getLogger(DiskStartup.class);
+    private static final Duration OPEN_LIMIT = Duration.ofMinutes(2);
+    private static final Duration LOG_INTERVAL = Duration.ofSeconds(30);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(5);
+
+    private final Settings settings;
+    private final List<DiskMonitor> monitors;
+    private final DiskRegistry registry;
+    private final DataDirRecords dataDir;
+    private final Executor dataDirThread;
+    private final Runnable allowFormatting;
+    private final Duration timeout;
+    private final Map<Path, CompletableFuture<DiskContent>> examinations = new HashMap<>();
+    private long logAtNanos = System.nanoTime();
+
+    DiskStartup(
+            Settings settings,
+            List<DiskMonitor> monitors,
+            DiskRegistry registry,
+            DataDirRecords dataDir,
+            Executor dataDirThread,
+            Runnable allowFormatting) {
+        this.settings = settings;
+        this.monitors = monitors;
+        this.registry = registry;
+        this.dataDir = dataDir;
+        this.dataDirThread = dataDirThread;
+        this.allowFormatting = allowFormatting;
+        this.timeout = settings.data().diskCheckTimeout();
+    }
+
+    void run() {
+        Map<Path, DiskContent> contents = examineAll();
+        while (!tryStart(contents)) {
+            // Disks are mounted one after another, so continue only when nothing has changed for a moment.
+            Map<Path, DiskContent> before;
+            do {
+                pause(settings.data().diskCheckInterval());
+                before = contents;
+                contents = examineAll();
+            } while (!contents.equals(before) && monitors.stream().noneMatch(DiskMonitor::isOnline));
+        }
+        monitors.stream()
+                .filter(monitor -> !monitor.isOnline())
+                .forEach(monitor -> LOG.error(
+                        "Starting without the disk {}: {}.",
+                        monitor.path(),
+                        monitor.state().reason()));
+    }
+
+    private boolean tryStart(Map<Path, DiskContent> contents) {
+        DiskRules.requireSeparate(contents);
+        CompletableFuture<DataDirRecords.Found> reading = CompletableFuture.supplyAsync(dataDir::read, dataDirThread);
+        DataDirRecords.Found found = await(reading::isDone, timeout)
+                ? reading.join()
+                : new DataDirRecords.Found(List.of(), List.of(settings.node().dataDir()));
+        Optional<DiskRecord> chosen = DiskRules.chooseRecord(contents, found.records());
+        if (chosen.isEmpty()) {
+            startFirst(contents, found.unreadable());
+            return true;
+        }
+        DiskRecord record = chosen.get();
+        registry.update(current -> current.set().equals(record.set()) ? current : record);
+        openAll(contents, true);
+        if (monitors.stream().noneMatch(DiskMonitor::isOnline)) {
+            logWaiting(record, found, contents);
+            return false;
+        }
+        forgetUnlisted();
+        allowFormatting.run();
+        openAll(contents, false);
+        return true;
+    }
+
+    private void startFirst(Map<Path, DiskContent> contents, List<Path> unreadable) {
+        DiskRecord record = DiskRules.firstRecord(contents);
+        if (record.cluster().isEmpty() && !unreadable.isEmpty()) {
+            throw new StartFailedException("Cannot tell whether the listed disks are new, because " + unreadable.get(0)
+                    + " is damaged or cannot be read. Mount the disks of the existing store. To start a new, empty"
+                    + " store instead, delete that file or set FLARE_DATA_DIR to another directory.");
+        }
+        registry.update(current -> record);
+        contents.keySet()
+                .forEach(path -> DiskRules.findRefusal(path, record, contents).ifPresent(reason -> {
+                    throw cannotUse(path, reason);
+                }));
+        if (unreadable.isEmpty()) {
+            dataDir.rejectUnlistedStore(contents);
+        }
+        if (record.cluster().isEmpty()) {
+            requireEnoughDisks();
+        }
+        allowFormatting.run();
+        List<CompletableFuture<Void>> steps =
+                monitors.stream().map(DiskMonitor::stepNow).toList();
+        await(() -> steps.stream().allMatch(CompletableFuture::isDone), OPEN_LIMIT);
+        for (DiskMonitor monitor : monitors) {
+            if (!monitor.isOnline()) {
+                throw cannotUse(monitor.path(), monitor.state().reason());
+            }
+        }
+    }
+
+    /** Rejects the settings of a new standalone server that would never become ready. */
+    private void requireEnoughDisks() {
+        if (!settings.node().isApi()
+                || settings.raft().peers().size() > 1
+                || !settings.node().dataNodes().isEmpty()) {
+            return;
+        }
+        int shards = settings.coding().choice().scheme().map(Coding::width).orElse(0);
+        int copies = settings.object().copies();
+        if (Math.max(shards, copies) > monitors.size()) {
+            throw StartFailedException.misconfigured(
+                    (shards > monitors.size()
+                                    ? "flare.coding = " + settings.coding().choice() + " needs " + shards
+                                    : "flare.copies = " + copies + " needs " + copies)
+                            + " disks, but flare.disks lists " + monitors.size()
+                            + ". List more disks, or remove the setting to let Flare choose.",
+                    null);
+        }
+    }
+
+    private static StartFailedException cannotUse(Path path, String reason) {
+        return new StartFailedException(
+                "Cannot use " + path + " as a disk: " + reason + ". The first start needs all listed disks.");
+    }
+
+    private Map<Path, DiskContent> examineAll() {
+        for (DiskMonitor monitor : monitors) {
+            examinations.compute(
+                    monitor.path(), (path, last) -> last == null || last.isDone() ? monitor.examineOnly() : last);
+        }
+        await(() -> examinations.values().stream().allMatch(CompletableFuture::isDone), timeout);
+        Map<Path, DiskContent> contents = new LinkedHashMap<>();
+        for (DiskMonitor monitor : monitors) {
+            DiskContent hung = DiskContent.unusable(monitor.path(), DiskMonitor.NOT_RESPONDING);
+            contents.put(
+                    monitor.path(),
+                    examinations
+                            .getOrDefault(monitor.path(), CompletableFuture.completedFuture(hung))
+                            .getNow(hung));
+        }
+        return contents;
+    }
+
+    /** Opens the directories with or without a node. Leaves out a disk that takes much longer than the others. */
+    private void openAll(Map<Path, DiskContent> contents, boolean withNode) {
+        List<CompletableFuture<Void>> steps = monitors.stream()
+                .filter(monitor -> {
+                    DiskContent content = contents.get(monitor.path());
+                    return content != null
+                            && content.node().isPresent() == withNode
+                            && !content.problem().equals(Optional.of(DiskMonitor.NOT_RESPONDING));
+                })
+                .map(DiskMonitor::stepNow)
+                .toList();
+        BooleanSupplier done = () -> steps.stream().allMatch(CompletableFuture::isDone);
+        await(() -> done.getAsBoolean() || monitors.stream().anyMatch(DiskMonitor::isOnline), OPEN_LIMIT);
+        await(done, timeout);
+        for (DiskMonitor monitor : monitors) {
+            if (monitor.isLocked()) {
+                throw new StartFailedException(
+                        monitor.path() + " is in use by another Flare process. Stop that process first.");
+            }
+        }
+    }
+
+    private void forgetUnlisted() {
+        List<Path> listed = settings.node().disks();
+        for (DiskRecord.Entry entry : registry.record().entries()) {
+            if (entry.node().isPresent() && !listed.contains(entry.path())) {
+                LOG.warn(
+                        "The disk {} with data node {} is no longer listed in flare.disks. List it again if it still"
+                                + " holds data. Otherwise run 'flare node lost ID' and 'flare node remove ID'.",
+                        entry.path(),
+                        entry.node().get());
+            }
+        }
+        registry.update(record -> record.retainNodes(listed));
+    }
+
+    private void logWaiting(DiskRecord record, DataDirRecords.Found found, Map<Path, DiskContent> contents) {
+        if (System.nanoTime() - logAtNanos < 0) {
+            return;
+        }
+        logAtNanos = System.nanoTime() + LOG_INTERVAL.toNanos();
+        String disks = monitors.stream()
+                .map(monitor -> "\n  " + monitor.path() + ": " + describe(monitor, contents.get(monitor.path())))
+                .collect(Collectors.joining());
+        String files = found.records().stream()
+                .map(known -> dataDir.file(known).toString())
+                .collect(Collectors.joining(" and "));
+        LOG.warn(
+                "Waiting for the disks of cluster {}, because none of them is available:{}\nMount them, and the start"
+                        + " continues. If you have deleted the data on purpose and want a new, empty store, {}.",
+                record.cluster().map(String::valueOf).orElse("unknown"),
+                disks,
+                files.isEmpty() ? "empty the directories completely" : "delete " + files);
+    }
+
+    private static String describe(DiskMonitor monitor, @Nullable DiskContent content) {
+        return content == null || content.node().isPresent()
+                ? monitor.state().reason()
+                : content.problem().orElse("the directory is empty or missing");
+    }
+
+    static boolean await(BooleanSupplier condition, Duration limit) {
+        long deadline = System.nanoTime() + limit.toNanos();
+        while (!condition.getAsBoolean()) {
+            if (System.nanoTime() - deadline > 0) {
+                return false;
+            }
+            pause(POLL_INTERVAL);
+        }
+        return true;
+    }
+
+    private static void pause(Duration duration) {
+        try {
+            Thread.sleep(duration.toMillis());
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new StartFailedException("Startup was interrupted", e);
+        }
+    }
+}

@@ -1,0 +1,136 @@
+package flare.repair.nodes;
+
+import flare.cluster.NodeView;
+import flare.metadata.Command;
+import flare.metadata.Query;
+import flare.metadata.WorkerCursor;
+import flare.model.Fault;
+import flare.model.FlareException;
+import flare.model.Machine;
+import flare.model.NodeId;
+import flare.model.NodeInfo;
+import flare.model.NodeState;
+import flare.worker.BlockingMetadata;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Retires a data node when another node reports that it has taken the node's place in {@code flare.disks}. The old node
+ * becomes LOST at once, and is removed when no copy is recorded for it. The limit of one third does not apply, because
+ * it guards against network failures, and the node's own process has seen that the disk is gone.
+ *
+ * <p>If the old disk is put back before its node is removed, the node becomes ACTIVE again (invariant D3). The replaced
+ * nodes are stored in {@link WorkerCursor#REPLACED_DISKS}, so that they are not mistaken for nodes that an operator
+ * has marked LOST.
+ */
+public final class DiskReplacements {
+
+    private static final Logger LOG = LoggerFactory.getLogger(DiskReplacements.class);
+    /** Keeps the cursor within its size limit. Further nodes are handled like any other silent node. */
+    private static final int MAX_REPLACED = 300;
+
+    private final BlockingMetadata metadata;
+    private final Function<NodeId, Optional<NodeView>> views;
+    private final Predicate<NodeId> trusted;
+    private final long term;
+
+    public DiskReplacements(
+            BlockingMetadata metadata,
+            Function<NodeId, Optional<NodeView>> views,
+            Predicate<NodeId> trusted,
+            long term) {
+        this.metadata = metadata;
+        this.views = views;
+        this.trusted = trusted;
+        this.term = term;
+    }
+
+    /** Advances all replacements, and returns the replaced nodes that are not removed yet. */
+    public Set<NodeId> step() {
+        List<Query.NodeUsage> members = metadata.read(new Query.ListNodes()).stream()
+                .filter(usage -> usage.node().state() != NodeState.REMOVED)
+                .toList();
+        Set<NodeId> stored = metadata.read(new Query.GetWorker(WorkerCursor.REPLACED_DISKS))
+                .cursor()
+                .nodes();
+        Set<NodeId> replaced = new HashSet<>();
+        for (Query.NodeUsage usage : members) {
+            NodeInfo node = usage.node();
+            if (stored.contains(node.id()) ? !reactivateIfBack(node) : isReplaced(node, members, replaced.size())) {
+                replaced.add(node.id());
+            }
+        }
+        // Save the cursor first, so that a new leader never finds a LOST node without knowing the reason.
+        if (!replaced.equals(stored)) {
+            metadata.submit(new Command.SaveCursor(WorkerCursor.REPLACED_DISKS, WorkerCursor.ofNodes(replaced), term));
+        }
+        members.stream().filter(usage -> replaced.contains(usage.node().id())).forEach(this::retire);
+        return replaced;
+    }
+
+    private boolean isReplaced(NodeInfo node, List<Query.NodeUsage> members, int alreadyReplaced) {
+        Optional<NodeInfo> successor = members.stream()
+                .map(Query.NodeUsage::node)
+                // A disk that was moved to another machine is still named by the disk that took its former place.
+                .filter(other -> Machine.of(other.url()).equals(Machine.of(node.url())))
+                .filter(other -> views.apply(other.id())
+                        .filter(view ->
+                                view.responding() && view.space().replaces().contains(node.uuid()))
+                        .isPresent())
+                .findFirst();
+        if (successor.isEmpty() || !isSilent(node) || alreadyReplaced >= MAX_REPLACED) {
+            return false;
+        }
+        if (!successor.get().zone().equals(node.zone()) && !node.zone().isEmpty()) {
+            metadata.submit(new Command.PlaceNode(successor.get().id(), Optional.of(node.zone()), Optional.empty()));
+        }
+        return true;
+    }
+
+    private boolean isSilent(NodeInfo node) {
+        return views.apply(node.id()).filter(NodeView::isUnresponsive).isPresent();
+    }
+
+    private boolean reactivateIfBack(NodeInfo node) {
+        boolean back = trusted.test(node.id())
+                && views.apply(node.id())
+                        .filter(view -> view.health() == NodeView.Health.HEALTHY)
+                        .isPresent();
+        if (back && node.state() == NodeState.LOST) {
+            metadata.submit(new Command.SetNodeState(node.id(), NodeState.ACTIVE));
+            LOG.info("The replaced disk of node {} is back, so the node is ACTIVE again", node.id());
+        }
+        return back;
+    }
+
+    private void retire(Query.NodeUsage usage) {
+        NodeInfo node = usage.node();
+        if (!isSilent(node)) {
+            return;
+        }
+        if (node.state() != NodeState.LOST) {
+            metadata.submit(new Command.SetNodeState(node.id(), NodeState.LOST));
+            LOG.warn("Marked node {} LOST, because its disk was replaced. Its data is being rebuilt.", node.id());
+        } else if (usage.copies() == 0) {
+            remove(node);
+        }
+    }
+
+    private void remove(NodeInfo node) {
+        try {
+            metadata.submit(new Command.SetNodeState(node.id(), NodeState.REMOVED));
+            LOG.info("Removed node {}, because all data of its replaced disk has been rebuilt", node.id());
+        } catch (FlareException e) {
+            if (e.fault() != Fault.CONFLICT) {
+                throw e;
+            }
+            LOG.debug("Cannot remove node {} yet: {}", node.id(), e.getMessage());
+        }
+    }
+}

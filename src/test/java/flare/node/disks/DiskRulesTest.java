@@ -1,0 +1,111 @@
+package flare.node.disks;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class DiskRulesTest {
+
+    private static final Path DISK = Path.of("/mnt/a/flare");
+    private static final Path OTHER = Path.of("/mnt/b");
+
+    @ParameterizedTest
+    @CsvSource({
+        "/mnt/a, true, new, /mnt/a, ",
+        "/mnt/a, true, new, /mnt/a/flare, ",
+        "/mnt/a, true, root, /, the root file system",
+        "/mnt/a, true, root, /mnt/a, the root file system",
+        "/mnt/a, true, mnt, /mnt, the file system of /mnt",
+        "/mnt/a, true, other, /mnt/a, another listed disk",
+        "/mnt, false, root, /, the root file system",
+        "/mnt, false, other, /mnt, ",
+        "/, false, root, /, "
+    })
+    void formatsAnEmptyDirectoryOnlyIfItIsMountedLikeTheOldDisk(
+            Path oldPoint, boolean ownVolume, String volume, Path point, String refusal) {
+        DiskRecord record = DiskRecord.create(Optional.empty())
+                .withNode(DISK, UUID.randomUUID(), oldPoint, ownVolume, List.of(DISK, OTHER));
+        Map<Path, DiskContent> contents = Map.of(
+                DISK,
+                empty(DISK, new Mount(volume, point, volume.equals("root"))),
+                OTHER,
+                empty(OTHER, new Mount("other", OTHER, false)));
+
+        Optional<String> found = DiskRules.findRefusal(DISK, record, contents);
+
+        if (refusal == null) {
+            assertThat(found).isEmpty();
+        } else {
+            assertThat(found.orElse("")).contains("empty mount point", refusal);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "lost+found, true",
+        ".DS_Store, true",
+        ".Trash-1000, true",
+        "meta.old, true",
+        "encryption-key, true",
+        "lock, true",
+        ".minio.sys, false",
+        "photos, false",
+        "metadata, false",
+        "temporary, false"
+    })
+    void refusesForeignContentInANewDirectory(String name, boolean accepted, @TempDir Path disk) throws IOException {
+        Files.createDirectory(disk.resolve(name));
+        Map<Path, DiskContent> contents = Map.of(disk, DiskContent.of(disk, Mount::of));
+
+        assertThat(DiskRules.findRefusal(disk, DiskRecord.create(Optional.empty()), contents)
+                        .isEmpty())
+                .isEqualTo(accepted);
+    }
+
+    @Test
+    void aDiskHangsOnlyIfItCompletesNoSyncWhileAnotherDiskResponds() {
+        HangDetector hang = new HangDetector();
+        hang.beginCheck();
+        assertThat(IntStream.range(0, 100).filter(tick -> hang.tick(0, false))).isEmpty();
+        assertThat(IntStream.range(0, 100).filter(tick -> hang.tick(tick / 20, true)))
+                .isEmpty();
+        assertThat(IntStream.range(0, 100).filter(tick -> hang.tick(99, true)).findFirst())
+                .hasValue(HangDetector.TICKS_PER_TIMEOUT);
+        hang.endCheck();
+        assertThat(hang.tick(99, true)).isFalse();
+    }
+
+    @Test
+    void aDiskThatKeepsFailingWaitsLongerAndFinallyStaysOutUntilItIsReplaced() {
+        AtomicLong nanos = new AtomicLong();
+        ReopenBackoff backoff = new ReopenBackoff(Duration.ofSeconds(1), nanos::get);
+        DiskContent failing = empty(DISK, new Mount("old", DISK, false));
+        for (int failure = 0; failure < ReopenBackoff.MAX_FAILURES; failure++) {
+            assertThat(backoff.isLockedOut(failing)).isFalse();
+            backoff.addFailure(failing);
+            assertThat(backoff.isDue(failing)).isFalse();
+            nanos.addAndGet(Duration.ofSeconds(28).toNanos());
+            assertThat(backoff.isDue(failing)).isTrue();
+        }
+        assertThat(backoff.isLockedOut(failing)).isTrue();
+        assertThat(backoff.isLockedOut(empty(DISK, new Mount("new", DISK, false))))
+                .isFalse();
+    }
+
+    private static DiskContent empty(Path path, Mount mount) {
+        return new DiskContent(path, "", mount, List.of(), false, Optional.empty(), Optional.empty(), Optional.empty());
+    }
+}

@@ -1,0 +1,103 @@
+package flare.repair.nodes;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import flare.cluster.DiskSpace;
+import flare.cluster.NodeView;
+import flare.cluster.Probe;
+import flare.metadata.Command;
+import flare.metadata.Query;
+import flare.model.NodeId;
+import flare.model.NodeInfo;
+import flare.model.NodeState;
+import flare.repair.World;
+import java.net.URI;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import org.junit.jupiter.api.Test;
+
+class DiskReplacementsTest {
+
+    private final World world = new World(3, 3);
+    private final Map<NodeId, NodeView> views = new HashMap<>();
+
+    @Test
+    void marksAnyNumberOfReplacedNodesLostAndRemovesOnlyEmptyOnes() {
+        world.put("key", 1, 3, 1, 2);
+        List.of(1, 2, 3).forEach(this::replace);
+
+        step();
+        assertThat(List.of(state(1), state(2), state(3))).containsOnly(NodeState.LOST);
+        step();
+        assertThat(List.of(state(1), state(2), state(3)))
+                .containsExactly(NodeState.LOST, NodeState.LOST, NodeState.REMOVED);
+    }
+
+    @Test
+    void reactivatesADiskThatIsPutBackButNotOneThatAnOperatorMarkedLost() {
+        world.put("key", 1, 3, 1, 2);
+        replace(1);
+        step();
+        world.blockingMetadata.submit(new Command.SetNodeState(new NodeId(2), NodeState.LOST));
+
+        show(1, true, List.of());
+        show(2, true, List.of());
+        step();
+
+        assertThat(List.of(state(1), state(2))).containsExactly(NodeState.ACTIVE, NodeState.LOST);
+    }
+
+    @Test
+    void leavesANodeThatRespondsOrHasMovedToAnotherMachine() {
+        replace(1);
+        show(1, true, List.of());
+        replace(2);
+        world.blockingMetadata.submit(new Command.UpdateNode(new NodeId(2), URI.create("http://elsewhere:9000"), 9));
+
+        step();
+
+        assertThat(List.of(state(1), state(2))).containsOnly(NodeState.ACTIVE);
+    }
+
+    @Test
+    void theNewNodeInheritsTheZone() {
+        world.blockingMetadata.submit(new Command.PlaceNode(new NodeId(1), Optional.of("shelf"), Optional.empty()));
+        replace(1);
+        step();
+        assertThat(node(4).zone()).isEqualTo("shelf");
+    }
+
+    /** Runs one step with a new instance, as after a change of the leader. */
+    private void step() {
+        new DiskReplacements(
+                        world.blockingMetadata,
+                        id -> Optional.ofNullable(views.get(id)),
+                        id -> true,
+                        world.metadata.term())
+                .step();
+    }
+
+    private void replace(int old) {
+        NodeId added = world.blockingMetadata.submit(
+                new Command.AddNode(UUID.randomUUID(), node(old).url(), "", 1));
+        show(old, false, List.of());
+        show(added.value(), true, List.of(node(old).uuid()));
+    }
+
+    private void show(int id, boolean responding, List<UUID> replaces) {
+        NodeView.Health health = responding ? NodeView.Health.HEALTHY : NodeView.Health.UNHEALTHY;
+        DiskSpace space = new DiskSpace(1, 1, 0, 0, "", "/disk", replaces);
+        views.put(new NodeId(id), new NodeView(node(id), health, responding, Probe.Disk.OK, "", space));
+    }
+
+    private NodeState state(int id) {
+        return node(id).state();
+    }
+
+    private NodeInfo node(int id) {
+        return world.blockingMetadata.read(new Query.ListNodes()).get(id - 1).node();
+    }
+}
