@@ -16,6 +16,7 @@ import flare.model.NodeState;
 import flare.model.layout.Coding;
 import flare.model.layout.CodingPolicy;
 import flare.object.Quorum;
+import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
@@ -293,6 +294,7 @@ public final class ClusterNodes {
                 health == null ? -1 : health.reserveBytes(),
                 health == null ? -1 : health.trashBytes(),
                 health == null ? null : health.volume(),
-                health == null || health.directory().isEmpty() ? null : health.directory());
+                health == null || health.directory().isEmpty() ? null : health.directory(),
+                health == null ? null : health.failedAt().map(Instant::toString).orElse(null));
     }
 }

@@ -9,15 +9,20 @@ import flare.admin.json.StripeStatus;
 import flare.metadata.ClusterState;
 import flare.metadata.Command;
 import flare.metadata.Metadata;
+import flare.metadata.PeerIds;
 import flare.metadata.Query;
 import flare.metadata.RaftStatus;
+import flare.metadata.RebuildProgress;
 import flare.model.FlareException;
 import flare.telemetry.BuildInfo;
 import java.net.URI;
+import java.time.Clock;
+import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
@@ -29,6 +34,7 @@ import java.util.stream.Stream;
 public final class ClusterStatus implements ProcessStatus {
     private static final String NOT_INITIALIZED = "the cluster is not initialized yet";
 
+    private final Clock clock = Clock.system(ZoneId.systemDefault());
     private final Metadata metadata;
     private final MetadataReader reader;
     private final ClusterNodes dataNodes;
@@ -90,13 +96,21 @@ public final class ClusterStatus implements ProcessStatus {
         CompletableFuture<Query.StripeCounts> stripes = reader.read(new Query.GetStripeCounts());
         CompletableFuture<Survival> survival = survivalReader.read(cluster, nodes, stripes);
         CompletableFuture<RecodeStatus> recode = new RecodeAdministration(reader).status();
-        return CompletableFuture.allOf(cluster, nodes, sessions, counts, space, stripes, survival, recode)
+        CompletableFuture<Optional<RebuildProgress>> rebuild = reader.read(new Query.GetWorker(RebuildProgress.CURSOR))
+                .thenApply(state -> RebuildProgress.of(state.cursor()));
+        return CompletableFuture.allOf(cluster, nodes, sessions, counts, space, stripes, rebuild, survival, recode)
                 .handle((done, failure) -> failure == null
                         ? status(
                                 cluster.join(),
                                 nodes.join(),
                                 sessions.join(),
-                                new Stored(counts.join(), space.join(), stripes.join(), survival.join(), recode.join()))
+                                new Stored(
+                                        counts.join(),
+                                        space.join(),
+                                        stripes.join(),
+                                        rebuild.join(),
+                                        survival.join(),
+                                        recode.join()))
                         : withoutMetadata(describeReadFailure(failure)));
     }
 
@@ -104,6 +118,7 @@ public final class ClusterStatus implements ProcessStatus {
             Query.Counts counts,
             Query.Space space,
             Query.StripeCounts stripes,
+            Optional<RebuildProgress> rebuild,
             Survival survival,
             RecodeStatus recode) {}
 
@@ -128,9 +143,12 @@ public final class ClusterStatus implements ProcessStatus {
                         counts.pending(),
                         counts.repairs() + copiesOnLost(nodes)),
                 SpaceSums.of(stored.space(), nodes, cluster),
-                SurvivalSummary.toJson(stored.survival()),
+                SurvivalSummary.toJson(stored.survival(), new FailedDisks(nodes, clock).describe()),
                 stripes(stored.stripes()),
                 stored.recode(),
+                RebuildReport.of(stored.rebuild(), nodes, stored.stripes().missingShards(), clock.instant())
+                        .orElse(null),
+                SurvivalReader.nodesWithVoters(stored.survival(), nodes),
                 work.workers(),
                 certificate.get().orElse(null),
                 cluster.isPresent() ? null : NOT_INITIALIZED,
@@ -152,9 +170,11 @@ public final class ClusterStatus implements ProcessStatus {
                 .filter(node -> !node.wasRemoved())
                 .map(node -> URI.create(node.url()))
                 .toList();
-        Optional<String> singleVoter = SingleVoterRisk.risk(
-                        metadata.status().voters().size(), copies, coded, urls)
-                .map(risk -> risk + ". " + SingleVoterRisk.REMEDY);
+        Set<String> voters = metadata.status().voters();
+        Optional<String> singleVoter = voters.size() == 1 && voters.stream().allMatch(PeerIds::isLocal)
+                ? Optional.of(SingleVoterRisk.LOCAL_PEER_WARNING)
+                : SingleVoterRisk.risk(voters.size(), copies, coded, urls)
+                        .map(risk -> risk + ". " + SingleVoterRisk.REMEDY);
         Optional<String> shortage = metadata.shortage()
                 .map(reason -> "this process rejects new data, but still serves reads and deletes: " + reason);
         Optional<String> diskLoss = DiskLossRisk.warning(copies, coded, nodes);

@@ -3,12 +3,13 @@ package flare.admin;
 import flare.admin.json.NodeStatus;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Collectors;
 
 /** Detects that a single disk failure would lose data, for example because all data nodes share one disk. */
 public final class DiskLossRisk {
 
     private static final String ADVICE =
-            " Back up the objects to another place, or use several machines (docs/cluster.md).";
+            " Back up the objects to another place, or use separate disks (docs/disks.md) or several machines (docs/cluster.md).";
 
     private DiskLossRisk() {}
 
@@ -17,7 +18,7 @@ public final class DiskLossRisk {
         return warning.endsWith(ADVICE);
     }
 
-    /** Returns a warning if only one copy is configured, or if all copies are known to be on the same disk. */
+    /** Returns a warning if only one copy is configured, if all copies are on one disk, or if listed disks share one. */
     static Optional<String> warning(int wantedCopies, boolean coded, List<NodeStatus> nodes) {
         List<NodeStatus> present = nodes.stream()
                 .filter(node -> node.state().equals("active") || node.state().equals("draining"))
@@ -33,6 +34,19 @@ public final class DiskLossRisk {
         return wantedCopies == 1
                 ? Optional.of((coded ? "one copy only of small objects" : "one copy only")
                         + ": if a disk fails, the data on it is lost." + ADVICE)
-                : Optional.empty();
+                : sharedDisk(present);
+    }
+
+    /** Flare places the shards of a stripe on different directories, even if these are on the same disk. */
+    private static Optional<String> sharedDisk(List<NodeStatus> nodes) {
+        List<NodeStatus> listed = nodes.stream()
+                .filter(node -> node.directory() != null && node.readable())
+                .toList();
+        return listed.stream()
+                .map(node -> listed.stream().filter(node::sharesDiskWith).toList())
+                .filter(group -> group.size() > 1)
+                .findFirst()
+                .map(group -> group.stream().map(FailedDisks::name).collect(Collectors.joining(", "))
+                        + " are on one disk and fail together, so the store survives fewer disk failures." + ADVICE);
     }
 }

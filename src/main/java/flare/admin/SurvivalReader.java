@@ -2,15 +2,17 @@ package flare.admin;
 
 import flare.admin.json.NodeStatus;
 import flare.metadata.ClusterState;
+import flare.metadata.PeerIds;
 import flare.metadata.Query;
 import flare.metadata.RaftPeerView;
 import flare.metadata.WorkerCursor;
 import flare.model.Machine;
-import java.net.URI;
+import flare.model.layout.Coding;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
@@ -21,17 +23,23 @@ final class SurvivalReader {
     /** The number of entries at the front of the repair queue that are searched for the weakest replicated chunk. */
     static final int QUEUE_SAMPLE_SIZE = 32;
 
-    /** A status request waits only this long for the voters, because a peer that hangs delays their list for seconds. */
-    private static final Duration VOTERS_WAIT = Duration.ofSeconds(1);
+    /** The time that a status request waits for the peers if it can use an earlier list instead. */
+    private static final Duration SHORT_WAIT = Duration.ofSeconds(1);
 
-    /** The maximum age of an earlier list of voters that may be used instead. */
-    private static final Duration VOTERS_MAX_AGE = Duration.ofSeconds(10);
+    /**
+     * The time that it waits otherwise. It is longer than the timeout for a peer that hangs, and shorter than the time
+     * that the command line waits for the leader's status.
+     */
+    private static final Duration LONG_WAIT = Duration.ofMillis(2_500);
 
-    private record VoterList(List<Survival.Voter> voters, long nanoTime) {}
+    /** The maximum age of an earlier list of peers that may be used instead. */
+    private static final Duration PEERS_MAX_AGE = Duration.ofSeconds(10);
+
+    private record PeerList(List<Survival.Peer> peers, long nanoTime) {}
 
     private final MetadataReader reader;
-    private CompletableFuture<List<Survival.Voter>> voterRequest = CompletableFuture.completedFuture(List.of());
-    private volatile VoterList lastVoters = new VoterList(List.of(), System.nanoTime());
+    private CompletableFuture<List<Survival.Peer>> peerRequest = CompletableFuture.completedFuture(List.of());
+    private volatile PeerList lastPeers = new PeerList(List.of(), System.nanoTime());
 
     SurvivalReader(MetadataReader reader) {
         this.reader = reader;
@@ -41,25 +49,30 @@ final class SurvivalReader {
             CompletableFuture<Optional<ClusterState>> cluster,
             CompletableFuture<List<NodeStatus>> nodes,
             CompletableFuture<Query.StripeCounts> stripes) {
-        CompletableFuture<List<Survival.Voter>> voters = voters();
-        // The order matters. A scan that has finished for the settings that were read before has also filled the queue.
-        CompletableFuture<Integer> copies =
-                cluster.thenCompose(state -> reader.read(new Query.GetWorker(WorkerCursor.POLICY))
-                        .thenCompose(scan -> reader.read(new Query.ListRepairs(Optional.empty(), QUEUE_SAMPLE_SIZE))
-                                .thenApply(queue -> fewestCopies(
-                                        state.map(known -> known.settings().wantedCopies())
-                                                .orElse(1),
-                                        scan,
-                                        queue))));
-        return CompletableFuture.allOf(nodes, stripes, voters, copies)
-                .thenApply(done ->
-                        survival(recordedTolerance(copies.join(), stripes.join()), nodes.join(), voters.join()));
+        CompletableFuture<List<Survival.Peer>> peers = peers();
+        CompletableFuture<Survival.Records> records = records(cluster, stripes);
+        return CompletableFuture.allOf(nodes, peers, records)
+                .thenApply(done -> new Survival(records.join(), nodes(nodes.join()), peers.join()));
     }
 
-    static Survival survival(int recordedTolerance, List<NodeStatus> nodes, List<Survival.Voter> voters) {
-        List<NodeStatus> withData =
-                nodes.stream().filter(node -> node.copies() > 0).toList();
-        return new Survival(recordedTolerance, holders(withData), holders(nodes), voters);
+    private CompletableFuture<Survival.Records> records(
+            CompletableFuture<Optional<ClusterState>> cluster, CompletableFuture<Query.StripeCounts> stripes) {
+        CompletableFuture<Query.WorkerState> zones = reader.read(new Query.GetWorker(WorkerCursor.ZONE_CHECK));
+        CompletableFuture<Integer> wanted = cluster.thenApply(
+                state -> state.map(known -> known.settings().wantedCopies()).orElse(1));
+        // The order matters. A scan that has finished for the settings that were read before has also filled the queue.
+        CompletableFuture<Integer> copies =
+                wanted.thenCompose(number -> reader.read(new Query.GetWorker(WorkerCursor.POLICY))
+                        .thenCompose(scan -> reader.read(new Query.ListRepairs(Optional.empty(), QUEUE_SAMPLE_SIZE))
+                                .thenApply(queue -> fewestCopies(number, scan, queue))));
+        return CompletableFuture.allOf(stripes, zones, copies)
+                .thenApply(done -> new Survival.Records(
+                        recordedTolerance(copies.join(), stripes.join()),
+                        stripes.join().bytesByScheme().keySet().stream()
+                                .mapToInt(Coding::parity)
+                                .reduce(wanted.join() - 1, Math::min),
+                        stripes.join().missingShards() > 0,
+                        zones.join().cursor().confirmsZones(zones.join().started())));
     }
 
     static int recordedTolerance(int fewestCopies, Query.StripeCounts stripes) {
@@ -87,38 +100,58 @@ final class SurvivalReader {
                 : Math.min(fewest, Math.max(1, queue.get(queue.size() - 1).rank()));
     }
 
-    private static List<Survival.Holder> holders(List<NodeStatus> nodes) {
+    static List<Survival.Node> nodes(List<NodeStatus> nodes) {
         return nodes.stream()
-                .map(node -> new Survival.Holder(
+                .map(node -> new Survival.Node(
                         node.id(),
-                        Machine.of(URI.create(node.url())),
+                        FailedDisks.machine(node),
+                        node.zone(),
                         Objects.requireNonNullElse(node.volume(), ""),
+                        node.copies() > 0,
                         node.readable()))
                 .toList();
     }
 
-    /** Returns the voters, or an empty list if their state is unknown. Concurrent calls share one request. */
-    private synchronized CompletableFuture<List<Survival.Voter>> voters() {
-        if (reader.metadata().status().voters().size() == 1) {
-            return CompletableFuture.completedFuture(List.of(new Survival.Voter(new Machine(""), true)));
+    /** Returns the Raft peers, or an empty list if their state is unknown. Concurrent calls share one request. */
+    private synchronized CompletableFuture<List<Survival.Peer>> peers() {
+        Set<String> voters = reader.metadata().status().voters();
+        if (voters.size() == 1 && voters.stream().noneMatch(PeerIds::isLocal)) {
+            return CompletableFuture.completedFuture(List.of(new Survival.Peer(new Machine(""), "", "", true, true)));
         }
-        if (voterRequest.isDone()) {
-            voterRequest =
+        if (peerRequest.isDone()) {
+            peerRequest =
                     reader.metadata().peers().list().thenApply(this::remember).toCompletableFuture();
         }
-        VoterList last = lastVoters;
-        boolean recent = System.nanoTime() - last.nanoTime() < VOTERS_MAX_AGE.toNanos();
-        return voterRequest
+        PeerList last = lastPeers;
+        List<Survival.Peer> recent =
+                System.nanoTime() - last.nanoTime() < PEERS_MAX_AGE.toNanos() ? last.peers() : List.of();
+        Duration wait = recent.isEmpty() ? LONG_WAIT : SHORT_WAIT;
+        return peerRequest
                 .exceptionally(unknown -> List.of())
-                .completeOnTimeout(recent ? last.voters() : List.of(), VOTERS_WAIT.toMillis(), TimeUnit.MILLISECONDS);
+                .completeOnTimeout(recent, wait.toMillis(), TimeUnit.MILLISECONDS);
     }
 
-    private List<Survival.Voter> remember(List<RaftPeerView> peers) {
-        List<Survival.Voter> voters = peers.stream()
-                .filter(RaftPeerView::voter)
-                .map(peer -> new Survival.Voter(Machine.ofAddress(peer.address()), peer.isReachable()))
+    private List<Survival.Peer> remember(List<RaftPeerView> views) {
+        List<Survival.Peer> peers = views.stream()
+                .map(peer -> new Survival.Peer(
+                        Machine.ofAddress(peer.address()),
+                        peer.directory(),
+                        peer.volume(),
+                        peer.voter(),
+                        peer.isReachable()))
                 .toList();
-        lastVoters = new VoterList(voters, System.nanoTime());
-        return voters;
+        lastPeers = new PeerList(peers, System.nanoTime());
+        return peers;
+    }
+
+    /** Returns the ids of the data nodes whose directory also holds a voter. */
+    static List<Integer> nodesWithVoters(Survival survival, List<NodeStatus> nodes) {
+        return nodes.stream()
+                .filter(node -> node.readable()
+                        && survival.voters().stream()
+                                .anyMatch(voter -> voter.volume().equals(node.volume())
+                                        && voter.directory().equals(node.directory() + "/meta")))
+                .map(NodeStatus::id)
+                .toList();
     }
 }

@@ -1,12 +1,13 @@
 package flare.admin;
 
-import flare.admin.Survival.Holder;
+import flare.admin.Survival.Node;
+import flare.admin.Survival.Peer;
 import flare.admin.Survival.Tolerance;
-import flare.admin.Survival.Voter;
 import flare.admin.json.Survives;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Collectors;
 
 /** Explains a {@link Survival} to operators: the number of failures that the store survives, and what limits it. */
@@ -16,31 +17,43 @@ final class SurvivalSummary {
 
     private SurvivalSummary() {}
 
-    static Survives toJson(Survival survival) {
+    /** @param failedDisks the notes from {@link FailedDisks} */
+    static Survives toJson(Survival survival, List<String> failedDisks) {
         Tolerance overall = survival.overall();
+        Tolerance normal = survival.normal();
         return new Survives(
                 overall.disks(),
                 overall.machines(),
+                normal.disks(),
+                normal.machines(),
+                survival.directories(),
                 survival.data().map(Tolerance::disks).orElse(null),
                 survival.metadata().disks(),
-                describe(survival));
+                describe(survival, overall, normal, failedDisks));
     }
 
-    private static String describe(Survival survival) {
-        boolean degraded = survival.holders().stream().anyMatch(holder -> !holder.available())
-                || survival.voters().stream().anyMatch(voter -> !voter.reachable());
-        List<String> notes = new ArrayList<>();
+    private static String describe(Survival survival, Tolerance overall, Tolerance normal, List<String> failedDisks) {
+        boolean degraded = !survival.unavailableHolders().isEmpty()
+                || survival.voters().stream().anyMatch(voter -> !voter.available());
+        List<String> notes = new ArrayList<>(failedDisks);
         metadataNote(survival).ifPresent(notes::add);
         Optional<Tolerance> data = survival.data();
         if (data.isEmpty()) {
             notes.add("the data nodes store nothing yet");
         } else {
-            if (data.get().disks() > survival.overall().disks()) {
+            if (data.get().disks() > overall.disks()) {
                 notes.add("the data nodes alone survive " + describe(data.get(), degraded));
             }
             notes.addAll(dataNotes(survival));
         }
-        return describe(survival.overall(), degraded) + (notes.isEmpty() ? "" : ": " + String.join("; ", notes));
+        int directories = survival.directories();
+        if (directories > overall.disks()) {
+            notes.add("the store survives the loss of any " + directories + (degraded ? " more" : "")
+                    + (directories == 1 ? " directory" : " directories"));
+        }
+        return describe(overall, degraded)
+                + (normal.equals(overall) ? "" : " (normally " + describe(normal, false) + ")")
+                + (notes.isEmpty() ? "" : ": " + String.join("; ", notes));
     }
 
     private static String describe(Tolerance tolerance, boolean degraded) {
@@ -53,52 +66,63 @@ final class SurvivalSummary {
 
     private static Optional<String> metadataNote(Survival survival) {
         int voters = survival.voters().size();
-        long reachable = survival.voters().stream().filter(Voter::reachable).count();
+        long reachable = survival.voters().stream().filter(Peer::available).count();
         if (voters == 0) {
             return Optional.of("the state of the metadata's voters is unknown");
-        }
-        if (voters == 1) {
-            return Optional.of("the metadata is on a single disk");
         }
         if (reachable < voters) {
             return Optional.of(reachable + " of the metadata's " + voters + " voters respond");
         }
+        Optional<String> decisive = survival.decisiveMachine()
+                .map(voter -> "the machine " + voter.machine().host())
+                .or(() -> survival.decisiveDisk()
+                        .map(voter -> "the disk of " + voter.directory() + FailedDisks.on(voter.machine())));
+        if (decisive.isPresent()) {
+            return Optional.of(
+                    decisive.get() + " holds the majority of the metadata's votes, so after its loss you must"
+                            + " recover the metadata (docs/backup.md)");
+        }
         if (survival.metadata().disks() > 0) {
             return Optional.empty();
         }
+        if (voters == 2) {
+            return Optional.of("the metadata needs both of its 2 voters");
+        }
+        Set<String> volumes = survival.voters().stream().map(Peer::volume).collect(Collectors.toSet());
+        if (voters > 1 && volumes.contains("")) {
+            return Optional.of("too many of the metadata's voters run on one machine, where they may share a disk");
+        }
         return Optional.of(
-                voters == 2
-                        ? "the metadata needs both of its 2 voters"
-                        : "too many of the metadata's voters run on one machine, where they may share a disk");
+                volumes.size() == 1
+                        ? "the metadata is on a single disk"
+                        : "too many of the metadata's voters share a disk");
     }
 
     private static List<String> dataNotes(Survival survival) {
         List<String> notes = new ArrayList<>();
-        List<Holder> unavailable = survival.holders().stream()
-                .filter(holder -> !holder.available())
-                .toList();
-        if (!unavailable.isEmpty()) {
-            notes.add(nodes(unavailable) + (unavailable.size() == 1 ? " is" : " are") + " unavailable");
-        }
+        Survival.Records records = survival.records();
         if (survival.spareNodes() < 0) {
             notes.add("some objects may be unreadable");
-        } else if (survival.recordedTolerance() == 0) {
+        } else if (records.tolerance() == 0) {
             notes.add("some data may have no spare copy or shard");
+        } else if (records.tolerance() < records.fullTolerance() || records.shardsMissing()) {
+            notes.add("some copies or shards are missing");
         }
-        List<Holder> shared = survival.largestSharedDisk();
+        List<Node> shared = survival.largestSharedDisk();
         if (shared.size() > 1) {
-            boolean known = shared.stream().noneMatch(holder -> holder.volume().isEmpty());
+            boolean known = shared.stream().noneMatch(node -> node.volume().isEmpty());
             notes.add(nodes(shared) + (known ? " share" : " may share") + " one disk");
         }
         return notes;
     }
 
-    private static String nodes(List<Holder> nodes) {
-        if (nodes.size() > MAX_LISTED_NODES) {
-            return nodes.size() + " nodes";
-        }
-        return (nodes.size() == 1 ? "node " : "nodes ")
-                + nodes.stream().map(node -> Integer.toString(node.id())).collect(Collectors.joining(", "));
+    private static String nodes(List<Node> nodes) {
+        return nodes.size() > MAX_LISTED_NODES
+                ? nodes.size() + " nodes"
+                : "nodes "
+                        + nodes.stream()
+                                .map(node -> Integer.toString(node.id()))
+                                .collect(Collectors.joining(", "));
     }
 
     private static String count(int number, String noun) {

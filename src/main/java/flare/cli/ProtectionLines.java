@@ -1,14 +1,11 @@
 package flare.cli;
 
-import flare.admin.json.NodeStatus;
+import flare.admin.json.RebuildStatus;
 import flare.admin.json.Status;
 import flare.admin.json.StripeStatus;
 import flare.admin.json.WorkerStatus;
 import java.io.PrintWriter;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
-import java.util.Optional;
 import java.util.stream.Collectors;
 
 /** The lines {@code coding}, {@code survives} and {@code rebuild} of {@code flare status}. */
@@ -26,8 +23,8 @@ final class ProtectionLines {
         if (status.survives() != null) {
             out.println("survives  " + status.survives().summary());
         }
-        if (coded && stripes != null) {
-            rebuild(status, stripes).ifPresent(line -> out.println("rebuild   " + line));
+        if (status.rebuild() != null) {
+            out.println("rebuild   " + rebuild(status.rebuild(), status.workers()));
         }
     }
 
@@ -43,34 +40,23 @@ final class ProtectionLines {
         return stored.isEmpty() ? setting : setting + "; " + stored;
     }
 
-    private static Optional<String> rebuild(Status status, StripeStatus stripes) {
-        List<String> work = new ArrayList<>();
-        if (stripes.missingShards() > 0) {
-            work.add(Text.count(stripes.missingShards(), "missing shard"));
+    private static String rebuild(RebuildStatus rebuild, List<WorkerStatus> workers) {
+        String rate = Text.bytes(rebuild.bytesPerSecond()) + "/s";
+        if (rebuild.finishedAt() != null) {
+            return "finished at " + rebuild.finishedAt() + ": " + Text.bytes(rebuild.doneBytes()) + " in "
+                    + Text.duration(rebuild.workedSeconds()) + ", " + rate;
         }
-        long bytes = status.nodes().stream()
-                .filter(node -> node.state().equals("lost") || (node.state().equals("draining") && !node.readable()))
-                .mapToLong(NodeStatus::bytes)
-                .sum();
-        if (bytes > 0) {
-            work.add(Text.bytes(bytes) + " from failed nodes");
+        String progress = Text.bytes(rebuild.doneBytes()) + " of " + Text.bytes(rebuild.totalBytes());
+        Long secondsLeft = rebuild.secondsLeft();
+        if (secondsLeft != null) {
+            return progress + ", " + rate + ", ends in " + Text.duration(secondsLeft);
         }
-        if (work.isEmpty()) {
-            return Optional.empty();
-        }
-        String progress = status.workers().stream()
-                .filter(worker -> worker.name().equals("heal"))
-                .findFirst()
-                .map(ProtectionLines::progress)
-                .orElse("");
-        return Optional.of(String.join(" and ", work) + " left" + (progress.isEmpty() ? "" : "; " + progress));
-    }
-
-    private static String progress(WorkerStatus heal) {
-        Long secondsLeft = heal.secondsLeft();
-        return secondsLeft == null
-                ? heal.note()
-                : String.format(Locale.ROOT, "%.1f chunks per second, ends in ", heal.perSecond())
-                        + Text.duration(secondsLeft);
+        return progress + ", waiting"
+                + workers.stream()
+                        .filter(worker ->
+                                worker.name().equals("heal") && !worker.note().isEmpty())
+                        .map(heal -> ": " + heal.note())
+                        .findFirst()
+                        .orElse("");
     }
 }

@@ -195,7 +195,7 @@ final class ApiRole {
         InitialCoding coding = new InitialCoding(settings, metadata, nodes, repair);
         ApiProcess admin = admin(
                 metadata,
-                nodes::health,
+                () -> nodes.health(local.listedDisks()),
                 repair,
                 users,
                 new S3Documents(LocalClient.forOperator(system, port)),

@@ -16,11 +16,13 @@ import flare.metadata.ClusterState;
 import flare.metadata.Metadata;
 import flare.model.FlareException;
 import flare.model.NodeId;
+import flare.node.disks.DiskState;
 import flare.placement.ActorPlacement;
 import flare.placement.PlacementActor;
 import flare.placement.SlowNodeTracker;
 import flare.repair.nodes.NodeMapFeed;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.IntConsumer;
 import java.util.stream.Collectors;
@@ -113,9 +115,10 @@ final class KnownNodes {
         return map.find(node).filter(NodeView::isUnresponsive).isPresent();
     }
 
-    List<NodeHealth> health() {
+    /** @param localDisks provides the path of a disk that has been out of service since this process started */
+    List<NodeHealth> health(List<DiskState> localDisks) {
         return map.nodes().stream()
-                .map(view -> health(view, lags(view.node().id(), reads, writes)))
+                .map(view -> health(view, lags(view.node().id(), reads, writes), localDisks))
                 .toList();
     }
 
@@ -159,8 +162,13 @@ final class KnownNodes {
                 .collect(Collectors.joining(" and "));
     }
 
-    private static NodeHealth health(NodeView view, String lags) {
+    private NodeHealth health(NodeView view, String lags, List<DiskState> localDisks) {
         DiskSpace space = view.space();
+        String directory = localDisks.stream()
+                .filter(disk -> disk.node().equals(Optional.of(view.node().uuid())))
+                .map(disk -> disk.path().toString())
+                .findFirst()
+                .orElse(space.directory());
         return new NodeHealth(
                 view.node().id(),
                 view.usable(),
@@ -172,6 +180,7 @@ final class KnownNodes {
                 space.reserveBytes(),
                 space.trashBytes(),
                 space.volume(),
-                space.directory());
+                directory,
+                map.failedAt(view.node().id()));
     }
 }

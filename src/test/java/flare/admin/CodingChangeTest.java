@@ -137,6 +137,7 @@ class CodingChangeTest {
                 0,
                 0,
                 "v" + id,
+                null,
                 null);
     }
 }

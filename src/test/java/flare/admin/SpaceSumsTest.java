@@ -36,6 +36,7 @@ class SpaceSumsTest {
                 5,
                 2,
                 volume,
+                null,
                 null);
     }
 

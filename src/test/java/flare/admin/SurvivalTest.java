@@ -2,9 +2,10 @@ package flare.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import flare.admin.Survival.Holder;
+import flare.admin.Survival.Node;
+import flare.admin.Survival.Peer;
+import flare.admin.Survival.Records;
 import flare.admin.Survival.Tolerance;
-import flare.admin.Survival.Voter;
 import flare.admin.json.NodeStatus;
 import flare.metadata.Query;
 import flare.metadata.WorkerCursor;
@@ -13,22 +14,29 @@ import flare.model.ChunkId;
 import flare.model.Machine;
 import flare.model.NodeId;
 import flare.model.layout.ChunkRecord;
+import java.time.Clock;
+import java.time.Instant;
+import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.ToIntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /** Checks that the promised number of failures is never more than the store survives (invariant E10). */
 class SurvivalTest {
 
     private static final int DISKS_PER_MACHINE = 3;
+    private static final Records COMPLETE = new Records(2, 2, false, false);
+    private static final Records CONFIRMED = new Records(2, 2, false, true);
     private static final Query.WorkerState NO_SCAN = new Query.WorkerState(WorkerCursor.NONE, 0, false);
 
     /** A data node or voter, and the hardware that it really runs on. Disks are numbered across all machines. */
@@ -106,21 +114,36 @@ class SurvivalTest {
         List<Query.RepairItem> queue = replicated.stream()
                 .map(group -> queued(group.members().size(), 6))
                 .toList();
-        List<Holder> holders = Stream.concat(stripes.stream(), replicated.stream())
-                .flatMap(group -> group.members().stream())
-                .distinct()
-                .map(node -> new Holder(
-                        node.id(),
-                        host(node.machine()),
-                        random.nextInt(10) == 0 ? "" : "boot" + node.machine() + "/" + node.disk(),
-                        node.up()))
-                .toList();
+        // A zone is a machine, a pair of machines, or a set of disks on different machines.
+        ToIntFunction<Member> zone = List.<ToIntFunction<Member>>of(
+                        Member::machine, node -> node.machine() / 2, node -> node.disk() % DISKS_PER_MACHINE)
+                .get(random.nextInt(3));
+        List<Group> groups =
+                Stream.concat(stripes.stream(), replicated.stream()).toList();
+        boolean confirmed = groups.stream()
+                .allMatch(group -> group.members().stream()
+                        .collect(Collectors.groupingBy(zone::applyAsInt, Collectors.counting()))
+                        .values()
+                        .stream()
+                        .allMatch(members -> members <= group.tolerance()));
+        Function<Member, String> volume =
+                member -> random.nextInt(10) == 0 ? "" : "boot" + member.machine() + "/" + member.disk();
+        int tolerance = SurvivalReader.recordedTolerance(SurvivalReader.fewestCopies(6, NO_SCAN, queue), counts);
         return new Survival(
-                SurvivalReader.recordedTolerance(SurvivalReader.fewestCopies(6, NO_SCAN, queue), counts),
-                holders,
-                holders,
+                new Records(tolerance, tolerance, false, confirmed),
+                groups.stream()
+                        .flatMap(group -> group.members().stream())
+                        .distinct()
+                        .map(node -> new Node(
+                                node.id(),
+                                host(node.machine()),
+                                "zone " + zone.applyAsInt(node),
+                                volume.apply(node),
+                                true,
+                                node.up()))
+                        .toList(),
                 voters.stream()
-                        .map(voter -> new Voter(host(voter.machine()), voter.up()))
+                        .map(voter -> new Peer(host(voter.machine()), "", volume.apply(voter), true, voter.up()))
                         .toList());
     }
 
@@ -146,77 +169,106 @@ class SurvivalTest {
     }
 
     @Test
-    void threeMachinesWithTwoParityShardsSurviveOneMachine() {
-        List<Holder> holders = holders(6, 2);
-        assertThat(summary(2, holders, voters(0, 1, 2)))
-                .isEqualTo("1 disk or 1 machine: the data nodes alone survive 2 disks or 1 machine");
+    void threeMachinesWithFourDisksSurviveOneMachineOnceTheZonesAreConfirmed() {
+        List<Peer> voters = voters(0, 1, 4, 5, 8);
 
-        holders.set(2, new Holder(3, host(1), "", false));
-        assertThat(summary(2, holders, voters(0, 1, 2))).isEqualTo("1 more disk: node 3 is unavailable");
-        assertThat(summary(0, holders, voters(0, 1, 2)))
-                .isEqualTo("no further disk failure: node 3 is unavailable; some objects may be unreadable");
+        assertThat(summary(CONFIRMED, nodes(12), voters)).isEqualTo("2 disks or 1 machine");
+        assertThat(summary(COMPLETE, nodes(12), voters)).isEqualTo("2 disks");
+        assertThat(summary(new Records(1, 2, true, true), nodes(12), voters))
+                .isEqualTo("1 disk (normally 2 disks or 1 machine): some copies or shards are missing");
     }
 
     @Test
-    void saysThatTheMetadataIsOnASingleDisk() {
-        assertThat(summary(2, holders(6, 6), voters(0)))
+    void namesTheFailedDiskAndTheNormalValue() {
+        assertThat(summary(CONFIRMED, failed(nodes(12), "2027-03-01T12:04:59Z", 6), voters(0, 1, 4, 5, 8)))
+                .isEqualTo("1 more disk (normally 2 disks or 1 machine): /mnt/disk3 on host-1 failed at 12:04 UTC");
+        assertThat(summary(CONFIRMED, failed(nodes(12), "2027-02-27T08:00:00Z", 6), voters(0, 1, 4, 5, 8)))
+                .endsWith("/mnt/disk3 on host-1 failed on 2027-02-27 08:00 UTC");
+    }
+
+    @Test
+    void lossOfOneConfirmedZoneLeavesAllObjectsReadable() {
+        List<NodeStatus> nodes = failed(nodes(12), null, 8, 9, 10, 11);
+        List<Peer> voters = new ArrayList<>(voters(0, 1, 4, 5));
+        voters.add(new Peer(host(2), "", "", true, false));
+
+        assertThat(summary(CONFIRMED, nodes, voters))
+                .isEqualTo(
+                        "no further disk failure (normally 2 disks or 1 machine): the machine host-2 is unavailable; "
+                                + "4 of the metadata's 5 voters respond");
+        assertThat(summary(COMPLETE, nodes, voters)).endsWith("some objects may be unreadable");
+    }
+
+    @Test
+    void votersOnSeparateVolumesOfOneMachineAreSeparateDisks() {
+        assertThat(summary(COMPLETE, nodes(4), voters(0, 1, 2)))
+                .isEqualTo("1 disk: the data nodes alone survive 2 disks");
+        assertThat(summary(COMPLETE, nodes(4), voters(0)))
                 .isEqualTo("no disk failure: the metadata is on a single disk; the data nodes alone survive 2 disks");
     }
 
     @Test
-    void nodesOnOneVolumeCountAsOneDisk() {
-        List<Holder> holders = IntStream.rangeClosed(1, 3)
-                .mapToObj(id -> new Holder(id, host(0), "boot/1", true))
+    void directoriesOnOneVolumeCountAsOneDisk() {
+        List<NodeStatus> nodes = IntStream.range(0, 6)
+                .mapToObj(i -> node(i + 1, 0, "boot0/0", "/d" + i, true, null))
                 .toList();
-        assertThat(summary(2, holders, voters(0, 1, 2))).isEqualTo("no disk failure: nodes 1, 2, 3 share one disk");
+
+        assertThat(summary(COMPLETE, nodes, voters(0, 0, 0, 0, 0)))
+                .isEqualTo("no disk failure: the metadata is on a single disk; nodes 1, 2, 3, 4, 5, 6 share one disk; "
+                        + "the store survives the loss of any 2 directories");
+    }
+
+    @Test
+    void namesTheDiskOrMachineWhoseLossNeedsTheOperator() {
+        Peer listener = new Peer(host(0), "/mnt/disk2/meta", "boot0/1", false, true);
+
+        assertThat(summary(
+                        new Records(1, 1, false, false),
+                        nodes(2),
+                        List.of(voters(0).get(0), listener)))
+                .startsWith("no disk failure: the disk of /mnt/disk1/meta on host-0 holds the majority");
+        assertThat(summary(COMPLETE, nodes(8), voters(0, 1, 4, 5, 6)))
+                .startsWith("2 disks: the machine host-1 holds the majority of the metadata's votes");
     }
 
     @Test
     void containersOnOneKernelCountAsOneMachine() {
-        List<Holder> holders = IntStream.range(0, 3)
-                .mapToObj(id -> new Holder(id + 1, host(id), "boot/" + id, true))
+        List<Node> nodes = IntStream.range(0, 3)
+                .mapToObj(i -> new Node(i + 1, host(i), "zone " + i, "boot/" + i, true, true))
                 .toList();
-        Survival survival = new Survival(2, holders, holders, voters(0, 1, 2));
-        assertThat(survival.data()).contains(new Tolerance(2, 0));
-        assertThat(survival.metadata()).isEqualTo(new Tolerance(0, 0));
+        List<Peer> voters = IntStream.range(3, 6)
+                .mapToObj(i -> new Peer(host(i), "", "boot/" + i, true, true))
+                .toList();
+
+        assertThat(new Survival(CONFIRMED, nodes, voters).data()).contains(new Tolerance(2, 0));
+        assertThat(new Survival(CONFIRMED, List.of(), voters).metadata()).isEqualTo(new Tolerance(1, 0));
     }
 
     @Test
     void emptyAndUnavailableNodesShowThatVotersShareAMachine() {
+        List<Peer> voters = IntStream.range(0, 3)
+                .mapToObj(i -> new Peer(host(i), "", "", true, true))
+                .toList();
         for (boolean up : List.of(true, false)) {
-            List<NodeStatus> nodes = IntStream.range(0, 3)
-                    .mapToObj(i -> new NodeStatus(
-                            i + 1,
-                            "u",
-                            "http://host-" + i + ":9000",
-                            "",
-                            1,
-                            "active",
-                            up,
-                            up,
-                            null,
-                            null,
-                            null,
-                            0,
-                            0,
-                            1,
-                            1,
-                            0,
-                            0,
-                            "boot/" + i,
-                            null))
+            List<Node> nodes = IntStream.range(0, 3)
+                    .mapToObj(i -> new Node(i + 1, host(i), "", "boot/" + i, false, up))
                     .toList();
-            assertThat(SurvivalReader.survival(2, nodes, voters(0, 1, 2)).overall())
-                    .isEqualTo(new Tolerance(0, 0));
+            assertThat(new Survival(COMPLETE, nodes, voters).overall()).isEqualTo(new Tolerance(0, 0));
         }
-        assertThat(SurvivalReader.survival(2, List.of(), voters(0, 1, 2)).overall())
-                .isEqualTo(new Tolerance(1, 1));
+        assertThat(new Survival(COMPLETE, List.of(), voters).overall()).isEqualTo(new Tolerance(1, 1));
     }
 
     @Test
     void promisesNothingIfTheVotersAreUnknown() {
-        assertThat(new Survival(2, holders(6, 1), holders(6, 1), List.of()).overall())
-                .isEqualTo(new Tolerance(0, 0));
+        assertThat(summary(CONFIRMED, nodes(12), List.of()))
+                .startsWith("no disk failure: the state of the metadata's voters is unknown");
+    }
+
+    @Test
+    void findsTheNodesThatHoldAVoter() {
+        Survival survival = new Survival(COMPLETE, List.of(), voters(0, 5));
+
+        assertThat(SurvivalReader.nodesWithVoters(survival, nodes(12))).containsExactly(1, 6);
     }
 
     @Test
@@ -247,21 +299,64 @@ class SurvivalTest {
         return new Query.RepairItem(new ChunkRecord(new ChunkId(new BlobId(1, 1), 0), 10, 0, nodes), wanted);
     }
 
-    private static String summary(int recordedTolerance, List<Holder> holders, List<Voter> voters) {
-        return SurvivalSummary.toJson(new Survival(recordedTolerance, holders, holders, voters))
+    private static String summary(Records records, List<NodeStatus> nodes, List<Peer> peers) {
+        Clock clock = Clock.fixed(Instant.parse("2027-03-01T13:00:00Z"), ZoneId.of("UTC"));
+        Survival survival = new Survival(records, SurvivalReader.nodes(nodes), peers);
+        return SurvivalSummary.toJson(survival, new FailedDisks(nodes, clock).describe())
                 .summary();
     }
 
-    private static List<Holder> holders(int count, int perMachine) {
-        return IntStream.range(0, count)
-                .mapToObj(i -> new Holder(i + 1, host(i / perMachine), "boot" + i / perMachine + "/" + i, true))
-                .collect(Collectors.toCollection(ArrayList::new));
+    /** Returns one node on each disk. The disks are numbered from 0, and each machine has four. */
+    private static List<NodeStatus> nodes(int disks) {
+        return IntStream.range(0, disks)
+                .mapToObj(disk -> node(disk + 1, disk / 4, volume(disk), path(disk), true, null))
+                .toList();
     }
 
-    private static List<Voter> voters(int... machines) {
-        return IntStream.of(machines)
-                .mapToObj(machine -> new Voter(host(machine), true))
+    private static List<NodeStatus> failed(List<NodeStatus> nodes, @Nullable String time, int... disks) {
+        List<NodeStatus> changed = new ArrayList<>(nodes);
+        IntStream.of(disks).forEach(disk -> changed.set(disk, node(disk + 1, disk / 4, "", path(disk), false, time)));
+        return changed;
+    }
+
+    private static NodeStatus node(
+            int id, int machine, String volume, String path, boolean up, @Nullable String failedAt) {
+        String host = host(machine).host();
+        return new NodeStatus(
+                id,
+                "u",
+                "http://" + host,
+                host,
+                1,
+                "active",
+                up,
+                up,
+                null,
+                null,
+                null,
+                1,
+                1,
+                1,
+                1,
+                0,
+                0,
+                volume,
+                path,
+                failedAt);
+    }
+
+    private static List<Peer> voters(int... disks) {
+        return IntStream.of(disks)
+                .mapToObj(disk -> new Peer(host(disk / 4), path(disk) + "/meta", volume(disk), true, true))
                 .toList();
+    }
+
+    private static String volume(int disk) {
+        return "boot" + disk / 4 + "/" + disk % 4;
+    }
+
+    private static String path(int disk) {
+        return "/mnt/disk" + (disk % 4 + 1);
     }
 
     private static Machine host(int machine) {

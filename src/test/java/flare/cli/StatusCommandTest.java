@@ -38,7 +38,8 @@ class StatusCommandTest extends FlareCommandFixture {
         response = """
                 {"version":"0.1.0","cluster":{"id":"c","wantedCopies":3,"coding":"auto","codingScheme":"4+2",\
                 "failureDomain":"zone"},"nodes":[%s],"survives":{"summary":"1 more disk: node 3 is unavailable"},\
-                "stripes":{"bytesByScheme":{"4+2":4096,"2+2":2048},"parityBytes":4096,"missingShards":2},"workers":\
+                "stripes":{"bytesByScheme":{"4+2":4096,"2+2":2048},"parityBytes":4096,"missingShards":2},\
+                "rebuild":{"doneBytes":1024,"totalBytes":4096,"bytesPerSecond":512,"secondsLeft":6},"workers":\
                 [{"name":"heal","state":"busy","left":4,"perSecond":0.5,"secondsLeft":8,"note":""}]}""".formatted(NODE.replace("draining", "lost"));
 
         assertThat(run("status")).isZero();
@@ -46,8 +47,23 @@ class StatusCommandTest extends FlareCommandFixture {
                 .contains("coding    4+2 (auto), failure domain zone, small objects in 3 copies; "
                         + "2.0 KiB stored as 2+2, 4.0 KiB stored as 4+2\n")
                 .contains("survives  1 more disk: node 3 is unavailable\n")
-                .contains(
-                        "rebuild   2 missing shards and 3.0 MiB from failed nodes left; 0.5 chunks per second, ends in 8 s\n");
+                .contains("rebuild   1.0 KiB of 4.0 KiB, 512 bytes/s, ends in 6 s\n");
+    }
+
+    @Test
+    void showsAWaitingAndAFinishedRebuild() {
+        response = """
+                {"version":"0.1.0","nodes":[],"rebuild":{"totalBytes":4096},"workers":[{"name":"heal",\
+                "state":"idle","note":"no node"}]}""";
+        assertThat(run("status")).isZero();
+        assertThat(out.toString()).contains("rebuild   0 bytes of 4.0 KiB, waiting: no node\n");
+
+        response = """
+                {"version":"0.1.0","nodes":[],"workers":[],"rebuild":{"doneBytes":4096,"bytesPerSecond":8192,\
+                "workedSeconds":1,"finishedAt":"2027-01-01T12:00:00Z"}}""";
+        assertThat(run("status")).isZero();
+
+        assertThat(out.toString()).contains("rebuild   finished at 2027-01-01T12:00:00Z: 4.0 KiB in 1 s, 8.0 KiB/s\n");
     }
 
     @Test

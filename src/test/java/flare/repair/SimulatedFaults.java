@@ -30,7 +30,7 @@ final class SimulatedFaults {
         MemoryNode node = world.nodes.get(random.nextInt(world.nodes.size()));
         if (!node.up) {
             node.up = true;
-        } else if (world.nodes.stream().filter(other -> other.up).count() > 3) {
+        } else if (world.nodes.stream().filter(other -> other.up).count() > world.nodes.size() - 2) {
             node.up = false;
         }
     }

@@ -12,6 +12,7 @@ import flare.repair.check.OrphanSweep;
 import flare.repair.check.ReclaimWorker;
 import flare.repair.heal.HealWorker;
 import flare.repair.heal.RebalanceWorker;
+import flare.repair.heal.ZoneCheckWorker;
 import flare.repair.nodes.NodeWatch;
 import flare.worker.BlockingMetadata;
 import flare.worker.Worker;
@@ -35,6 +36,7 @@ final class SimulatedWorkers {
     final HealWorker heal;
     final RebalanceWorker rebalance;
     final NodeWatch watch;
+    final ZoneCheckWorker zoneCheck;
     final SessionExpiry expiry;
     private final World world;
     private final Random random;
@@ -47,6 +49,11 @@ final class SimulatedWorkers {
         heal = world.heal(through, (FakePlacement) this::place);
         rebalance = world.rebalance(through, () -> heal.stats().done());
         watch = world.watch(through, LOST_AFTER, RETURN_AFTER);
+        zoneCheck = new ZoneCheckWorker(
+                new BlockingMetadata(through, World.SETTINGS.callTimeout()),
+                World.SETTINGS,
+                () -> world.nowNanos,
+                world.metadata.term());
         expiry = new SessionExpiry(
                 new BlockingMetadata(through, World.SETTINGS.callTimeout()),
                 new SessionSettings(
@@ -75,6 +82,7 @@ final class SimulatedWorkers {
         sweep.passNow();
         World.untilIdle(sweep);
         World.untilIdle(reclaim);
+        World.untilIdle(zoneCheck);
     }
 
     private CompletionStage<List<NodeId>> place(ChunkId chunk, int copies, ExcludedNodes barred) {

@@ -19,6 +19,7 @@ import flare.repair.copies.BadCopyHandler;
 import flare.worker.BlockingMetadata;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Random;
 import java.util.function.BiFunction;
@@ -27,7 +28,7 @@ import java.util.function.BiFunction;
  * A deterministic, single-threaded cluster simulation. {@link SimulatedApis} write and read, {@link SimulatedFaults}
  * break nodes and copies, {@link SimulatedCoordinators} repair and may be deposed or crash between any two calls, and
  * {@link SimulationRules} check the invariants. Other actions can be interleaved at every call that a worker makes.
- * Runs with an even seed also write erasure coded blobs.
+ * Runs with an even seed also write erasure coded blobs, and half of those runs have {@link SimulatedZones}.
  */
 final class Simulation implements MemoryNode.Hooks {
 
@@ -43,6 +44,8 @@ final class Simulation implements MemoryNode.Hooks {
     private final SimulationRules rules;
     private final BadCopyHandler badShards;
 
+    final Optional<SimulatedZones> zones;
+
     long deletions;
     long lost;
     long returned;
@@ -51,8 +54,10 @@ final class Simulation implements MemoryNode.Hooks {
     Simulation(long seed, BiFunction<World, Metadata, ReclaimWorker> reclaims) {
         random = new Random(seed);
         interleaver = new Interleaver(random, this::act);
-        world = new World(NODES, SimulatedApis.WANTED, this);
+        boolean zoned = seed % 4 == 0;
+        world = new World(zoned ? SimulatedZones.ZONES.length() : NODES, SimulatedApis.WANTED, this);
         world.blockingMetadata.submit(new Command.RaiseFeatureLevel(FeatureLevel.SUPPORTED));
+        zones = zoned ? Optional.of(new SimulatedZones(random, world)) : Optional.empty();
         late = new LateCommands(random, world.blockingMetadata);
         Metadata interleaved = new InterleavedMetadata(world.metadata, interleaver, late);
         coordinators = new SimulatedCoordinators(
@@ -74,9 +79,23 @@ final class Simulation implements MemoryNode.Hooks {
             world.nowNanos += Duration.ofMillis(random.nextInt(900)).toNanos();
             watchNodes();
             act();
+            if (i % 5 == 0) {
+                zones.ifPresent(this::actOnZones);
+            }
         }
         converge();
+        zones.ifPresent(SimulatedZones::stripesKeepTheZoneLimit);
         rules.allHasConverged(coordinators.leading());
+    }
+
+    private void actOnZones(SimulatedZones zoned) {
+        if (random.nextInt(10) == 0) {
+            zoned.changeDrain();
+        }
+        for (int step = random.nextInt(10); step > 0; step--) {
+            coordinators.step(coordinators.leading().zoneCheck);
+        }
+        zoned.promisedFailuresAreSurvived();
     }
 
     /** Runs the node watch as often, relative to its timeouts, as in production. */
@@ -161,6 +180,12 @@ final class Simulation implements MemoryNode.Hooks {
             apis.renewAll();
             coordinators.leading().finish();
             scrub();
+            if (round == 20) {
+                zones.ifPresent(SimulatedZones::requireDrainedAndActivate);
+            }
+            if (round % 4 == 0) {
+                zones.ifPresent(SimulatedZones::promisedFailuresAreSurvived);
+            }
         }
     }
 

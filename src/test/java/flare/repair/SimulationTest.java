@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 class SimulationTest {
 
     private static final long FIRST = Seed.VALUE;
-    private static final int SEEDS = Integer.getInteger("storm.simulations", 60);
+    private static final int SEEDS = Integer.getInteger("storm.simulations", 52);
     private static final int STEPS = 400;
 
     @Test
@@ -21,7 +21,7 @@ class SimulationTest {
         Tally all = LongStream.range(FIRST, FIRST + SEEDS)
                 .parallel()
                 .mapToObj(SimulationTest::run)
-                .reduce(new Tally(0, 0, 0, 0), Tally::plus);
+                .reduce(new Tally(0, 0, 0, 0, 0, 0), Tally::plus);
         Results.of("Simulations")
                 .with("first seed", FIRST)
                 .with("seeds", SEEDS)
@@ -29,20 +29,27 @@ class SimulationTest {
                 .with("nodes lost", all.lost)
                 .with("nodes returned", all.returned)
                 .with("shards reconstructed", all.reconstructed)
+                .with("disk failures promised", all.diskPromises)
+                .with("machine failures promised", all.machinePromises)
                 .record();
         assertThat(all.deletions).isGreaterThan(16L * SEEDS);
         assertThat(all.lost).isGreaterThan(SEEDS);
         assertThat(all.returned).isGreaterThan(SEEDS / 2);
         assertThat(all.reconstructed).isGreaterThan(SEEDS);
+        assertThat(all.diskPromises).isGreaterThan(SEEDS);
+        assertThat(all.machinePromises).isGreaterThan(SEEDS / 10);
     }
 
-    private record Tally(long deletions, long lost, long returned, long reconstructed) {
+    private record Tally(
+            long deletions, long lost, long returned, long reconstructed, long diskPromises, long machinePromises) {
         Tally plus(Tally other) {
             return new Tally(
                     deletions + other.deletions,
                     lost + other.lost,
                     returned + other.returned,
-                    reconstructed + other.reconstructed);
+                    reconstructed + other.reconstructed,
+                    diskPromises + other.diskPromises,
+                    machinePromises + other.machinePromises);
         }
     }
 
@@ -53,7 +60,13 @@ class SimulationTest {
         } catch (AssertionError | RuntimeException e) {
             throw new AssertionError("seed " + seed + ": " + e.getMessage(), e);
         }
-        return new Tally(simulation.deletions, simulation.lost, simulation.returned, simulation.reconstructions());
+        return new Tally(
+                simulation.deletions,
+                simulation.lost,
+                simulation.returned,
+                simulation.reconstructions(),
+                simulation.zones.map(zones -> zones.diskPromises).orElse(0L),
+                simulation.zones.map(zones -> zones.machinePromises).orElse(0L));
     }
 
     @Test

@@ -1,6 +1,7 @@
 package flare.admin.http;
 
 import flare.admin.json.NodeStatus;
+import flare.admin.json.RebuildStatus;
 import flare.admin.json.RecodeStatus;
 import flare.admin.json.SpaceTotals;
 import flare.admin.json.Status;
@@ -11,6 +12,7 @@ import flare.telemetry.Metrics;
 import io.micrometer.core.instrument.MultiGauge;
 import io.micrometer.core.instrument.Tags;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.ToDoubleFunction;
@@ -63,6 +65,7 @@ final class ClusterMetrics {
         space();
         protection();
         recode();
+        rebuild();
         bucketBytes = rows("flare.bucket.bytes", "Bytes in the bucket, including noncurrent versions and open uploads");
         bucketObjects = rows("flare.bucket.objects", "Objects in the bucket");
         gauge(
@@ -118,6 +121,16 @@ final class ClusterMetrics {
                 Status::survives,
                 Survives::machines);
         gauge(
+                "flare.survives.normal.disks",
+                "Disk failures that the store survives when nothing has failed",
+                Status::survives,
+                Survives::normalDisks);
+        gauge(
+                "flare.survives.normal.machines",
+                "Machine failures that the store survives when nothing has failed",
+                Status::survives,
+                Survives::normalMachines);
+        gauge(
                 "flare.survives.data.disks",
                 "Further disk failures that the data on the data nodes survives, ignoring the metadata",
                 Status::survives,
@@ -156,6 +169,34 @@ final class ClusterMetrics {
                 "1 if data was recoded since the last export of the metadata",
                 Status::recode,
                 recode -> recode.exportNeeded() ? 1 : 0);
+    }
+
+    private void rebuild() {
+        rebuild(
+                "flare.rebuild.done.bytes",
+                "Bytes rebuilt by the current or a recent rebuild",
+                RebuildStatus::doneBytes);
+        rebuild(
+                "flare.rebuild.left.bytes",
+                "Bytes that remain to be rebuilt",
+                rebuild -> rebuild.totalBytes() - rebuild.doneBytes());
+        rebuild(
+                "flare.rebuild.rate.bytes",
+                "Bytes rebuilt per second, or 0 if no rebuild is running",
+                rebuild -> rebuild.secondsLeft() == null ? 0 : rebuild.bytesPerSecond());
+        rebuild(
+                "flare.rebuild.seconds.left",
+                "Estimated seconds until the rebuild ends, or -1 if it is waiting",
+                rebuild -> Objects.requireNonNullElse(rebuild.secondsLeft(), rebuild.finishedAt() == null ? -1L : 0L));
+    }
+
+    /** Registers a gauge that is 0 if there is no rebuild, and NaN if the metadata cannot be read. */
+    private void rebuild(String name, String description, ToDoubleFunction<RebuildStatus> value) {
+        gauge(
+                name,
+                description,
+                status -> status.survives() == null ? null : Optional.ofNullable(status.rebuild()),
+                rebuild -> rebuild.map(value::applyAsDouble).orElse(0.0));
     }
 
     private void stored(String kind, ToDoubleFunction<SpaceTotals.Stored> value) {

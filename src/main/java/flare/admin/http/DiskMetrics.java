@@ -35,16 +35,21 @@ final class DiskMetrics {
         state.register(
                 disks.stream()
                         .<MultiGauge.Row<?>>map(
-                                disk -> MultiGauge.Row.of(Tags.of("uuid", disk.uuid(), "state", disk.state()), 1))
+                                disk -> MultiGauge.Row.of(tags(disk).and("state", disk.state()), 1))
                         .toList(),
                 true);
+    }
+
+    /** Only disks from {@code flare.disks} have a path, so the labels of other servers stay the same. */
+    private static Tags tags(DiskStatus disk) {
+        Tags uuid = Tags.of("uuid", disk.uuid());
+        return disk.path() == null ? uuid : uuid.and("path", disk.path());
     }
 
     private static List<MultiGauge.Row<?>> known(List<DiskStatus> disks, ToLongFunction<DiskStatus> value) {
         return disks.stream()
                 .filter(disk -> value.applyAsLong(disk) >= 0)
-                .<MultiGauge.Row<?>>map(
-                        disk -> MultiGauge.Row.of(Tags.of("uuid", disk.uuid()), value.applyAsLong(disk)))
+                .<MultiGauge.Row<?>>map(disk -> MultiGauge.Row.of(tags(disk), value.applyAsLong(disk)))
                 .toList();
     }
 }

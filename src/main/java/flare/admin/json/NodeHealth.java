@@ -1,6 +1,8 @@
 package flare.admin.json;
 
 import flare.model.NodeId;
+import java.time.Instant;
+import java.util.Optional;
 
 /**
  * The result of this process's probes of a data node. The byte counts are -1 until the node has responded.
@@ -13,6 +15,7 @@ import flare.model.NodeId;
  * @param trashBytes the size of deleted copies that are still on the disk
  * @param volume the id of the file system, which is equal for nodes that share one; empty if unknown
  * @param directory the node's path in {@code flare.disks}, or empty
+ * @param failedAt the time at which this process saw the node fail
  */
 public record NodeHealth(
         NodeId node,
@@ -25,7 +28,8 @@ public record NodeHealth(
         long reserveBytes,
         long trashBytes,
         String volume,
-        String directory) {
+        String directory,
+        Optional<Instant> failedAt) {
 
     public NodeHealth(
             NodeId node,
@@ -38,6 +42,18 @@ public record NodeHealth(
             long reserveBytes,
             long trashBytes,
             String volume) {
-        this(node, usable, readable, reason, lags, freeBytes, totalBytes, reserveBytes, trashBytes, volume, "");
+        this(
+                node,
+                usable,
+                readable,
+                reason,
+                lags,
+                freeBytes,
+                totalBytes,
+                reserveBytes,
+                trashBytes,
+                volume,
+                "",
+                Optional.empty());
     }
 }

@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param trashBytes the size of deleted copies that are still on the disk
  * @param volume the id of the file system, which is equal for nodes that share one; empty if unknown
  * @param directory the node's path in {@code flare.disks}; null if it is not listed there or has not responded yet
+ * @param failedAt the time at which this process saw the node fail, in ISO 8601, or null
  */
 public record NodeStatus(
         int id,
@@ -38,7 +39,8 @@ public record NodeStatus(
         long reserveBytes,
         long trashBytes,
         @Nullable String volume,
-        @Nullable String directory) {
+        @Nullable String directory,
+        @Nullable String failedAt) {
 
     /** Returns true if both nodes are known to be on the same disk. */
     public boolean sharesDiskWith(NodeStatus other) {

@@ -12,6 +12,8 @@ import org.jspecify.annotations.Nullable;
  * @param survives null if the metadata cannot be read, and from an older server
  * @param stripes null in the same cases as {@code survives}
  * @param recode null in the same cases as {@code survives}
+ * @param rebuild null if there is nothing to rebuild, and no rebuild has finished in the last day
+ * @param nodesWithVoters the ids of the data nodes whose directory also holds a voter of the metadata
  * @param workers the background workers, which make progress only in the coordinator's process
  * @param certificate null if the S3 endpoint does not use TLS
  * @param obstacles the reasons why this process is not ready, as in {@code GET /health/ready}
@@ -28,6 +30,8 @@ public record Status(
         @Nullable Survives survives,
         @Nullable StripeStatus stripes,
         @Nullable RecodeStatus recode,
+        @Nullable RebuildStatus rebuild,
+        @Nullable List<Integer> nodesWithVoters,
         List<WorkerStatus> workers,
         @Nullable CertificateStatus certificate,
         @Nullable String problem,
@@ -37,7 +41,8 @@ public record Status(
     public Status {
         nodes = List.copyOf(nodes);
         workers = List.copyOf(workers);
-        // An older server sends neither field.
+        // An older server sends none of these fields.
+        nodesWithVoters = nodesWithVoters == null ? List.of() : List.copyOf(nodesWithVoters);
         obstacles = obstacles == null ? List.of() : List.copyOf(obstacles);
         warnings = warnings == null ? List.of() : List.copyOf(warnings);
     }
@@ -60,6 +65,8 @@ public record Status(
                 null,
                 null,
                 null,
+                null,
+                List.of(),
                 workers,
                 certificate,
                 problem,

@@ -7,8 +7,19 @@ import org.jspecify.annotations.Nullable;
  * are computed from the stored data, the health of the nodes and the Raft voters. Disks and machines are alternatives
  * and cannot be added up.
  *
+ * @param normalDisks the expected value of {@code disks} once all failures are repaired
+ * @param normalMachines the expected value of {@code machines} once all failures are repaired
+ * @param directories the number of directories, which exceeds {@code disks} if directories share a disk
  * @param dataDisks the number of disks if the metadata is ignored, or null if the data nodes store nothing
  * @param metadataDisks the number of disks if only the metadata is considered
  * @param summary the result and its causes, for people
  */
-public record Survives(int disks, int machines, @Nullable Integer dataDisks, int metadataDisks, String summary) {}
+public record Survives(
+        int disks,
+        int machines,
+        int normalDisks,
+        int normalMachines,
+        int directories,
+        @Nullable Integer dataDisks,
+        int metadataDisks,
+        String summary) {}

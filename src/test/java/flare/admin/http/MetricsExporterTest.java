@@ -39,6 +39,7 @@ class MetricsExporterTest extends AdminPortFixture {
                 .contains(
                         "flare_survives_data_disks 2.0",
                         "flare_survives_metadata_disks 0.0",
+                        "flare_rebuild_left_bytes 0.0",
                         "flare_survives_disks 0.0");
 
         metadata.stripes = new Query.StripeCounts(Map.of(new Coding(2, 2), 8L), 8, 1, Map.of(1, 1L, 2, 5L));
@@ -49,7 +50,9 @@ class MetricsExporterTest extends AdminPortFixture {
                         "flare_coding_data_bytes 8.0");
 
         metadata.states.put(new NodeId(2), NodeState.LOST);
-        assertThat(text(get(LOOPBACK, "/metrics"))).contains("flare_survives_data_disks 0.0");
+        assertThat(text(get(LOOPBACK, "/metrics")))
+                .contains("flare_survives_data_disks 0.0", "flare_rebuild_seconds_left -1.0")
+                .doesNotContain("flare_rebuild_left_bytes 0.0");
     }
 
     @Test
