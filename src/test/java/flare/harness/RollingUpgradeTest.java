@@ -73,12 +73,8 @@ class RollingUpgradeTest {
             topology.restart(topology.api(1).classPath(newer));
             topology.restart(topology.api(2).classPath(newer));
             ServerProcess old = topology.api(3);
-            boolean oldLed = false;
-            boolean newLed = false;
-            while (!oldLed || !newLed) {
-                ServerProcess leader = topology.awaitLeader();
-                oldLed |= leader == old;
-                newLed |= leader != old;
+            for (ServerProcess leader : List.of(old, topology.api(1))) {
+                transferLeadership(topology, leader);
                 for (ServerProcess api : topology.apis()) {
                     assertThat(outcomes(api))
                             .as("%s, led by %s", api.name(), leader.name())
@@ -87,6 +83,7 @@ class RollingUpgradeTest {
                 // The leader removes the old copies.
                 empty(topology, topology.data(leader == old ? 3 : 2));
                 setState(topology, topology.data(leader == old ? 3 : 2), "active");
+                // A restart makes the process read what it has stored.
                 topology.restart(leader);
             }
             assertThat(topology.all()).allMatch(ServerProcess::isAlive);
@@ -95,6 +92,17 @@ class RollingUpgradeTest {
             raise(topology, NewerBuild.LEVEL);
             assertThat(outcomes(topology.api(1))).isEqualTo("200 200 200 Newer");
         }
+    }
+
+    private static void transferLeadership(Topology topology, ServerProcess to) {
+        // The request is rejected during an election, and while the peer is catching up after a restart.
+        await().atMost(LIMIT)
+                .pollInterval(Duration.ofSeconds(1))
+                .ignoreExceptionsInstanceOf(IOException.class)
+                .until(() -> {
+                    Admin.post(topology.api(2), "/admin/raft/transfer?peer=" + to.name());
+                    return Admin.leads(to);
+                });
     }
 
     /** Returns the results of using a newer command, value and field, and the error from a rejected bucket deletion. */
