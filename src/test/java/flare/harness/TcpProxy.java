@@ -1,5 +1,6 @@
 package flare.harness;
 
+import java.time.Duration;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -13,7 +14,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 
 /** A TCP proxy that simulates a bad link by flipping bits, closing connections, or slowing down traffic. */
-final class TcpProxy implements AutoCloseable {
+public final class TcpProxy implements AutoCloseable {
 
     private static final int PIECE_BYTES = 64 * 1024;
     private static final long NEVER = Long.MAX_VALUE;
@@ -113,13 +114,18 @@ final class TcpProxy implements AutoCloseable {
     }
 
     /** Starts listening on a free port. */
-    TcpProxy(int target) throws IOException {
+    public TcpProxy(int target) throws IOException {
         this.target = target;
         this.listening = new ServerSocket(0, 1024, InetAddress.getLoopbackAddress());
         start(this::accept);
     }
 
-    URI url() {
+    /** Adds latency to the responses on new connections. */
+    public void delayResponses(Duration delay) {
+        fromTarget.delay(delay.toMillis());
+    }
+
+    public URI url() {
         return URI.create("http://127.0.0.1:" + listening.getLocalPort());
     }
 

@@ -4,16 +4,20 @@ import flare.metadata.files.LogFiles;
 import flare.metadata.files.LogGap;
 import flare.metadata.group.PeerRpc;
 import flare.metadata.group.RaftTransport;
+import flare.model.Durations;
 import java.io.IOException;
+import java.net.Socket;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.util.NetUtils;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -25,20 +29,40 @@ import org.slf4j.LoggerFactory;
 final class RollbackCheck {
 
     private static final Logger LOG = LoggerFactory.getLogger(RollbackCheck.class);
-    /** Maximum startup delay caused by unreachable peers. */
-    private static final Duration TIMEOUT = Duration.ofSeconds(3);
+
+    /**
+     * Limits for the startup delay. A peer that is stopped or still starting refuses the connection and causes no delay.
+     *
+     * @param first for the request to every peer
+     * @param second for the repeated request to a peer that accepts connections but did not respond in time
+     */
+    record Timeouts(Duration first, Duration second) {
+        static final Timeouts DEFAULT = new Timeouts(Duration.ofSeconds(3), Duration.ofSeconds(15));
+    }
+
+    private static final int CONNECT_TIMEOUT_MILLIS = 1_000;
+
+    /** @param committed this peer's commit index; empty if the other peer does not know it or did not respond */
+    private record Response(RaftPeer peer, OptionalLong committed, boolean timedOut) {}
 
     private final RaftGroupId group;
     private final RaftPeerId own;
     private final List<RaftPeer> configured;
     private final RaftTransport transport;
+    private final Timeouts timeouts;
 
     /** The {@code configured} peers are also queried, because an old copy of the directory may list no other peers. */
     RollbackCheck(RaftGroupId group, RaftPeerId own, List<RaftPeer> configured, RaftTransport transport) {
+        this(group, own, configured, transport, Timeouts.DEFAULT);
+    }
+
+    RollbackCheck(
+            RaftGroupId group, RaftPeerId own, List<RaftPeer> configured, RaftTransport transport, Timeouts timeouts) {
         this.configured = List.copyOf(configured);
         this.group = group;
         this.own = own;
         this.transport = transport;
+        this.timeouts = timeouts;
     }
 
     /**
@@ -52,33 +76,64 @@ final class RollbackCheck {
                 .filter(peer -> !peer.getId().equals(own))
                 .distinct()
                 .toList();
-        List<CompletableFuture<OptionalLong>> responses = others.stream()
-                .map(other -> CompletableFuture.supplyAsync(
-                        () -> committed(other), task -> new Thread(task, "raft-memory").start()))
-                .toList();
-        for (int i = 0; i < others.size(); i++) {
-            OptionalLong known = responses.get(i).join();
+        for (Response response : collectResponses(others)) {
+            OptionalLong known = response.committed();
             if (known.isPresent() && known.getAsLong() > last) {
                 throw new IOException("The Raft log ends at entry " + last + ", but peer "
-                        + others.get(i).getId() + " knows that this peer had entry " + known.getAsLong() + ", so "
+                        + response.peer().getId() + " knows that this peer had entry " + known.getAsLong() + ", so "
                         + current + " was restored from an older copy. Restore the newest copy. "
                         + "If you cannot, leave this peer stopped and " + LogGap.REMEDY);
             }
         }
     }
 
-    private OptionalLong committed(RaftPeer other) {
-        try (PeerRpc rpc = new PeerRpc(TIMEOUT, transport)) {
-            return rpc.info(other, group).getCommitInfos().stream()
+    /** One report is sufficient, because the leader passes every peer's commit index on to the followers. */
+    private List<Response> collectResponses(List<RaftPeer> others) {
+        List<Response> responses = inParallel(others, other -> query(other, timeouts.first()));
+        if (responses.stream().anyMatch(response -> response.committed().isPresent())) {
+            return responses;
+        }
+        return inParallel(responses.stream().filter(Response::timedOut).toList(), this::repeatIfListening);
+    }
+
+    private Response repeatIfListening(Response first) {
+        RaftPeer other = first.peer();
+        try (Socket socket = new Socket()) {
+            socket.connect(NetUtils.createSocketAddr(other.getAddress()), CONNECT_TIMEOUT_MILLIS);
+        } catch (IOException | RuntimeException e) {
+            LOG.debug("Peer {} does not accept connections", other.getId(), e);
+            return first;
+        }
+        LOG.info(
+                "Peer {} is running but slow. Waiting up to {} for its response.",
+                other.getId(),
+                Durations.format(timeouts.second()));
+        return query(other, timeouts.second());
+    }
+
+    private static <T> List<Response> inParallel(List<T> inputs, Function<T, Response> call) {
+        List<CompletableFuture<Response>> responses = inputs.stream()
+                .map(input -> CompletableFuture.supplyAsync(
+                        () -> call.apply(input), task -> new Thread(task, "raft-rollback-check").start()))
+                .toList();
+        return responses.stream().map(CompletableFuture::join).toList();
+    }
+
+    private Response query(RaftPeer other, Duration timeout) {
+        long startNanos = System.nanoTime();
+        try (PeerRpc rpc = new PeerRpc(timeout, transport)) {
+            OptionalLong committed = rpc.info(other, group).getCommitInfos().stream()
                     .filter(info -> RaftPeerId.valueOf(info.getServer().getId()).equals(own))
                     .mapToLong(info -> info.getCommitIndex())
+                    .filter(index -> index > 0)
                     .max();
+            return new Response(other, committed, false);
         } catch (IOException | RuntimeException e) {
             LOG.info(
                     "Peer {} has not responded yet, so it cannot confirm that the local Raft log is complete",
                     other.getId());
             LOG.debug("The rollback check failed", e);
-            return OptionalLong.empty();
+            return new Response(other, OptionalLong.empty(), System.nanoTime() - startNanos >= timeout.toNanos());
         }
     }
 }

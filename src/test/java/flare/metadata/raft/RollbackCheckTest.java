@@ -1,5 +1,21 @@
 package flare.metadata.raft;
 
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.AfterAll;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.protocol.RaftPeer;
+import org.apache.ratis.protocol.RaftGroupId;
+import java.util.UUID;
+import java.net.ServerSocket;
+import java.net.InetAddress;
+import flare.testing.FreePorts;
+import flare.metadata.raft.RollbackCheck.Timeouts;
+import flare.metadata.group.RaftTransport;
+import flare.metadata.group.PeerRpc;
+import flare.metadata.files.MetaDirectory;
+import flare.harness.TcpProxy;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -21,35 +37,47 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Restarts one of three peers with an older copy of its directory. */
+@SuppressWarnings("NullAway.Init") // set before the tests
 class RollbackCheckTest {
 
-    private static final int COMMANDS = 20;
+    private static final Duration LIMIT = Duration.ofSeconds(60);
+    /** A first timeout that a silent peer exceeds quickly, and a second one that no running peer exceeds. */
+    private static final Timeouts SHORT_THEN_LONG = new Timeouts(Duration.ofMillis(300), LIMIT);
+
+    private static final RaftPeerId OWN = RaftPeerId.valueOf("c");
 
     @TempDir
-    Path root;
+    static Path root;
 
-    private RaftCluster cluster;
+    private static RaftCluster cluster;
+    private static RaftGroupId group;
 
-    @BeforeEach
-    void start() throws IOException {
+    @BeforeAll
+    static void start() throws IOException {
         cluster = new RaftCluster(root, 3);
         cluster.startAll(List.of("a", "b", "c"));
-        awaitSession();
+        String identity = Files.readString(cluster.directory("a").resolve(MetaDirectory.IDENTITY));
+        group = RaftGroupId.valueOf(UUID.fromString(identity.replaceFirst("(?s).*group (\\S+).*", "$1")));
+        awaitKnownBeyond(1);
     }
 
-    @AfterEach
-    void stop() throws IOException {
+    @AfterAll
+    static void stop() throws IOException {
         cluster.close();
     }
 
     @Test
     void failsToStartIfAnotherPeerKnowsThatItsLogWasLonger() throws Exception {
-        create(0);
         cluster.stop("c");
         Path older = root.resolve("older");
         SinglePeerTest.copyTree(cluster.directory("c"), older);
-        restart();
-        create(COMMANDS);
+        // An entry that is committed while c is stopped comes after every committed entry in the copy.
+        peer("a").submit(new Command.CreateBucket(LedgerState.name(0)))
+                .toCompletableFuture()
+                .get(LIMIT.toSeconds(), SECONDS);
+        long missing = Math.max(peer("a").status().committedIndex(), peer("b").status().committedIndex());
+        cluster.start("c");
+        awaitKnownBeyond(missing);
         cluster.stop("c");
 
         Path newest = root.resolve("newest");
@@ -62,26 +90,63 @@ class RollbackCheckTest {
 
         Files.move(cluster.directory("c"), root.resolve("away"));
         Files.move(newest, cluster.directory("c"));
-        restart();
-    }
-
-    private void restart() throws IOException {
         cluster.start("c");
-        awaitSession();
+        await().atMost(LIMIT).until(() -> peer("c").status().sessionLive());
     }
 
-    private void awaitSession() {
-        RaftMetadata metadata = Objects.requireNonNull(cluster.running.get("c"));
-        await().atMost(Duration.ofSeconds(30)).until(() -> metadata.status().sessionLive());
-    }
+    @Test
+    void waitsLongerForAPeerThatAcceptsConnectionsButIsSlow(@TempDir Path empty) throws IOException {
+        try (TcpProxy slow = new TcpProxy(peer("a").address().getPort())) {
+            slow.delayResponses(SHORT_THEN_LONG.first().multipliedBy(2));
+            RollbackCheck check = check(SHORT_THEN_LONG, at("a", slow.url().getPort()));
 
-    /** Writes through peer c, so that c has the entries when it learns that they are committed. */
-    private void create(int from) throws Exception {
-        RaftMetadata metadata = Objects.requireNonNull(cluster.running.get("c"));
-        for (int number = from; number < from + COMMANDS; number++) {
-            metadata.submit(new Command.CreateBucket(LedgerState.name(number)))
-                    .toCompletableFuture()
-                    .get(20, SECONDS);
+            assertThatThrownBy(() -> check.check(empty, 1)).hasMessageContaining("peer a knows that this peer had");
         }
+    }
+
+    @Test
+    void passesIfThePeersAreStoppedOrNeverRespond(@TempDir Path empty) throws IOException {
+        try (ServerSocket silent = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
+            Timeouts timeouts = new Timeouts(Duration.ofMillis(100), Duration.ofMillis(100));
+            RollbackCheck check = check(timeouts, at("a", silent.getLocalPort()), at("b", FreePorts.one()));
+
+            assertThatCode(() -> check.check(empty, 1)).doesNotThrowAnyException();
+        }
+    }
+
+    /** Otherwise, peers that start at the same time would wait for each other. */
+    @Test
+    @Timeout(60)
+    void doesNotWaitForAPeerThatRefusesConnections(@TempDir Path empty) {
+        Timeouts endless = new Timeouts(Duration.ofHours(1), Duration.ofHours(1));
+
+        assertThatCode(() -> check(endless, at("a", FreePorts.one())).check(empty, 1)).doesNotThrowAnyException();
+    }
+
+    private static RollbackCheck check(Timeouts timeouts, RaftPeer... others) {
+        return new RollbackCheck(group, OWN, List.of(others), RaftTransport.plain(), timeouts);
+    }
+
+    /**
+     * Waits until both other peers know that c has committed an entry after {@code index}. A write through c does not
+     * ensure this, because a and b can commit it without c. The sessions' heartbeats keep the log growing.
+     */
+    private static void awaitKnownBeyond(long index) throws IOException {
+        try (PeerRpc rpc = new PeerRpc(LIMIT, RaftTransport.plain())) {
+            for (String name : List.of("a", "b")) {
+                RaftPeer other = at(name, peer(name).address().getPort());
+                await().atMost(LIMIT).until(() -> rpc.info(other, group).getCommitInfos().stream()
+                        .anyMatch(info -> RaftPeerId.valueOf(info.getServer().getId()).equals(OWN)
+                                && info.getCommitIndex() > index));
+            }
+        }
+    }
+
+    private static RaftPeer at(String name, int port) {
+        return RaftPeer.newBuilder().setId(name).setAddress("127.0.0.1:" + port).build();
+    }
+
+    private static RaftMetadata peer(String name) {
+        return Objects.requireNonNull(cluster.running.get(name));
     }
 }
