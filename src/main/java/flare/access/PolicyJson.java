@@ -8,6 +8,7 @@ import com.fasterxml.jackson.core.StreamReadFeature;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import flare.model.text.SyntaxErrors;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,10 +20,6 @@ import java.util.Set;
 final class PolicyJson {
 
     private static final int MAX_NESTING = 8;
-
-    /** Matches the end of a Jackson error message, where Jackson mentions its own classes and options. */
-    private static final java.util.regex.Pattern PARSER_DETAILS =
-            java.util.regex.Pattern.compile("(?s)( \\((not recognized|bound as|start marker|for )|, from `).*");
 
     private static final ObjectMapper JSON = new ObjectMapper(JsonFactory.builder()
                     .streamReadConstraints(StreamReadConstraints.builder()
@@ -102,8 +99,7 @@ final class PolicyJson {
         }
         JsonLocation at = syntax.getLocation();
         String position = at == null ? "" : " at line " + at.getLineNr() + ", column " + at.getColumnNr();
-        return position + ": "
-                + PARSER_DETAILS.matcher(syntax.getOriginalMessage()).replaceFirst("");
+        return position + ": " + SyntaxErrors.json(syntax.getOriginalMessage());
     }
 
     private static String checkLength(String text) {

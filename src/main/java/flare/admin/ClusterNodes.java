@@ -15,6 +15,7 @@ import flare.model.NodeInfo;
 import flare.model.NodeState;
 import flare.model.layout.Coding;
 import flare.model.layout.CodingPolicy;
+import flare.model.text.Plurals;
 import flare.object.Quorum;
 import java.time.Instant;
 import java.util.Comparator;
@@ -39,13 +40,21 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ClusterNodes {
 
+    /** Updates the probe results after a node's state was changed, because they depend on that state. */
+    public interface HealthUpdate {
+        CompletionStage<?> await(NodeId node, NodeState state);
+    }
+
     private final Metadata metadata;
     private final MetadataReader reader;
     private final Supplier<List<NodeHealth>> health;
+    private final HealthUpdate healthUpdate;
     private final int writeQuorum;
 
     /** @param writeQuorum the configured write quorum, or 0 for a majority of the wanted copies */
-    public ClusterNodes(MetadataReader reader, Supplier<List<NodeHealth>> health, int writeQuorum) {
+    public ClusterNodes(
+            MetadataReader reader, Supplier<List<NodeHealth>> health, HealthUpdate healthUpdate, int writeQuorum) {
+        this.healthUpdate = healthUpdate;
         this.metadata = reader.metadata();
         this.reader = reader;
         this.health = health;
@@ -101,6 +110,7 @@ public final class ClusterNodes {
                 ? CompletableFuture.completedStage(node)
                 : readRecords().thenAccept(recorded -> rejectLikelyMistake(recorded, node, state));
         return checked.thenCompose(allowed -> CommitLimit.submitAdmin(metadata, command))
+                .thenCompose(done -> healthUpdate.await(node, state))
                 .thenCompose(done -> find(node));
     }
 
@@ -121,7 +131,8 @@ public final class ClusterNodes {
                 .filter(node -> !node.usable())
                 .map(node -> "; node " + node.node() + ": " + node.reason())
                 .collect(Collectors.joining());
-        return Optional.of("a write needs " + needed + " usable data nodes, but the cluster has " + usable + others);
+        return Optional.of("a write needs " + Plurals.count(needed, "usable data node") + ", but the cluster has "
+                + usable + others);
     }
 
     private void rejectLikelyMistake(Recorded recorded, NodeId id, NodeState state) {
@@ -153,8 +164,10 @@ public final class ClusterNodes {
         if (leaving.state() != NodeState.REMOVED && 3 * lost > left) {
             throw new FlareException(
                     Fault.CONFLICT,
-                    "Cannot remove node " + leaving.id() + ": " + lost + " of the remaining " + left
-                            + " nodes are lost and still have copies assigned to them. Repair stops if more than a "
+                    "Cannot remove node " + leaving.id() + ": " + lost + " of the remaining "
+                            + Plurals.count(left, "node") + " "
+                            + (lost == 1 ? "is lost and still has" : "are lost and still have")
+                            + " copies assigned. Repair stops if more than a "
                             + "third of the nodes are in that state. Wait until their copies are recreated, add a "
                             + "node, or run 'flare node drain ID' for the nodes that will not return");
         }
@@ -170,8 +183,9 @@ public final class ClusterNodes {
         if (node.state() != NodeState.LOST && usage.copies() > 0 && found != null && found.readable()) {
             throw new FlareException(
                     Fault.CONFLICT,
-                    "Node " + node.id() + " at " + node.url() + " is responding, and its " + usage.copies()
-                            + " copies are readable. Run 'flare node drain " + node.id()
+                    "Node " + node.id() + " at " + node.url() + " is responding, and its "
+                            + Plurals.count(usage.copies(), "copy is", "copies are")
+                            + " readable. Run 'flare node drain " + node.id()
                             + "' to move them, or use --force to treat them as lost");
         }
     }
@@ -187,8 +201,9 @@ public final class ClusterNodes {
         if (usable.contains(node.id()) && left < needed) {
             throw new FlareException(
                     Fault.CONFLICT,
-                    "Cannot drain node " + node.id() + ": a write needs " + needed + " usable data nodes, and only "
-                            + left + " would remain. Add a node first, or use --force, which stops all writes");
+                    "Cannot drain node " + node.id() + ": a write needs " + Plurals.count(needed, "usable data node")
+                            + ", and only " + left
+                            + " would remain. Add a node first, or use --force, which stops all writes");
         }
     }
 
@@ -242,8 +257,8 @@ public final class ClusterNodes {
         }
         long active = active(recorded).count();
         if (active < recorded.wantedCopies()) {
-            return "the drain cannot finish: it needs " + recorded.wantedCopies()
-                    + " active nodes, one per copy, but the cluster has " + active + ". Add a node";
+            return "the drain cannot finish: it needs " + Plurals.count(recorded.wantedCopies(), "active node")
+                    + ", one per copy, but the cluster has " + active + ". Add a node";
         }
         return recorded.widestStoredScheme()
                 .filter(scheme -> active < scheme.width())

@@ -1,5 +1,7 @@
 package flare.admin;
 
+import static flare.model.text.Plurals.count;
+
 import flare.admin.json.NodeStatus;
 import flare.metadata.ClusterState;
 import flare.metadata.FeatureLevel;
@@ -134,10 +136,6 @@ public record CodingChange(Optional<CodingChoice> choice, Optional<FailureDomain
 
     private static long zones(List<NodeStatus> nodes) {
         return nodes.stream().map(NodeStatus::zone).distinct().count();
-    }
-
-    private static String count(long number, String noun) {
-        return number + " " + noun + (number == 1 ? "" : "s");
     }
 
     private static FlareException conflict(String message) {

@@ -15,6 +15,7 @@ import flare.model.Fault;
 import flare.model.FlareException;
 import flare.model.NodeId;
 import flare.model.Quota;
+import flare.model.text.Plurals;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -138,8 +139,9 @@ public final class SpaceAdministration {
     private record Freed(Query.FreedSpace freed, List<FreedCopy> sample, Query.Sessions sessions) {}
 
     private static String nodeReason(Freed freed, List<NodeStatus> nodes, boolean restored) {
-        String prefix = freed.freed.copies() + " copies (" + format(freed.freed.bytes()) + ") await deletion on node "
-                + freed.freed.node() + ": ";
+        String prefix = Plurals.count(freed.freed.copies(), "copy") + " (" + format(freed.freed.bytes())
+                + (freed.freed.copies() == 1 ? ") awaits" : ") await") + " deletion on node " + freed.freed.node()
+                + ": ";
         if (restored) {
             return prefix + WorkerCursor.RESTORED;
         }
@@ -152,7 +154,8 @@ public final class SpaceAdministration {
                 .filter(copy -> copy.index() >= freed.sessions.lowestReadMark())
                 .count();
         if (held > 0 && oldest.isPresent()) {
-            return prefix + held + " of the " + freed.sample.size() + " copies checked may still be read by session "
+            return prefix + held + " of the " + Plurals.count(freed.sample.size(), "copy")
+                    + " checked may still be read by session "
                     + oldest.get().id() + " (process " + oldest.get().process()
                     + "). Its reads may use metadata as old as log entry "
                     + oldest.get().readMark();

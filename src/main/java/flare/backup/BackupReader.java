@@ -1,5 +1,6 @@
 package flare.backup;
 
+import flare.model.text.Plurals;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -131,8 +132,8 @@ public final class BackupReader {
             }
         }
         if (expected.size() != found.size()) {
-            throw new BackupException(
-                    "the backup is damaged: expected " + expected.size() + " files, found " + found.size());
+            throw new BackupException("the backup is damaged: expected " + Plurals.count(expected.size(), "file")
+                    + ", found " + found.size());
         }
     }
 

@@ -7,6 +7,7 @@ import flare.io.SecretFile;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintWriter;
+import java.net.ProtocolException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpConnectTimeoutException;
@@ -70,6 +71,12 @@ final class AdminConnection {
     private CommandSpec command;
 
     private Duration requestTimeout = REQUEST_TIMEOUT;
+    private String notFoundHint = "";
+
+    /** Sets a sentence that is added to the error message if the server responds with 404. */
+    void setNotFoundHint(String hint) {
+        notFoundHint = hint;
+    }
 
     /**
      * Returns a connection to the leader, which runs the cluster's background work. Returns this connection if the
@@ -304,6 +311,8 @@ final class AdminConnection {
                     ExitCode.UNREACHABLE,
                     admin + " accepted the connection but did not respond within "
                             + Text.duration(built.timeout().orElseThrow().toSeconds()) + ". Check the server's log.");
+        } catch (ProtocolException e) {
+            throw new CommandFailedException(ExitCode.UNREACHABLE, wrongPort(""));
         } catch (IOException e) {
             throw unreachable(e);
         } catch (InterruptedException e) {
@@ -346,11 +355,17 @@ final class AdminConnection {
     private String errorMessage(int status, byte[] body) {
         try {
             String error = AdminJson.read(body, ErrorBody.class).error();
+            if (error == null) {
+                return wrongPort(" (HTTP status " + status + ")");
+            }
+            if (status == 404 && !notFoundHint.isEmpty()) {
+                return error.replaceFirst("\\.?$", ". ") + notFoundHint;
+            }
             return status == 401
                     ? "Missing or invalid admin token. Set FLARE_ADMIN_TOKEN to the server's flare.admin.token."
                     : error;
         } catch (IOException e) {
-            return admin + " is not a Flare admin API (HTTP status " + status + ").";
+            return wrongPort(" (HTTP status " + status + ")");
         }
     }
 
@@ -364,6 +379,11 @@ final class AdminConnection {
     }
 
     private CommandFailedException notAdminApi() {
-        return new CommandFailedException(ExitCode.FAILURE, admin + " is not a Flare admin API.");
+        return new CommandFailedException(ExitCode.FAILURE, wrongPort(""));
+    }
+
+    private String wrongPort(String detail) {
+        return admin + " is not a Flare admin API" + detail
+                + ". Give the URL of the admin port (8001 by default) with --admin.";
     }
 }

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import flare.model.text.SyntaxErrors;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Set;
@@ -93,7 +94,7 @@ final class AwsJson {
             // Jackson reports no location when a limit, such as the nesting depth, is exceeded.
             String line =
                     e.getLocation() == null ? "" : "line " + e.getLocation().getLineNr() + ": ";
-            throw new IllegalArgumentException(line + e.getOriginalMessage(), e);
+            throw new IllegalArgumentException(line + SyntaxErrors.json(e.getOriginalMessage()), e);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

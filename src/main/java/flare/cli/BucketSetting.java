@@ -1,5 +1,7 @@
 package flare.cli;
 
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -12,7 +14,7 @@ import java.util.stream.Stream;
 enum BucketSetting {
     VERSIONING("on or off"),
     ENCRYPTION("on or none"),
-    LIFECYCLE("an expiration such as 30d, a FILE with rules, or none"),
+    LIFECYCLE("a number of days such as 30d, a FILE with rules, or none"),
     OBJECT_LOCK("on, or a default retention: governance:30d, compliance:1y"),
     POLICY("a FILE or none"),
     CORS("a FILE or none"),
@@ -21,6 +23,9 @@ enum BucketSetting {
     PUBLIC_ACCESS_BLOCK("on or none");
 
     private static final Pattern DAYS = Pattern.compile("([1-9][0-9]{0,5})d");
+    /** Matches a value that was probably meant as an expiration and not as a file name, such as 2w or 30. */
+    private static final Pattern DURATION = Pattern.compile("-?[0-9]+(\\.[0-9]+)? ?[a-zA-Z]*");
+
     private static final Pattern LOCK = Pattern.compile("(governance|compliance):([1-9][0-9]{0,5})([dy])");
     private static final List<String> PUBLIC_ACCESS =
             List.of("BlockPublicAcls", "IgnorePublicAcls", "BlockPublicPolicy", "RestrictPublicBuckets");
@@ -42,7 +47,8 @@ enum BucketSetting {
     boolean isFileName(String value) {
         return switch (this) {
             case POLICY, CORS -> true;
-            case LIFECYCLE -> !DAYS.matcher(value).matches();
+            case LIFECYCLE ->
+                !DAYS.matcher(value).matches() && (!DURATION.matcher(value).matches() || Files.exists(Path.of(value)));
             default -> false;
         };
     }
@@ -109,6 +115,9 @@ enum BucketSetting {
 
     private static String lifecycle(String value) {
         Matcher days = DAYS.matcher(value);
+        if (!days.matches() && DURATION.matcher(value).matches()) {
+            throw new IllegalArgumentException("expected a list of rules");
+        }
         return days.matches()
                 ? "<LifecycleConfiguration><Rule><ID>after-" + value
                         + "</ID><Filter/><Status>Enabled</Status><Expiration>" + "<Days>" + days.group(1)

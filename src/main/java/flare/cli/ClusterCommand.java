@@ -299,8 +299,8 @@ final class ClusterCommand extends CommandGroup {
     }
 
     private static LocalCluster.Watcher watcher(ProgressLine progress) {
-        return (ready, awaited, next) ->
-                progress.show(ready, awaited, () -> ready + " of " + awaited + " nodes are ready, waiting for " + next);
+        return (ready, awaited, next) -> progress.show(
+                ready, awaited, () -> ready + " of " + Text.count(awaited, "node") + " ready, waiting for " + next);
     }
 
     /** Prints the state of the nodes if {@code --json} was given. */

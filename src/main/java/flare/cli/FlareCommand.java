@@ -1,5 +1,6 @@
 package flare.cli;
 
+import flare.cli.usage.UsageErrors;
 import flare.telemetry.BuildInfo;
 import java.io.PrintWriter;
 import java.util.stream.Stream;
@@ -103,7 +104,7 @@ public final class FlareCommand implements Runnable {
     private static int report(ParameterException error) {
         CommandLine command = error.getCommandLine();
         PrintWriter err = command.getErr();
-        err.println("flare: " + error.getMessage());
+        err.println("flare: " + UsageErrors.describe(error));
         UnmatchedArgumentException.printSuggestions(error, err);
         err.println("Try '" + command.getCommandSpec().qualifiedName() + " --help'.");
         err.flush();

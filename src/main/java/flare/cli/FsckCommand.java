@@ -81,7 +81,7 @@ final class FsckCommand implements Callable<Integer> {
     private static void print(FsckResult result, PrintWriter out) {
         result.first().forEach(out::println);
         out.println("Checked " + result.rows() + " metadata rows up to log entry " + result.index() + ": "
-                + (result.problems() == 0 ? "no problems" : result.problems() + " problems")
+                + (result.problems() == 0 ? "no problems" : Text.count(result.problems(), "problem"))
                 + (result.problems() > result.first().size()
                         ? " (the first " + result.first().size() + " are shown)"
                         : ""));
@@ -147,7 +147,7 @@ final class FsckCommand implements Callable<Integer> {
             out.println("The check is incomplete: copies on nodes that could not be checked are not counted as "
                     + "missing, so more copies may be missing.");
         }
-        out.println("On disk but not recorded: " + result.orphans() + " orphans, "
+        out.println("On disk but not recorded: " + Text.count(result.orphans(), "orphan") + ", "
                 + Text.count(result.unlocated(), "copy") + " of live chunks, " + result.foreign()
                 + " from unknown sessions, " + result.inFlight() + " being written");
         if (result.repaired() > 0) {
@@ -156,7 +156,8 @@ final class FsckCommand implements Callable<Integer> {
         }
         if (repair && result.missing() > result.repaired()) {
             out.println("Not repaired because no other copy is known to be good: "
-                    + (result.missing() - result.repaired()) + " copies. Try again when all nodes are reachable.");
+                    + Text.count(result.missing() - result.repaired(), "copy")
+                    + ". Try again when all nodes are reachable.");
         }
         if (result.missing() > 0 && !repair) {
             out.println("Run 'flare fsck --disks --repair' to heal missing copies from good ones.");

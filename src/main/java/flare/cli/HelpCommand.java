@@ -1,6 +1,8 @@
 package flare.cli;
 
+import flare.cli.usage.LauncherCommands;
 import java.util.List;
+import java.util.Optional;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -25,6 +27,12 @@ final class HelpCommand implements Runnable {
 
     @Override
     public void run() {
+        Optional<String> launcherHelp = names.stream().findFirst().flatMap(LauncherCommands::help);
+        if (launcherHelp.isPresent()) {
+            spec.commandLine().getOut().print(launcherHelp.get());
+            spec.commandLine().getOut().flush();
+            return;
+        }
         CommandLine command = spec.root().commandLine();
         for (String name : names) {
             if (command.getSubcommands().isEmpty()) {

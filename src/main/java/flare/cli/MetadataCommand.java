@@ -222,7 +222,8 @@ final class MetadataCommand extends CommandGroup {
             MetadataImport.Repaired repaired = imported.repaired();
             if (repaired != null) {
                 repaired.first().forEach(problem -> out.println("unfixed   " + problem));
-                out.println("repair    " + repaired.problems() + " problems found, " + repaired.left() + " remain");
+                out.println("repair    " + Text.count(repaired.problems(), "problem") + " found, " + repaired.left()
+                        + " left");
             }
             out.println("locks     Object locks set after the backup are lost. The last step below deletes the "
                     + "data they protected.");
@@ -274,7 +275,8 @@ final class MetadataCommand extends CommandGroup {
         if (json) {
             Text.json(out, summary);
         } else {
-            out.println(name + " is valid: " + summary.files() + " files, " + Text.bytes(summary.bytes()));
+            out.println(
+                    name + " is valid: " + Text.count(summary.files(), "file") + ", " + Text.bytes(summary.bytes()));
             out.println("cluster   " + summary.cluster() + ", epoch " + summary.epoch() + ", feature level "
                     + summary.featureLevel());
             out.println("state     up to log entry " + summary.index() + " of term " + summary.term());

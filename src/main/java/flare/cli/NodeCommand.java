@@ -125,7 +125,7 @@ final class NodeCommand extends CommandGroup {
                             "/admin/nodes",
                             NodeStatus[].class,
                             nodes -> node(nodes, id).copies(),
-                            nodes -> node(nodes, id).copies() + " copies are left on node " + id);
+                            nodes -> Text.count(node(nodes, id).copies(), "copy") + " left on node " + id);
         }
         setState(server, id, NodeState.DRAINING, force);
     }

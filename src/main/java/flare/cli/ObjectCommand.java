@@ -68,6 +68,8 @@ final class ObjectCommand extends CommandGroup {
                             names = "--verify",
                             description = "Read and verify every copy. Corrupt copies are quarantined and healed.")
                     boolean verify) {
+        server.setNotFoundHint("This command looked for the key '" + key + "' in the bucket '" + bucket
+                + "'. Name the bucket with --bucket, not as part of the key. 'flare bucket list' shows the buckets.");
         String path = "/admin/objects/locate?bucket=" + Text.encoded(bucket) + "&key=" + Text.encoded(key)
                 + (version == null ? "" : "&version=" + Text.encoded(version)) + "&verify=" + verify + "&limit="
                 + (verify ? VERIFIED_PAGE : PAGE);

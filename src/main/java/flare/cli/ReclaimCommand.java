@@ -30,7 +30,7 @@ final class ReclaimCommand implements Callable<Integer> {
 
     private static void print(ReclaimResult result, PrintWriter out) {
         out.println("Deleted " + Text.count(result.copiesDeleted(), "copy") + " of deleted objects and "
-                + result.orphansDeleted() + " orphans");
+                + Text.count(result.orphansDeleted(), "orphan"));
         result.left().forEach(reason -> out.println("Not reclaimed: " + reason));
     }
 }

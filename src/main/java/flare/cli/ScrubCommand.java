@@ -54,7 +54,7 @@ final class ScrubCommand extends CommandGroup {
                         ScrubStatus.class,
                         ScrubCommand::left,
                         now -> now.pass() == null
-                                ? now.state()
+                                ? describe(now)
                                 : now.pass().copies() + " of " + Text.count(now.heldCopies(), "copy") + " checked");
         ScrubStatus ended = server.get(PATH, ScrubStatus.class, ScrubCommand::print);
         ScrubStatus.Pass last = ended.last();
@@ -94,7 +94,7 @@ final class ScrubCommand extends CommandGroup {
     }
 
     private static void print(ScrubStatus status, PrintWriter out) {
-        out.println("state     " + status.state() + (status.byHand() ? ", started manually" : ""));
+        out.println("state     " + describe(status) + (status.byHand() ? ", started manually" : ""));
         out.println("data      " + Text.count(status.heldCopies(), "copy") + ", " + Text.bytes(status.heldBytes())
                 + "; scrub rate " + Text.bytes(status.bytesPerSecond()) + "/s");
         if (status.pass() != null) {
@@ -107,6 +107,10 @@ final class ScrubCommand extends CommandGroup {
         if (status.next() != null) {
             out.println("next      starts " + status.next());
         }
+    }
+
+    private static String describe(ScrubStatus status) {
+        return status.state().equals("ordered") ? "starting" : status.state();
     }
 
     private static String checked(ScrubStatus.Pass pass) {

@@ -4,6 +4,7 @@ import flare.admin.json.AdminJson;
 import flare.admin.json.NodeStatus;
 import flare.model.ByteSize;
 import flare.model.Durations;
+import flare.model.text.Plurals;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.UncheckedIOException;
@@ -21,7 +22,7 @@ final class Text {
 
     /** Formats a count with its noun, such as "1 copy" or "2 copies". */
     static String count(long count, String noun) {
-        return count + " " + (count == 1 ? noun : noun.replaceFirst("y$", "ie") + "s");
+        return Plurals.count(count, noun);
     }
 
     static void json(PrintWriter out, byte[] json) {

@@ -71,7 +71,7 @@ public record Settings(
         try {
             return of(stack(ConfigFactory.parseString(overrides)));
         } catch (ConfigException e) {
-            throw new InvalidSettingException("Cannot read the settings: " + e.getMessage());
+            throw HoconErrors.explain(e);
         }
     }
 
@@ -88,7 +88,7 @@ public record Settings(
                     .withFallback(ConfigFactory.defaultReferenceUnresolved())
                     .resolve();
         } catch (ConfigException e) {
-            throw new InvalidSettingException("Cannot read the settings: " + e.getMessage());
+            throw HoconErrors.explain(e);
         }
     }
 
@@ -142,7 +142,8 @@ public record Settings(
         try {
             return config.getConfig(ROOT);
         } catch (ConfigException e) {
-            throw new InvalidSettingException("'" + ROOT + "' must be a block of settings: " + e.getMessage());
+            throw new InvalidSettingException(
+                    "'" + ROOT + "' must be a block of settings, such as flare { http.port = 8000 }");
         }
     }
 

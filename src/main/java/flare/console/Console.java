@@ -199,7 +199,7 @@ public final class Console {
 
     private static void requireGet(ConsoleRequest request) {
         if (!request.isReadOnly()) {
-            throw new ConsoleException(405, "This path supports only GET");
+            throw ConsoleException.methodNotAllowed("GET, HEAD", "This path supports only GET");
         }
     }
 
@@ -279,8 +279,7 @@ public final class Console {
     static HttpResponse errorResponse(HttpRequest request, Throwable failure) {
         Throwable cause = FlareException.unwrap(failure);
         if (cause instanceof ConsoleException error) {
-            return ConsoleResponses.withSecurityHeaders(
-                    ConsoleResponses.error(error.status(), String.valueOf(error.getMessage())));
+            return ConsoleResponses.withSecurityHeaders(error.toResponse());
         }
         if (cause instanceof S3Exception error) {
             return ConsoleResponses.withSecurityHeaders(

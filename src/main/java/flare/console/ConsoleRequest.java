@@ -66,7 +66,8 @@ record ConsoleRequest(HttpRequest http, Headers headers, RawTarget target, Strin
      */
     void requireSameOrigin(boolean open) {
         if (method().equals("OPTIONS")) {
-            throw new ConsoleException(405, "The console does not support cross-origin requests");
+            throw ConsoleException.methodNotAllowed(
+                    "GET, HEAD, POST, PUT, DELETE", "The console does not support cross-origin requests");
         }
         boolean local = AdminAccess.isAddressedToLoopback(http);
         if (open && !local) {

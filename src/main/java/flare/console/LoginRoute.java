@@ -42,7 +42,8 @@ final class LoginRoute {
                 CompletableFuture.completedStage(HttpResponse.create()
                         .withStatus(204)
                         .addHeader(cookie.remove(request.origin().secure())));
-            default -> throw new ConsoleException(405, "This path supports only POST and DELETE");
+            default ->
+                throw ConsoleException.methodNotAllowed("POST, DELETE", "This path supports only POST and DELETE");
         };
     }
 

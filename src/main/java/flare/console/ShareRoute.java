@@ -69,7 +69,7 @@ final class ShareRoute {
 
     private static ShareRequest parse(ConsoleRequest request, byte[] body) {
         if (!request.method().equals("POST")) {
-            throw new ConsoleException(405, "This path supports only POST");
+            throw ConsoleException.methodNotAllowed("POST", "This path supports only POST");
         }
         try {
             return AdminJson.readStrictly(body, ShareRequest.class);

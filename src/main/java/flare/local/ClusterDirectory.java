@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.SerializationFeature;
 import flare.io.DurableFiles;
 import flare.io.IoReason;
 import flare.io.SecretFile;
+import flare.model.text.SyntaxErrors;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.channels.FileChannel;
@@ -111,7 +112,7 @@ final class ClusterDirectory {
         try {
             return Optional.of(JSON.readValue(Files.readAllBytes(file), ClusterPlan.class));
         } catch (JacksonException e) {
-            throw new LocalClusterException(file + " is damaged: " + e.getOriginalMessage(), e);
+            throw new LocalClusterException(file + " is damaged: " + SyntaxErrors.json(e.getOriginalMessage()), e);
         } catch (IOException e) {
             throw unusable(file, e);
         }

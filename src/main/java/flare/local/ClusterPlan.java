@@ -2,6 +2,7 @@ package flare.local;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import flare.local.LocalNode.Role;
+import flare.model.text.Plurals;
 import java.net.URI;
 import java.util.ArrayList;
 import java.util.List;
@@ -76,7 +77,7 @@ public record ClusterPlan(
         between("--peers", peers, 1, Math.min(api, MAX_PEERS));
         if (peers % 2 == 0) {
             throw new LocalClusterException("--peers " + peers + " is not allowed: expected an odd number, because "
-                    + peers + " voters tolerate only as many failures as " + (peers - 1) + " voters");
+                    + peers + " voters tolerate only as many failures as " + Plurals.count(peers - 1, "voter"));
         }
         between("--copies", copies, 1, data);
         between("--port", port, 1, MAX_PORT - BLOCKS * BLOCK + 1);

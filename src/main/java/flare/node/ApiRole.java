@@ -1,5 +1,6 @@
 package flare.node;
 
+import flare.admin.json.NodeHealth;
 import flare.admin.ApiProcess;
 import flare.admin.BucketDocuments;
 import flare.admin.ClusterNodes;
@@ -12,7 +13,6 @@ import flare.admin.PeerCalls;
 import flare.admin.UserAdministration;
 import flare.admin.doctor.CheckedDirectory;
 import flare.admin.doctor.Doctor;
-import flare.admin.json.NodeHealth;
 import flare.config.Settings;
 import flare.data.wire.ConnectedDataNodes;
 import flare.data.wire.DataNodeClients;
@@ -196,6 +196,7 @@ final class ApiRole {
         ApiProcess admin = admin(
                 metadata,
                 () -> nodes.health(local.listedDisks()),
+                nodes::awaitState,
                 repair,
                 users,
                 new S3Documents(LocalClient.forOperator(system, port)),
@@ -349,15 +350,15 @@ final class ApiRole {
 
     private ApiProcess admin(
             Metadata metadata,
-            Supplier<List<NodeHealth>> health,
-            Repair repair,
+            Supplier<List<NodeHealth>> health, ClusterNodes.HealthUpdate healthUpdate, Repair repair,
             UserService users,
             BucketDocuments buckets,
             KeyAdministration keys,
             ObjectLocator locator,
             Supplier<List<String>> localReasons) {
         MetadataReader reader = new MetadataReader(metadata, settings.raft().readTimeout());
-        ClusterNodes nodes = new ClusterNodes(reader, health, settings.object().writeQuorum());
+        ClusterNodes nodes = new ClusterNodes(
+                reader, health, healthUpdate, settings.object().writeQuorum());
         RepairAdmin work = new RepairAdmin(repair, system);
         return new ApiProcess(
                 reader,

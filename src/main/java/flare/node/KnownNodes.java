@@ -17,13 +17,16 @@ import flare.metadata.Metadata;
 import flare.model.FlareException;
 import flare.model.NodeId;
 import flare.node.disks.DiskState;
+import flare.model.NodeState;
 import flare.placement.ActorPlacement;
 import flare.placement.PlacementActor;
 import flare.placement.SlowNodeTracker;
 import flare.repair.nodes.NodeMapFeed;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.function.IntConsumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -31,9 +34,13 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.Props;
+import org.apache.pekko.pattern.Patterns;
 
 /** This process's view of the data nodes: membership, health and placement. */
 final class KnownNodes {
+
+    private static final Duration STATE_CHECK_INTERVAL = Duration.ofMillis(20);
+    private static final int STATE_CHECKS = 100;
 
     private final ActorSystem<?> system;
     private final ConnectedDataNodes connected;
@@ -81,6 +88,20 @@ final class KnownNodes {
     /** Polls the metadata now instead of at the next interval. */
     void refresh() {
         feed.tell(NodeMapFeed.Refresh.NOW);
+    }
+
+    /** Completes when the node map shows the node in the given state, or after about two seconds. */
+    CompletionStage<?> awaitState(NodeId node, NodeState state) {
+        return awaitState(node, state, STATE_CHECKS);
+    }
+
+    private CompletionStage<Boolean> awaitState(NodeId node, NodeState state, int checksLeft) {
+        // Repeat the refresh, because the feed ignores it while an earlier poll is in flight.
+        refresh();
+        boolean reached = map.find(node).map(view -> view.node().state()).orElse(NodeState.REMOVED) == state;
+        return reached || checksLeft == 0
+                ? CompletableFuture.completedStage(reached)
+                : Patterns.after(STATE_CHECK_INTERVAL, system, () -> awaitState(node, state, checksLeft - 1));
     }
 
     ConnectedDataNodes connected() {

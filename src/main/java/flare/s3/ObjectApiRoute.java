@@ -2,31 +2,21 @@ package flare.s3;
 
 import flare.http.GuardHeaders;
 import flare.http.Headers;
+import flare.http.server.SameThreadHandler;
 import flare.model.BucketName;
 import flare.model.ObjectKey;
 import flare.model.PercentCode;
 import flare.s3.route.ObjectRoute;
 import flare.s3.route.Operation;
 import flare.s3.route.Router;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import org.apache.pekko.actor.ActorSystem;
+import java.util.function.Function;
 import org.apache.pekko.http.javadsl.model.AttributeKey;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.javadsl.server.AllDirectives;
 import org.apache.pekko.http.javadsl.server.Route;
-import org.apache.pekko.http.scaladsl.server.RejectionHandler;
-import org.apache.pekko.http.scaladsl.server.Route$;
-import org.apache.pekko.http.scaladsl.server.RoutingLog$;
-import org.apache.pekko.http.scaladsl.settings.ParserSettings$;
-import org.apache.pekko.http.scaladsl.settings.RoutingSettings;
-import org.apache.pekko.http.scaladsl.settings.RoutingSettings$;
 import org.apache.pekko.stream.Materializer;
-import scala.Function1;
-import scala.concurrent.ExecutionContext;
-import scala.concurrent.ExecutionContextExecutor;
-import scala.concurrent.Future;
 
 /**
  * The Pekko HTTP route for {@code /object/{key}}. It selects the operation and passes the request to the pipeline of
@@ -39,28 +29,12 @@ final class ObjectApiRoute extends AllDirectives {
     private static final String PREFIX = "/" + BUCKET + "/";
     private static final AttributeKey<Headers> HEADERS = AttributeKey.create("parsed headers", Headers.class);
 
-    private static final ExecutionContextExecutor SAME_THREAD = ExecutionContext.fromExecutor(Runnable::run);
-
     private final S3Endpoint endpoint;
-    private final Function1<
-                    org.apache.pekko.http.scaladsl.model.HttpRequest,
-                    Future<org.apache.pekko.http.scaladsl.model.HttpResponse>>
-            handler;
+    private final Function<HttpRequest, CompletionStage<HttpResponse>> handler;
 
-    // Use the deprecated asyncHandler because it accepts an executor. Route.handler always uses the dispatcher.
-    @SuppressWarnings("deprecation")
     ObjectApiRoute(S3Endpoint endpoint, Materializer materializer) {
         this.endpoint = endpoint;
-        ActorSystem system = materializer.system();
-        this.handler = Route$.MODULE$.asyncHandler(
-                route().asScala(),
-                (RoutingSettings) RoutingSettings$.MODULE$.apply(system),
-                ParserSettings$.MODULE$.forServer(system),
-                materializer,
-                RoutingLog$.MODULE$.apply(system.log()),
-                SAME_THREAD,
-                RejectionHandler.newBuilder().result(),
-                null);
+        this.handler = SameThreadHandler.of(route(), materializer);
     }
 
     /** Builds the inner routes in advance, because a directive would otherwise rebuild them for every request. */
@@ -97,10 +71,6 @@ final class ObjectApiRoute extends AllDirectives {
     }
 
     CompletionStage<HttpResponse> apply(HttpRequest request, Headers headers) {
-        // Convert the future by hand, because Scala's converter would run the callbacks on another thread.
-        CompletableFuture<HttpResponse> response = new CompletableFuture<>();
-        handler.apply((org.apache.pekko.http.scaladsl.model.HttpRequest) request.addAttribute(HEADERS, headers))
-                .onComplete(result -> result.fold(response::completeExceptionally, response::complete), SAME_THREAD);
-        return response;
+        return handler.apply(request.addAttribute(HEADERS, headers));
     }
 }

@@ -1,5 +1,6 @@
 package flare.sigv4;
 
+import flare.model.text.Plurals;
 import java.time.LocalDate;
 import java.util.Optional;
 
@@ -14,7 +15,7 @@ public record Credential(AccessKeyId accessKey, CredentialScope scope) {
         if (parts.length != PARTS) {
             throw new SignatureRejectedException(
                     malformed,
-                    "The credential has " + parts.length + " parts instead of " + PARTS
+                    "The credential has " + Plurals.count(parts.length, "part") + " instead of " + PARTS
                             + ". Expected key/yyyymmdd/region/" + service + "/aws4_request");
         }
         Optional<LocalDate> date = AmzDate.parseDay(parts[1]);

@@ -137,6 +137,9 @@ class WorkCommandsTest extends FlareCommandFixture {
         assertThat(run("rebalance", "start", "--wait")).isEqualTo(1);
 
         String scrub = "{\"state\":\"%s\",\"byHand\":true,\"heldCopies\":1,\"heldBytes\":1,\"bytesPerSecond\":1}";
+        response = scrub.formatted("ordered");
+        assertThat(run("scrub", "status")).isZero();
+        assertThat(out.toString()).contains("state     starting").doesNotContain("ordered", "called_off");
         responses.add("{}");
         responses.add(scrub.formatted("ordered"));
         String last = "\"last\":{\"started\":\"a\",\"ended\":\"b\",\"copies\":9,\"unanswered\":%d},\"heldCopies\"";

@@ -187,6 +187,7 @@ class LoginTest {
         assertThat(page.send("POST", "/console/login", JSON, "{").status()).isEqualTo(400);
         assertThat(page.send("POST", "/console/login", JSON, "{}").status()).isEqualTo(400);
         assertThat(page.get("/console/login").status()).isEqualTo(405);
+        assertThat(page.get("/console/login").header("allow")).isEqualTo("POST, DELETE");
         assertThat(page.send("POST", "/console/login", JSON, "x".repeat(70_000)).status())
                 .isEqualTo(400);
     }

@@ -57,7 +57,8 @@ class TransfersTest {
         assertThatThrownBy(() -> transfers.run(() -> response))
                 .isInstanceOfSatisfying(
                         ConsoleException.class,
-                        rejected -> assertThat(rejected.status()).isEqualTo(503));
+                        rejected -> assertThat(rejected.toResponse().status().intValue())
+                                .isEqualTo(503));
         response.complete(HttpResponse.create());
         upload.get(10, TimeUnit.SECONDS);
         assertThat(stopped).isNotDone();

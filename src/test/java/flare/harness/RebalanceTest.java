@@ -46,9 +46,10 @@ class RebalanceTest {
                 assertThat(new Body(i, OBJECT_BYTES).is(read)).as("key-%d", i).isTrue();
             }
 
-            order(grown, "nodes/1/draining");
+            assertThat(order(grown, "nodes/1/draining").path("usable").asBoolean())
+                    .isFalse();
             await().atMost(LIMIT).until(() -> copiesOnNode1(grown) == 0);
-            order(grown, "nodes/1/active");
+            assertThat(order(grown, "nodes/1/active").path("reason").asText()).isNotEqualTo("draining");
             awaitBalanced(grown);
             assertLevel(5, 0.1);
         }
@@ -74,8 +75,8 @@ class RebalanceTest {
                         .equals("balanced"));
     }
 
-    private static void order(Flare flare, String path) throws Exception {
-        send(flare.admin().resolve("/admin/" + path), "POST");
+    private static JsonNode order(Flare flare, String path) throws Exception {
+        return send(flare.admin().resolve("/admin/" + path), "POST");
     }
 
     private static JsonNode send(URI target, String method) throws Exception {

@@ -8,6 +8,7 @@ import flare.model.FlareException;
 import flare.model.Machine;
 import flare.model.NodeInfo;
 import flare.model.NodeState;
+import flare.model.text.Plurals;
 import flare.object.Quorum;
 import flare.telemetry.SyncTimes;
 import java.time.Clock;
@@ -75,14 +76,14 @@ public final class NodesCheck implements Check {
                 all.stream().filter(node -> node.unusable().isEmpty()).toList();
         Set<String> zones = usable.stream().map(node -> node.info().zone()).collect(Collectors.toSet());
         int quorum = Quorum.of(wanted, writeQuorum);
-        String value = wanted + (wanted == 1 ? " copy" : " copies") + " wanted, " + usable.size() + " of " + all.size()
-                + " nodes usable, in " + zones.size() + (zones.size() == 1 ? " zone" : " zones");
+        String value = Plurals.count(wanted, "copy") + " wanted, " + usable.size() + " of "
+                + Plurals.count(all.size(), "node") + " usable, in " + Plurals.count(zones.size(), "zone");
         if (usable.size() < quorum) {
             return Finding.fail(
                     COPIES,
                     "the cluster",
                     value,
-                    "Writes need " + quorum + " usable nodes. See the findings for the data nodes");
+                    "Writes need " + Plurals.count(quorum, "usable node") + ". See the findings for the data nodes");
         }
         if (usable.size() < wanted) {
             return Finding.warn(
@@ -194,7 +195,7 @@ public final class NodesCheck implements Check {
             findings.add(Finding.warn(
                     NAME,
                     subject,
-                    report.quarantined() + " corrupt copies are quarantined",
+                    Plurals.count(report.quarantined(), "corrupt copy is", "corrupt copies are") + " quarantined",
                     "Check the disk (smartctl). Delete the node's .corrupt files after repair has finished"));
         }
         return findings;

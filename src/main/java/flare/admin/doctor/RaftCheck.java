@@ -9,6 +9,7 @@ import flare.metadata.RaftStatus;
 import flare.model.Machine;
 import flare.model.NodeInfo;
 import flare.model.NodeState;
+import flare.model.text.Plurals;
 import java.net.URI;
 import java.util.ArrayList;
 import java.util.List;
@@ -114,7 +115,7 @@ public final class RaftCheck implements Check {
                     ? Finding.fail(NAME, subject, "does not respond", restart)
                     : Finding.warn(NAME, subject, "does not respond (not a voter)", restart);
         }
-        String value = peer.role() + (peer.lag() < 0 ? "" : ", " + peer.lag() + " entries behind");
+        String value = peer.role() + (peer.lag() < 0 ? "" : ", " + Plurals.count(peer.lag(), "entry") + " behind");
         return peer.lag() > MAX_LAG
                 ? Finding.warn(
                         NAME,

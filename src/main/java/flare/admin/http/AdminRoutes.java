@@ -83,12 +83,6 @@ abstract class AdminRoutes extends AllDirectives {
         return extractRequest(request -> onSuccess(AdminBody.of(request), inner));
     }
 
-    /** Responds to an unsupported method with a 405 that lists the allowed methods in its body, not in a header. */
-    final Route withoutAllowHeader(Supplier<Route> inner) {
-        return mapResponse(
-                response -> response.removeHeader("Allow"), () -> handleRejections(ErrorResponses.REJECTIONS, inner));
-    }
-
     final Route json(CompletionStage<?> result) {
         return onSuccess(result, value -> json(StatusCodes.OK, value));
     }

@@ -26,7 +26,7 @@ final class BucketRoutes extends AdminRoutes {
     @Override
     Route route() {
         return concat(
-                at("/admin/buckets/settings", () -> withoutAllowHeader(() -> withBody(this::settings))),
+                at("/admin/buckets/settings", () -> withBody(this::settings)),
                 postJson(
                         "/admin/buckets/quota",
                         query -> setQuota(query.allowOnly("bucket", "max-bytes", "max-objects"))),

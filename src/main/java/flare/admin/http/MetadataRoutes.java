@@ -4,15 +4,11 @@ import flare.admin.BackgroundWork;
 import flare.admin.MetadataAdministration;
 import flare.admin.RecodeAdministration;
 import flare.backup.BackupSource;
-import flare.model.Fault;
-import flare.model.FlareException;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.http.javadsl.model.ContentTypes;
 import org.apache.pekko.http.javadsl.model.HttpEntities;
-import org.apache.pekko.http.javadsl.model.HttpMethod;
-import org.apache.pekko.http.javadsl.model.HttpMethods;
 import org.apache.pekko.http.javadsl.server.Route;
 import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
@@ -35,7 +31,8 @@ final class MetadataRoutes extends AdminRoutes {
     @Override
     Route route() {
         return concat(
-                at("/admin/metadata/export", () -> concat(get(this::export), extractMethod(this::rejectHead))),
+                // HEAD is not allowed, because it would start an export that is never read.
+                at("/admin/metadata/export", () -> get(this::export)),
                 postJson("/admin/metadata/reset-time", metadata::resetTime),
                 at("/admin/fsck", () -> post(() -> slow.complete(metadata.fsck()))),
                 at("/admin/fsck/disks", () -> post(() -> compareDisks(false))),
@@ -57,13 +54,6 @@ final class MetadataRoutes extends AdminRoutes {
                     .filter(ByteString::nonEmpty);
             return complete(HttpEntities.createChunked(ContentTypes.APPLICATION_OCTET_STREAM, bytes));
         });
-    }
-
-    /** Rejects HEAD requests, which would start an export that is never read. */
-    private Route rejectHead(HttpMethod method) {
-        return method.equals(HttpMethods.HEAD)
-                ? failWith(new FlareException(Fault.METHOD_NOT_ALLOWED, "Use GET to export the metadata"))
-                : reject();
     }
 
     private Route compareDisks(boolean repair) {

@@ -3,20 +3,26 @@ package flare.admin.http;
 import flare.admin.CodingChange;
 import flare.admin.SettingsAdministration;
 import flare.admin.json.Status;
+import flare.config.PlacementSettings.Strategy;
 import flare.metadata.Command;
 import flare.model.Fault;
 import flare.model.FlareException;
 import flare.model.layout.CodingChoice;
 import flare.model.layout.FailureDomain;
+import java.util.Arrays;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.Collectors;
 import org.apache.pekko.http.javadsl.model.HttpMethod;
 import org.apache.pekko.http.javadsl.model.HttpMethods;
 import org.apache.pekko.http.javadsl.server.Route;
 
 /** The cluster-wide settings: number of copies, erasure coding, placement strategy and feature level. */
 final class SettingsRoutes extends AdminRoutes {
+    private static final String STRATEGIES =
+            Arrays.stream(Strategy.values()).map(Strategy::spelling).collect(Collectors.joining(" or "));
+
     private final SettingsAdministration settings;
 
     SettingsRoutes(SettingsAdministration settings) {
@@ -38,7 +44,7 @@ final class SettingsRoutes extends AdminRoutes {
     private CompletionStage<Status.Cluster> change(QueryParameters query) {
         Optional<Integer> level = query.parse("feature-level", Integer::valueOf, "an integer");
         Optional<Integer> copies = query.parse("copies", Integer::valueOf, "an integer");
-        Optional<String> strategy = query.get("strategy");
+        Optional<String> strategy = query.parse("strategy", SettingsRoutes::requireStrategy, STRATEGIES);
         // An unescaped plus sign in a query is decoded as a space.
         Optional<CodingChoice> coding =
                 query.parse("coding", text -> CodingChoice.parse(text.replace(' ', '+')), CodingChoice.ALLOWED);
@@ -62,6 +68,10 @@ final class SettingsRoutes extends AdminRoutes {
                     "Setting feature-level completes an upgrade and cannot be combined with other settings");
         }
         return settings.change(new Command.SetClusterSettings(copies, strategy));
+    }
+
+    private static String requireStrategy(String text) {
+        return Strategy.spelled(text).orElseThrow(IllegalArgumentException::new).spelling();
     }
 
     private static FailureDomain parseDomain(String text) {

@@ -27,7 +27,7 @@ final class UserRoutes extends AdminRoutes {
     @Override
     Route route() {
         Route listing = pathEndOrSingleSlash(() -> getOrHead(() -> withQuery(this::list)));
-        return under("/admin/users", () -> withoutAllowHeader(() -> withBody(body -> concat(listing, user(body)))));
+        return under("/admin/users", () -> withBody(body -> concat(listing, user(body))));
     }
 
     private Route list(QueryParameters query) {

@@ -5,7 +5,7 @@ import java.util.List;
 /**
  * The JSON of {@code /admin/rebalance}.
  *
- * @param state balanced, moving or called_off
+ * @param state balanced, moving or called_off (canceled)
  * @param nodes the active nodes
  */
 public record RebalanceStatus(String state, List<NodeFill> nodes) {

@@ -1,5 +1,6 @@
 package flare.data.disk;
 
+import flare.model.text.Plurals;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
@@ -41,6 +42,6 @@ public final class ReadFaults {
 
     @Override
     public String toString() {
-        return limit + " files could not be read within " + window.toSeconds() + " s";
+        return Plurals.count(limit, "file") + " could not be read within " + window.toSeconds() + " s";
     }
 }

@@ -9,6 +9,7 @@ import flare.data.DataNode;
 import flare.data.DataNodeException;
 import flare.http.GuardHeaders;
 import flare.http.server.HttpServer;
+import flare.http.server.SameThreadHandler;
 import flare.http.tls.NodeCertificate;
 import flare.http.token.ClusterSecret;
 import flare.http.token.NodeToken;
@@ -16,6 +17,7 @@ import flare.http.token.NodeTokenException;
 import java.net.InetSocketAddress;
 import java.time.Clock;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -24,21 +26,19 @@ import java.util.function.Function;
 import java.util.function.ObjIntConsumer;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.http.javadsl.model.HttpHeader;
+import org.apache.pekko.http.javadsl.model.HttpMethod;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
+import org.apache.pekko.http.javadsl.model.headers.Allow;
+import org.apache.pekko.http.javadsl.server.Directives;
 import org.apache.pekko.http.javadsl.server.ExceptionHandler;
 import org.apache.pekko.http.javadsl.server.MethodRejection;
 import org.apache.pekko.http.javadsl.server.RejectionHandler;
 import org.apache.pekko.http.javadsl.server.Route;
 import org.apache.pekko.http.javadsl.server.ValidationRejection;
 import org.apache.pekko.http.javadsl.settings.ServerSettings;
-import org.apache.pekko.http.scaladsl.server.Route$;
-import org.apache.pekko.http.scaladsl.server.RoutingLog;
-import org.apache.pekko.http.scaladsl.settings.RoutingSettings;
 import org.apache.pekko.stream.Materializer;
 import org.apache.pekko.stream.javadsl.Sink;
-import scala.concurrent.ExecutionContext;
-import scala.concurrent.ExecutionContextExecutor;
 
 /**
  * The HTTP server of one data node:
@@ -121,25 +121,14 @@ public final class DataNodeServer {
                 handler);
     }
 
-    /**
-     * Converts the route to a request handler. Unlike {@link Route#handler}, this one does not switch threads: it routes
-     * on the connection's thread and responds on the thread that completes the work.
-     */
-    @SuppressWarnings("deprecation") // asyncHandler is deprecated, but its replacement takes no execution context.
     Function<HttpRequest, CompletionStage<HttpResponse>> handler() {
-        ExecutionContextExecutor sameThread = ExecutionContext.fromExecutor(Runnable::run);
-        var classic = system.classicSystem();
         DataNodeRoutes routes = new DataNodeRoutes(system, node, settings, clock);
-        var handler = Route$.MODULE$.asyncHandler(
-                authenticated(routes.route()).asScala(),
-                (RoutingSettings) RoutingSettings.apply(classic),
-                (org.apache.pekko.http.scaladsl.settings.ParserSettings)
-                        ServerSettings.create(classic).getParserSettings(),
-                Materializer.matFromSystem(system),
-                RoutingLog.apply(classic.log()),
-                sameThread,
-                rejections().asScala(),
-                ExceptionHandler.newBuilder().matchAny(this::fail).build().asScala());
+        Route authenticated = authenticated(routes.route());
+        ExceptionHandler exceptions =
+                ExceptionHandler.newBuilder().matchAny(this::fail).build();
+        Route withErrors = Directives.handleRejections(rejections(), () -> authenticated);
+        var handler = SameThreadHandler.of(
+                Directives.handleExceptions(exceptions, () -> withErrors), Materializer.matFromSystem(system));
         return request -> {
             var transfer = routes.transfer(request);
             if (transfer.isPresent()) {
@@ -150,10 +139,7 @@ public final class DataNodeServer {
                     return CompletableFuture.completedFuture(discardAndFail(request, e));
                 }
             }
-            CompletableFuture<HttpResponse> response = new CompletableFuture<>();
-            handler.apply((org.apache.pekko.http.scaladsl.model.HttpRequest) request)
-                    .onComplete(result -> result.fold(response::completeExceptionally, response::complete), sameThread);
-            return response;
+            return handler.apply(request);
         };
     }
 
@@ -179,10 +165,19 @@ public final class DataNodeServer {
 
     private RejectionHandler rejections() {
         return RejectionHandler.newBuilder()
-                .handle(MethodRejection.class, wrong -> fail(NodeError.METHOD_NOT_ALLOWED, "Method not allowed"))
+                .handleAll(MethodRejection.class, this::methodNotAllowed)
                 .handle(ValidationRejection.class, invalid -> fail(NodeError.MALFORMED, invalid.message()))
                 .handleNotFound(fail(NodeError.NO_SUCH_ROUTE, "No such route"))
                 .build();
+    }
+
+    private Route methodNotAllowed(List<MethodRejection> rejections) {
+        return Directives.respondWithHeader(
+                Allow.create(rejections.stream()
+                        .map(MethodRejection::supported)
+                        .distinct()
+                        .toArray(HttpMethod[]::new)),
+                () -> fail(NodeError.METHOD_NOT_ALLOWED, "Method not allowed"));
     }
 
     private Route fail(NodeError error, String message) {

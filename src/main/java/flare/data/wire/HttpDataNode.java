@@ -367,6 +367,12 @@ final class HttpDataNode implements DataNode {
             clock.invalidate();
         }
         return text(response).handle((body, failure) -> {
+            if (response.getHeader(NodeWire.ERROR).isEmpty()) {
+                throw new ErrorResponseException(
+                        error,
+                        "HTTP status " + response.status().intValue() + " from a server that is not a Flare data node."
+                                + " Check that the URL has the data node's port (flare.data.port)");
+            }
             String message = failure == null ? NodeWire.errorMessage(body) : "no message";
             if (error == NodeError.DISK_OFFLINE) {
                 throw new DiskOfflineException(message);

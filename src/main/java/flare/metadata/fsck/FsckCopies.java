@@ -14,6 +14,7 @@ import flare.metadata.wire.RepairRow;
 import flare.model.BlobId;
 import flare.model.ChunkId;
 import flare.model.NodeId;
+import flare.model.text.Plurals;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -212,8 +213,8 @@ final class FsckCopies {
                 reportMissing(
                         expected,
                         row.getChunks(),
-                        "blob " + id + " should have " + row.getChunks() + " chunks, but the last one found has index "
-                                + (expected - 1) + " (counting from 0)");
+                        "blob " + id + " should have " + Plurals.count(row.getChunks(), "chunk")
+                                + ", but the last one found has index " + (expected - 1) + " (counting from 0)");
             }
             return atRow;
         }
@@ -269,10 +270,11 @@ final class FsckCopies {
                             .getWantedCopies();
             if (wanted != row.getWantedCopies()) {
                 findings.problem(
-                        "chunk " + chunk + " has " + copies + " of " + row.getWantedCopies() + " copies, but is "
+                        "chunk " + chunk + " has " + copies + " of " + Plurals.count(row.getWantedCopies(), "copy")
+                                + ", but is "
                                 + (wanted < 0
                                         ? "not in the repair queue"
-                                        : "queued for repair to " + wanted + " copies"),
+                                        : "queued for repair to " + Plurals.count(wanted, "copy")),
                         batch -> batch.put(
                                 Family.REPAIR,
                                 Keys.repair(copies, chunk),
@@ -351,8 +353,8 @@ final class FsckCopies {
         int queuedCopies = Keys.rankOfRepair(key);
         if (wanted == 0 || copies == 0 || copies == wanted || copies != queuedCopies) {
             findings.problem(
-                    "chunk " + chunk + " has " + copies + " of " + wanted
-                            + " copies, but the copy count in its repair queue entry is " + queuedCopies,
+                    "chunk " + chunk + " has " + copies + " of " + Plurals.count(wanted, "copy")
+                            + ", but the copy count in its repair queue entry is " + queuedCopies,
                     batch -> batch.delete(Family.REPAIR, key));
         }
     }

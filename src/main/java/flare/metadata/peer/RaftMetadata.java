@@ -27,6 +27,7 @@ import flare.model.ChunkId;
 import flare.model.Durations;
 import flare.model.Fault;
 import flare.model.FlareException;
+import flare.model.text.Plurals;
 import flare.rocksdb.RocksLibrary;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -358,10 +359,10 @@ public final class RaftMetadata implements Metadata, AutoCloseable {
         try {
             FsckReport report = scans.fsck();
             LOG.info(
-                    "Checked {} metadata rows up to log entry {}: {} problems",
+                    "Checked {} metadata rows up to log entry {}: {}",
                     report.rows(),
                     report.index(),
-                    report.problems());
+                    Plurals.count(report.problems(), "problem"));
             return report;
         } catch (IOException | UncheckedIOException e) {
             throw unchecked(e);

@@ -20,6 +20,7 @@ import flare.model.NodeId;
 import flare.model.NodeState;
 import flare.model.layout.ChunkRecord;
 import flare.model.layout.ZoneSafety;
+import flare.model.text.Plurals;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
@@ -252,8 +253,9 @@ final class ClusterCommands {
             ApplyContext.require(
                     usage.getCopies() == 0 && usage.getFreed() == 0 && usage.getPending() == 0,
                     Fault.CONFLICT,
-                    () -> "Node " + set.node() + " still has " + usage.getCopies() + " copies, " + usage.getFreed()
-                            + " pending deletions and " + usage.getPending() + " incoming copies");
+                    () -> "Node " + set.node() + " still has " + Plurals.count(usage.getCopies(), "copy") + ", "
+                            + Plurals.count(usage.getFreed(), "pending deletion") + " and "
+                            + Plurals.count(usage.getPending(), "incoming copy"));
         } else {
             ApplyContext.require(!isRemoved(node), Fault.CONFLICT, () -> "Node " + set.node() + " was removed");
         }
@@ -309,8 +311,8 @@ final class ClusterCommands {
         ApplyContext.require(
                 3 * lost <= members,
                 Fault.CONFLICT,
-                () -> "Cannot mark node " + next + " LOST: " + allLost + " of " + all
-                        + " nodes would be LOST, and repair stops if more than a third of the nodes are LOST."
+                () -> "Cannot mark node " + next + " LOST: " + allLost + " of " + Plurals.count(all, "node")
+                        + " would be LOST, and repair stops if more than a third of the nodes are LOST."
                         + " Check for a network failure.");
     }
 

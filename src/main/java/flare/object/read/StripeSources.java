@@ -7,6 +7,7 @@ import flare.model.FlareException;
 import flare.model.NodeId;
 import flare.model.layout.ChunkRecord;
 import flare.model.layout.Stripe;
+import flare.model.text.Plurals;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -101,8 +102,8 @@ final class StripeSources {
                 .forEach(shard -> all.add("shard " + shard.id().ordinal() + " is missing"));
         return new DataNodeException(
                 kind,
-                "needs " + stripe.dataShards() + " other shards of the stripe, but only " + readable + " are left ("
-                        + String.join("; ", all) + ")");
+                "needs " + stripe.dataShards() + " other shards of the stripe, but only "
+                        + Plurals.count(readable, "is", "are") + " left (" + String.join("; ", all) + ")");
     }
 
     /** Counts the other shards that have a copy that has not failed, or has failed in one of the given ways. */

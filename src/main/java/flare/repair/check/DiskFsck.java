@@ -10,6 +10,7 @@ import flare.model.NodeId;
 import flare.model.NodeState;
 import flare.model.layout.ChunkRecord;
 import flare.model.layout.Stripe;
+import flare.model.text.Plurals;
 import flare.repair.copies.CopyVerifier;
 import flare.repair.copies.CopyVerifier.Verdict;
 import flare.worker.BlockingMetadata;
@@ -128,9 +129,8 @@ public final class DiskFsck {
         List<String> notAsked = new ArrayList<>();
         walks.forEach(walk -> walk.failure().ifPresent(notAsked::add));
         if (unanswered > 0) {
-            notAsked.add(
-                    unanswered + " copies are missing from their node's inventory, and the node did not respond to a "
-                            + "second check");
+            notAsked.add(Plurals.count(unanswered, "copy is", "copies are")
+                    + " missing from the inventory of a node that did not respond to a " + "second check");
         }
         findings.lostChunks.failure().ifPresent(notAsked::add);
         return notAsked;

@@ -12,6 +12,7 @@ import flare.model.FlareException;
 import flare.model.NodeId;
 import flare.model.NodeInfo;
 import flare.model.NodeState;
+import flare.model.text.Plurals;
 import flare.telemetry.CrashPoint;
 import flare.worker.BlockingMetadata;
 import flare.worker.Worker;
@@ -47,7 +48,8 @@ public final class OrphanSweep implements Worker {
     record Findings(long checked, long orphans, long inFlight, List<String> skippedNodes) {
 
         private String summary() {
-            return "last pass: " + orphans + " orphans among " + checked + " chunks, " + inFlight + " being written"
+            return "last pass: " + Plurals.count(orphans, "orphan") + " among " + Plurals.count(checked, "chunk") + ", "
+                    + inFlight + " being written"
                     + (skippedNodes.isEmpty() ? "" : "; skipped: " + String.join(", ", skippedNodes));
         }
     }
@@ -298,7 +300,7 @@ public final class OrphanSweep implements Worker {
         long inPass = found.size() - expected + (freeing ? freedInPass : unexpected);
         long limit = Math.max(settings.orphanStopCount(), (long) (settings.orphanStopShare() * copies));
         if (!limitLifted && inPass > limit) {
-            stop("found more than " + limit + " orphans, most recently on node " + visit.node()
+            stop("found more than " + Plurals.count(limit, "orphan") + ", most recently on node " + visit.node()
                     + "; if they can be deleted, run 'flare repair resume --orphans'");
         } else if (freeing) {
             freed += metadata.submit(new Command.FreeOrphans(visit.node(), found, term))

@@ -7,6 +7,7 @@ import flare.metadata.Command;
 import flare.metadata.Query;
 import flare.model.FlareException;
 import flare.model.NodeState;
+import flare.model.text.Plurals;
 import flare.worker.BlockingMetadata;
 import flare.worker.Worker.Step;
 import flare.worker.WorkerActor;
@@ -123,7 +124,8 @@ public final class ReclaimNow {
             orphans += pass.orphans();
             pass.skippedNodes().forEach(node -> remains.add("not swept: " + node));
             if (pass.inFlight() > 0) {
-                remains.add(pass.inFlight() + " copies belong to uploads whose outcome is not known yet");
+                remains.add(Plurals.count(pass.inFlight(), "copy belongs to an upload", "copies belong to uploads")
+                        + " whose outcome is not known yet");
             }
         });
         return remains;

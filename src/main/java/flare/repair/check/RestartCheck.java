@@ -7,6 +7,7 @@ import flare.metadata.Command;
 import flare.metadata.Query;
 import flare.metadata.WorkerCursor;
 import flare.model.NodeId;
+import flare.model.text.Plurals;
 import flare.repair.check.RestartScan.Visit;
 import flare.repair.copies.BadCopyHandler;
 import flare.worker.BlockingMetadata;
@@ -189,7 +190,8 @@ public final class RestartCheck implements Worker {
         long without = damaged.values().stream().mapToLong(Long::longValue).sum();
         Optional<String> alarm = without == 0
                 ? Optional.empty()
-                : Optional.of(without + " chunks have no good copy after a node restart; see the log for their ids");
+                : Optional.of(Plurals.count(without, "chunk has", "chunks have")
+                        + " no good copy after a node restart; see the log for their ids");
         return new Stats(done, now == null ? waits.size() : now.visits().size(), note, alarm);
     }
 }

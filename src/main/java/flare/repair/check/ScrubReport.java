@@ -61,10 +61,11 @@ public record ScrubReport(
     }
 
     private static State state(Query.WorkerState stored, ScrubState state, ScrubPace pace) {
-        if (stored.started() > state.lastStart()) {
-            return State.ORDERED;
-        } else if (stored.paused()) {
+        // A start clears the pause, so a pause that is set came after the request.
+        if (stored.paused()) {
             return State.PAUSED;
+        } else if (stored.started() > state.lastStart()) {
+            return State.ORDERED;
         } else if (!pace.isEnabled() && !(state.running() && state.manual())) {
             return State.OFF;
         }

@@ -7,6 +7,7 @@ import flare.model.Durations;
 import flare.model.NodeId;
 import flare.model.NodeState;
 import flare.model.layout.ChunkRecord;
+import flare.model.text.Plurals;
 import flare.repair.copies.BadCopyHandler;
 import flare.repair.copies.ScrubPass;
 import flare.worker.BlockingMetadata;
@@ -159,14 +160,14 @@ final class ScrubWorker implements Worker {
         lastPage = false;
         ScrubPass pass = ended.last();
         LOG.info(
-                "Scrub pass finished: checked {} copies ({} bytes): {} corrupt, {} missing, {} unreachable;"
-                        + " {} chunks have no good copy",
-                pass.copies(),
+                "Scrub pass finished: checked {} ({} bytes): {} corrupt, {} missing, {} unreachable;"
+                        + " {} no good copy",
+                Plurals.count(pass.copies(), "copy"),
                 pass.bytes(),
                 pass.corrupt(),
                 pass.missing(),
                 pass.unanswered(),
-                pass.damaged());
+                Plurals.count(pass.damaged(), "chunk has", "chunks have"));
     }
 
     private void save(ScrubState now) {
@@ -251,7 +252,7 @@ final class ScrubWorker implements Worker {
         long without = Math.max(now.pass().damaged(), now.last().damaged());
         if (without > 0) {
             String examples = damaged.isEmpty() ? "see the log for their ids" : "for example " + damaged;
-            return Optional.of(without + " chunks have no good copy (" + examples + ")");
+            return Optional.of(Plurals.count(without, "chunk has", "chunks have") + " no good copy (" + examples + ")");
         }
         damaged.clear();
         return pace.isOverdue(now, nowMillis)

@@ -50,7 +50,8 @@ record SeenStripe(Stripe stripe, List<SeenChunk> shards, Set<NodeId> lostNodes) 
                 .filter(this::isUnavailable)
                 .flatMap(shard -> shard.spare.stream())
                 .toList();
-        return "only " + remaining() + " of its " + shards.size() + " shards are left, but " + stripe.dataShards()
+        return "only " + remaining() + " of its " + shards.size() + " shards " + (remaining() == 1 ? "is" : "are")
+                + " left, but " + stripe.dataShards()
                 + " are needed"
                 + (spare.isEmpty()
                         ? ""

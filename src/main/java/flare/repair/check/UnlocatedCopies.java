@@ -78,10 +78,7 @@ public final class UnlocatedCopies {
         }
         long adopted = needed.isEmpty() ? 0 : metadata.submit(new Command.AdoptCopies(on, needed, term));
         if (adopted > 0) {
-            LOG.info(
-                    "Adopted {} unrecorded copies on node {} because their chunks had too few good copies",
-                    adopted,
-                    on);
+            LOG.info("Adopted unrecorded copies of chunks that had too few good copies: {} on node {}", adopted, on);
         }
         return new Resolution(spare, adopted, bytes);
     }

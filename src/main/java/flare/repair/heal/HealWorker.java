@@ -10,6 +10,7 @@ import flare.model.NodeId;
 import flare.model.NodeInfo;
 import flare.model.NodeState;
 import flare.model.layout.ChunkRecord;
+import flare.model.text.Plurals;
 import flare.placement.RebalancePlan;
 import flare.worker.BlockingMetadata;
 import flare.worker.Worker;
@@ -224,8 +225,9 @@ public final class HealWorker implements Worker {
                 .filter(usage -> usage.node().state() != NodeState.REMOVED)
                 .count();
         alarm = exceedsLostLimit(lost, members)
-                ? Optional.of(lost + " of " + members
-                        + " nodes are LOST and still have copies; repair has stopped because that is more "
+                ? Optional.of(lost + " of " + Plurals.count(members, "node")
+                        + (lost == 1 ? " is LOST and still has" : " are LOST and still have")
+                        + " copies; repair has stopped because that is more "
                         + "than a third. Start or add nodes, or run 'flare node drain ID' for a node that "
                         + "will not come back")
                 : Optional.empty();
@@ -273,8 +275,8 @@ public final class HealWorker implements Worker {
                 // The "copies" setting was raised, but this chunk's record still has the old value.
                 queue.defer(
                         chunk,
-                        "chunk " + chunk.id() + " has not yet been updated to the new setting of " + wanted
-                                + " copies");
+                        "chunk " + chunk.id() + " has not yet been updated to the new setting of "
+                                + Plurals.count(wanted, "copy"));
             }
             bytes += upToDate.contains(item) ? chunk.length() * chunk.nodes().size() : 0;
         }

@@ -9,6 +9,7 @@ import flare.model.FlareException;
 import flare.model.NodeId;
 import flare.model.NodeInfo;
 import flare.model.NodeState;
+import flare.model.text.Plurals;
 import flare.worker.BlockingMetadata;
 import flare.worker.Worker;
 import java.time.Duration;
@@ -227,8 +228,8 @@ public final class NodeWatch implements Worker {
 
     private boolean takeOutOfService(Command<Command.Done> command, String rejectionPrefix) {
         if (3 * (outOfService + 1) > members) {
-            rejections.add(rejectionPrefix + (outOfService + 1) + " of " + members
-                    + " nodes would be out of service, which exceeds the safety limit of one third");
+            rejections.add(rejectionPrefix + (outOfService + 1) + " of " + Plurals.count(members, "node")
+                    + " would be out of service, which exceeds the safety limit of one third");
             return false;
         }
         try {

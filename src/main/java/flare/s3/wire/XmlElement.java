@@ -2,6 +2,7 @@ package flare.s3.wire;
 
 import flare.model.Fault;
 import flare.model.FlareException;
+import flare.model.text.SyntaxErrors;
 import java.io.ByteArrayInputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
@@ -10,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import javax.xml.namespace.QName;
+import javax.xml.stream.Location;
 import javax.xml.stream.XMLInputFactory;
 import javax.xml.stream.XMLStreamConstants;
 import javax.xml.stream.XMLStreamException;
@@ -69,7 +71,10 @@ public final class XmlElement {
                 reader.close();
             }
         } catch (XMLStreamException e) {
-            throw malformed("The document is not well-formed XML: " + firstLine(e.getMessage()), e);
+            throw malformed(
+                    "The document is not well-formed XML" + position(e.getLocation()) + ": "
+                            + SyntaxErrors.xml(e.getMessage()),
+                    e);
         } catch (FlareException error) {
             throw error;
         } catch (RuntimeException e) {
@@ -171,8 +176,10 @@ public final class XmlElement {
         }
     }
 
-    private static String firstLine(@Nullable String message) {
-        return message == null ? "" : message.lines().findFirst().orElse("");
+    private static String position(@Nullable Location at) {
+        return at == null || at.getLineNumber() < 1
+                ? ""
+                : " at line " + at.getLineNumber() + ", column " + at.getColumnNumber();
     }
 
     /** A single-pass recursive parser. The depth limit bounds the recursion. */

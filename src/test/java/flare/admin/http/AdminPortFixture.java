@@ -77,7 +77,8 @@ abstract class AdminPortFixture {
 
     ApiProcess process(UserAdministration userAdministration) {
         MetadataReader reader = new MetadataReader(metadata, Duration.ofMillis(200));
-        ClusterNodes nodes = new ClusterNodes(reader, () -> List.copyOf(health), 0);
+        ClusterNodes nodes = new ClusterNodes(
+                reader, () -> List.copyOf(health), (node, state) -> CompletableFuture.completedStage(node), 0);
         BackgroundWork work = new IdleWork();
         KeyAdministration keys = FixedKeys.administration();
         return new ApiProcess(

@@ -50,6 +50,9 @@ class AdminPortTest extends AdminPortFixture {
         "POST, /admin/rebalance/stop, 404",
         "DELETE, /admin/status, 405",
         "PUT, /health/live, 405",
+        "POST, /admin/users/anna, 405",
+        "POST, /admin/buckets/settings, 405",
+        "HEAD, /admin/metadata/export, 405",
         "HEAD, /health/ready, 200",
     })
     void rejectsUnknownPathsAndWrongMethods(String method, String path, int status) {

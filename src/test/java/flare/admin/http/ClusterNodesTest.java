@@ -135,7 +135,7 @@ class ClusterNodesTest extends AdminPortFixture {
 
         assertThat(rejected.status().intValue()).isEqualTo(409);
         assertThat(json(rejected).path("error").asText())
-                .startsWith("Cannot remove node 2: 1 of the remaining 2 nodes are lost and still have copies");
+                .startsWith("Cannot remove node 2: 1 of the remaining 2 nodes is lost and still has copies");
     }
 
     private HttpResponse setState(String state) {

@@ -134,6 +134,13 @@ class ClusterRoutesTest extends AdminPortFixture {
     }
 
     @Test
+    void listsTheValidPlacementStrategies() {
+        HttpResponse response = send(LOOPBACK, HttpRequest.POST("/admin/settings?strategy=random"));
+        assertThat(response.status().intValue()).isEqualTo(400);
+        assertThat(json(response).path("error").asText()).contains("'random'", "round-robin or consistent-hash");
+    }
+
+    @Test
     void showsAndChangesTheClustersSettings() {
         assertThat(json(get(LOOPBACK, "/admin/settings")).path("wantedCopies").asInt())
                 .isEqualTo(3);

@@ -99,7 +99,7 @@ class ReadFaultsTest {
         disk.cutPowerAfter(0);
         assertThatThrownBy(() -> latched.open(LAYOUT.file(chunk(1)))).isInstanceOf(IOException.class);
         assertThat(latched.failure())
-                .hasValueSatisfying(why -> assertThat(why).contains("1 files could not be read within 3600 s"));
+                .hasValueSatisfying(why -> assertThat(why).contains("1 file could not be read within 3600 s"));
     }
 
     @Test

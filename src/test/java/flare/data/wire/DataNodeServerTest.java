@@ -308,7 +308,8 @@ class DataNodeServerTest {
         String target = template.replace("ID", CHUNK.blob().toString());
         String response = exchange(method, target, port.token(method, target), "Content-Length: 0\r\n");
         assertThat(status(response)).isEqualTo(error.status());
-        assertThat(response).contains(NodeWire.ERROR + ": " + error).doesNotContain("Allow:");
+        assertThat(response).contains(NodeWire.ERROR + ": " + error);
+        assertThat(response.contains("\r\nAllow: ")).isEqualTo(error == NodeError.METHOD_NOT_ALLOWED);
         assertThat(port.fake.calls).hasValue(0);
     }
 

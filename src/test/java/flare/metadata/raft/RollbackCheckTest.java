@@ -1,39 +1,37 @@
 package flare.metadata.raft;
 
-import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.AfterAll;
-import org.apache.ratis.protocol.RaftPeerId;
-import org.apache.ratis.protocol.RaftPeer;
-import org.apache.ratis.protocol.RaftGroupId;
-import java.util.UUID;
-import java.net.ServerSocket;
-import java.net.InetAddress;
-import flare.testing.FreePorts;
-import flare.metadata.raft.RollbackCheck.Timeouts;
-import flare.metadata.group.RaftTransport;
-import flare.metadata.group.PeerRpc;
-import flare.metadata.files.MetaDirectory;
-import flare.harness.TcpProxy;
-import static org.assertj.core.api.Assertions.assertThatCode;
 import static java.util.concurrent.TimeUnit.SECONDS;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import flare.harness.TcpProxy;
 import flare.metadata.Command;
+import flare.metadata.files.MetaDirectory;
+import flare.metadata.group.PeerRpc;
+import flare.metadata.group.RaftTransport;
 import flare.metadata.peer.LedgerState;
 import flare.metadata.peer.RaftCluster;
 import flare.metadata.peer.RaftMetadata;
 import flare.metadata.peer.SinglePeerTest;
+import flare.metadata.raft.RollbackCheck.Timeouts;
+import flare.testing.FreePorts;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
+import java.util.UUID;
+import org.apache.ratis.protocol.RaftGroupId;
+import org.apache.ratis.protocol.RaftPeer;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Restarts one of three peers with an older copy of its directory. */
@@ -72,10 +70,12 @@ class RollbackCheckTest {
         Path older = root.resolve("older");
         SinglePeerTest.copyTree(cluster.directory("c"), older);
         // An entry that is committed while c is stopped comes after every committed entry in the copy.
-        peer("a").submit(new Command.CreateBucket(LedgerState.name(0)))
+        peer("a")
+                .submit(new Command.CreateBucket(LedgerState.name(0)))
                 .toCompletableFuture()
                 .get(LIMIT.toSeconds(), SECONDS);
-        long missing = Math.max(peer("a").status().committedIndex(), peer("b").status().committedIndex());
+        long missing =
+                Math.max(peer("a").status().committedIndex(), peer("b").status().committedIndex());
         cluster.start("c");
         awaitKnownBeyond(missing);
         cluster.stop("c");
@@ -120,7 +120,8 @@ class RollbackCheckTest {
     void doesNotWaitForAPeerThatRefusesConnections(@TempDir Path empty) {
         Timeouts endless = new Timeouts(Duration.ofHours(1), Duration.ofHours(1));
 
-        assertThatCode(() -> check(endless, at("a", FreePorts.one())).check(empty, 1)).doesNotThrowAnyException();
+        assertThatCode(() -> check(endless, at("a", FreePorts.one())).check(empty, 1))
+                .doesNotThrowAnyException();
     }
 
     private static RollbackCheck check(Timeouts timeouts, RaftPeer... others) {
@@ -135,9 +136,12 @@ class RollbackCheckTest {
         try (PeerRpc rpc = new PeerRpc(LIMIT, RaftTransport.plain())) {
             for (String name : List.of("a", "b")) {
                 RaftPeer other = at(name, peer(name).address().getPort());
-                await().atMost(LIMIT).until(() -> rpc.info(other, group).getCommitInfos().stream()
-                        .anyMatch(info -> RaftPeerId.valueOf(info.getServer().getId()).equals(OWN)
-                                && info.getCommitIndex() > index));
+                await().atMost(LIMIT)
+                        .until(() -> rpc.info(other, group).getCommitInfos().stream()
+                                .anyMatch(info ->
+                                        RaftPeerId.valueOf(info.getServer().getId())
+                                                        .equals(OWN)
+                                                && info.getCommitIndex() > index));
             }
         }
     }

@@ -218,7 +218,7 @@ class ReclaimWorkerTest {
             ReclaimReport report = reclaimNow().run(Duration.ofMillis(1));
             assertThat(report.complete()).isFalse();
             assertThat(String.join("\n", report.remains()))
-                    .contains("1 copies belong to uploads whose outcome is not known yet")
+                    .contains("1 copy belongs to an upload whose outcome is not known yet")
                     .contains("not swept: node 2")
                     .contains("session " + pin.session() + " may still be reading it");
         }

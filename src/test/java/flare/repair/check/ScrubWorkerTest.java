@@ -159,12 +159,12 @@ class ScrubWorkerTest {
         assertThat(world.records().get(1).nodes()).containsExactly(new NodeId(1));
         assertThat(world.freed(1)).isEmpty();
         assertThat(scrub.stats().alarm().orElseThrow())
-                .isEqualTo("1 chunks have no good copy (for example [" + chunk(1) + "])");
+                .isEqualTo("1 chunk has no good copy (for example [" + chunk(1) + "])");
         assertThat(counted("flare.scrub.found", "kind", "damaged")).isEqualTo(1);
         elect();
         scrub.step();
         assertThat(scrub.stats().alarm().orElseThrow())
-                .contains("1 chunks have no good copy (see the log for their ids)");
+                .contains("1 chunk has no good copy (see the log for their ids)");
         world.node(1).copies.put(chunk(1), new MemoryNode.Copy(0, CHUNK_BYTES, World.crc(chunk(1))));
         order(WorkerAction.START);
         untilIdle();
@@ -317,7 +317,7 @@ class ScrubWorkerTest {
         world.node(1).up = false;
         order(WorkerAction.START);
         go();
-        assertThat(scrub.stats().alarm().orElseThrow()).startsWith("1 chunks have no good copy");
+        assertThat(scrub.stats().alarm().orElseThrow()).startsWith("1 chunk has no good copy");
     }
 
     @Test
@@ -380,6 +380,9 @@ class ScrubWorkerTest {
         assertThat(report(pace).state()).isEqualTo(ScrubReport.State.PAUSED);
         order(WorkerAction.START);
         assertThat(report(pace).state()).isEqualTo(ScrubReport.State.ORDERED);
+        order(WorkerAction.PAUSE);
+        assertThat(report(pace).state()).as("paused before the pass began").isEqualTo(ScrubReport.State.PAUSED);
+        order(WorkerAction.RESUME);
         untilIdle();
         assertThat(report(pace).state()).isEqualTo(ScrubReport.State.WAITING);
         assertThat(report(pace).pass()).isEmpty();

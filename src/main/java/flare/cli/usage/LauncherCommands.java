@@ -1,0 +1,31 @@
+package flare.cli.usage;
+
+import java.util.Map;
+import java.util.Optional;
+
+/** The help for the commands that the launcher script runs itself, without starting Java. */
+public final class LauncherCommands {
+
+    private static final Map<String, String> HELP = Map.of("ready", """
+            Usage: flare ready
+            Check that the local server accepts writes. Use this command for health checks.
+            It connects to FLARE_BIND (default: 127.0.0.1) at FLARE_ADMIN_PORT (default: 8001).
+
+            Exit status: 0 ready, 1 not ready, 3 server unreachable.
+            """, "package", """
+            Usage: flare package [--with-runtime] [--deb] [--rpm] [--image] [--rootfs]
+            Build installation packages in target/. This command only works in a source checkout.
+            Without options, it builds a tar.gz that needs Java 17 or newer.
+                  --with-runtime   A tar.gz that includes Java.
+                  --deb            A Debian package with a service. Needs dpkg-deb.
+                  --rpm            An RPM package with a service. Needs rpmbuild.
+                  --image          A container image for 'docker load' or 'podman load'.
+                  --rootfs         The files of the image, for the Dockerfile.
+            """);
+
+    private LauncherCommands() {}
+
+    public static Optional<String> help(String command) {
+        return Optional.ofNullable(HELP.get(command));
+    }
+}
