@@ -1,6 +1,5 @@
 package flare.node;
 
-import flare.admin.json.NodeHealth;
 import flare.admin.ApiProcess;
 import flare.admin.BucketDocuments;
 import flare.admin.ClusterNodes;
@@ -13,6 +12,7 @@ import flare.admin.PeerCalls;
 import flare.admin.UserAdministration;
 import flare.admin.doctor.CheckedDirectory;
 import flare.admin.doctor.Doctor;
+import flare.admin.json.NodeHealth;
 import flare.config.Settings;
 import flare.data.wire.ConnectedDataNodes;
 import flare.data.wire.DataNodeClients;
@@ -350,15 +350,17 @@ final class ApiRole {
 
     private ApiProcess admin(
             Metadata metadata,
-            Supplier<List<NodeHealth>> health, ClusterNodes.HealthUpdate healthUpdate, Repair repair,
+            Supplier<List<NodeHealth>> health,
+            ClusterNodes.HealthUpdate healthUpdate,
+            Repair repair,
             UserService users,
             BucketDocuments buckets,
             KeyAdministration keys,
             ObjectLocator locator,
             Supplier<List<String>> localReasons) {
         MetadataReader reader = new MetadataReader(metadata, settings.raft().readTimeout());
-        ClusterNodes nodes = new ClusterNodes(
-                reader, health, healthUpdate, settings.object().writeQuorum());
+        ClusterNodes nodes =
+                new ClusterNodes(reader, health, healthUpdate, settings.object().writeQuorum());
         RepairAdmin work = new RepairAdmin(repair, system);
         return new ApiProcess(
                 reader,

@@ -6,6 +6,7 @@ import flare.metadata.Query;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 
 /** The failures that the status promises for the data nodes alone. Gives tests in other packages access to them. */
 public record DataTolerance(int disks, int machines) {
@@ -15,7 +16,12 @@ public record DataTolerance(int disks, int machines) {
         Optional<Survival.Tolerance> data = new SurvivalReader(reader)
                 .read(
                         reader.read(new Query.GetCluster()),
-                        new ClusterNodes(reader, () -> health, 0).list(),
+                        new ClusterNodes(
+                                        reader,
+                                        () -> health,
+                                        (node, state) -> CompletableFuture.completedStage(node),
+                                        0)
+                                .list(),
                         reader.read(new Query.GetStripeCounts()))
                 .join()
                 .data();

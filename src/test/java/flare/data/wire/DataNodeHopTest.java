@@ -10,6 +10,7 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
+import com.sun.net.httpserver.HttpServer;
 import flare.chunk.BlockCrcs;
 import flare.chunk.BlockVerifier;
 import flare.data.DataNode;
@@ -27,6 +28,9 @@ import flare.model.ByteRange;
 import flare.model.ChunkId;
 import flare.model.layout.Coding;
 import flare.testing.SetClock;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.URI;
 import java.time.Clock;
 import java.time.Duration;
@@ -77,6 +81,23 @@ class DataNodeHopTest {
         assertThat(all(content)).isEqualTo(bytes);
         assertThat(get(node.verify(CHUNK))).isEqualTo(expected);
         assertIdle(1);
+    }
+
+    @Test
+    void reportsAServerThatIsNotADataNode() throws IOException {
+        HttpServer other = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        other.createContext("/", exchange -> {
+            exchange.sendResponseHeaders(404, -1);
+            exchange.close();
+        });
+        other.start();
+        try {
+            DataNode wrong = port.clientAt(
+                    URI.create("http://127.0.0.1:" + other.getAddress().getPort()));
+            assertThatThrownBy(() -> get(wrong.health())).hasMessageContaining("not a Flare data node");
+        } finally {
+            other.stop(0);
+        }
     }
 
     /** The feature level determines which formats the node writes to disk. */

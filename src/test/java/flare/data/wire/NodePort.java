@@ -96,6 +96,10 @@ final class NodePort implements AutoCloseable {
         return clients.at(fake.uuid, url());
     }
 
+    DataNode clientAt(URI other) {
+        return clients.at(fake.uuid, other);
+    }
+
     int connections() {
         return clients.openTo(url());
     }
