@@ -246,6 +246,7 @@ final class ApiRole {
                 new Repair.WorkerSettings(
                         settings.repair(), settings.session(), settings.scrub(), settings.lifecycle()),
                 metrics.registry());
+        shutdown.add("recoding", rewriter::stop);
         var coordinator = Adapter.toClassic(system.systemActorOf(repair.coordinator(), "coordinator", Props.empty()));
         // Stop the workers before the metadata, or every step in flight would be logged as failed.
         shutdown.add(

@@ -25,6 +25,7 @@ import flare.model.UploadRef;
 import flare.model.WriteCondition;
 import flare.model.layout.Coding;
 import flare.model.layout.CodingPolicy;
+import flare.object.service.BlobRewriter;
 import flare.object.service.StreamingObjectService;
 import flare.repair.World;
 import flare.repair.recode.RecodeConditions;
@@ -59,6 +60,7 @@ abstract class RecodeFixture {
 
     final ObjectFixture flare = new ObjectFixture(system, 6, 3, StripeFixture.settings(StripeFixture.NEVER, 0));
     final StreamingObjectService service = (StreamingObjectService) flare.service;
+    final BlobRewriter rewriter = service.rewriter();
     final MultipartService uploads = service.multipart();
     final BlockingMetadata metadata = new BlockingMetadata(flare.metadata, Duration.ofMinutes(1));
 
@@ -95,9 +97,7 @@ abstract class RecodeFixture {
         return new RecodeWorker(
                 metadata,
                 new RecodeWorker.Services(
-                        service.rewriter()::rewrite,
-                        conditions,
-                        (chunks, limit) -> CompletableFuture.completedStage(referents)),
+                        rewriter::rewrite, conditions, (chunks, limit) -> CompletableFuture.completedStage(referents)),
                 World.SETTINGS,
                 () -> nowNanos,
                 flare.metadata.delegate.term());

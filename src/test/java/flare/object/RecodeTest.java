@@ -307,6 +307,43 @@ class RecodeTest extends RecodeFixture {
     }
 
     @Test
+    void shutdownAbortsARewriteWithoutSkippingTheBlob() {
+        put("key", LARGE);
+        flare.withCoding(SCHEME);
+        start();
+        rewriter.stop();
+
+        for (int step = 0; step < 10; step++) {
+            worker.step();
+        }
+
+        assertThat(rewrites()).isZero();
+        assertThat(progress().obstacle()).isEqualTo(Obstacle.RETRY);
+    }
+
+    @Test
+    void recodesStripesThatHaveLostANode() {
+        flare.withCoding(SCHEME);
+        byte[] bytes = put("key", LARGE);
+        NodeId lost = metadata.read(new Query.ListChunks(slices().get(0).blob(), 0, 1))
+                .get(0)
+                .nodes()
+                .get(0);
+        metadata.submit(new Command.SetNodeState(lost, NodeState.LOST));
+        flare.lose(lost);
+        flare.unusable.add(lost);
+        flare.withCoding(new Coding(3, 2));
+        start();
+        assertWaits(Obstacle.REPAIR);
+
+        nowNanos += Duration.ofHours(1).toNanos();
+        finish();
+
+        assertThat(codedBytes()).containsOnlyKeys(new Coding(3, 2));
+        assertContent("key", bytes);
+    }
+
+    @Test
     void waitsForNodesSpaceAndTheOperator() {
         put("key", LARGE);
         flare.withCoding(SCHEME);

@@ -21,6 +21,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import org.apache.pekko.stream.KillSwitches;
+import org.apache.pekko.stream.SharedKillSwitch;
 import org.apache.pekko.util.ByteString;
 
 /**
@@ -33,6 +35,7 @@ public final class BlobRewriter {
     private final Metadata metadata;
     private final ReadPath reads;
     private final WritePath writes;
+    private final SharedKillSwitch shutdown = KillSwitches.shared("rewrites");
 
     BlobRewriter(Metadata metadata, ReadPath reads, WritePath writes) {
         this.metadata = metadata;
@@ -56,12 +59,18 @@ public final class BlobRewriter {
                         bytes -> writes.rewrite(
                                 size,
                                 cluster,
-                                bytes.throttle(bytesPerSecond, Duration.ofSeconds(1), ByteString::size),
+                                bytes.throttle(bytesPerSecond, Duration.ofSeconds(1), ByteString::size)
+                                        .via(shutdown.flow()),
                                 successor -> {
                                     requireScheme(successor, scheme);
                                     requireCrc(blob, crc, successor);
                                     return new Command.AddSuccessor(blob, successor, term);
                                 }))));
+    }
+
+    /** Aborts running and future rewrites, so that they do not use data nodes that are shutting down. */
+    public void stop() {
+        shutdown.abort(new FlareException(Fault.SLOW_DOWN, "The server is shutting down"));
     }
 
     /** Combines the checksums in the blob's chunk records, so that the result does not depend on the read path's bytes. */
