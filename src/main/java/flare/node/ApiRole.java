@@ -202,7 +202,11 @@ final class ApiRole {
                 new S3Documents(LocalClient.forOperator(system, port)),
                 new KeyAdministration(objects.keys(), secret.secret()),
                 objects.locator(),
-                () -> Stream.concat(local.disks().packsNotReady().stream(), coding.notReadyReason().stream())
+                () -> Stream.of(
+                                opened.raft().notReadyReasons(),
+                                local.disks().packsNotReady(),
+                                coding.notReadyReason().stream().toList())
+                        .flatMap(List::stream)
                         .toList());
         coding.start(system, admin.settings(), shutdown);
         Doctor doctor = DoctorFactory.ofCluster(

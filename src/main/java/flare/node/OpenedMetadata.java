@@ -13,6 +13,7 @@ import flare.metadata.MeteredMetadata;
 import flare.metadata.Query;
 import flare.metadata.WorkerCursor;
 import flare.metadata.peer.RaftMetadata;
+import flare.metadata.peer.RetiredDirectories;
 import flare.model.Fault;
 import flare.model.FlareException;
 import flare.model.layout.CodingChoice;
@@ -25,10 +26,13 @@ import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -44,15 +48,12 @@ final class OpenedMetadata {
 
     private final ActorSystem<?> system;
     private final Settings settings;
-
-    @SuppressWarnings("UnusedVariable")
     private final Optional<DiskSet> disks;
-
     private final Metrics metrics;
     private final NodesTls nodesTls;
     private final ShutdownStack shutdown;
     private volatile String step = "is opening its metadata";
-    private @Nullable RaftMetadata raft;
+    private volatile @Nullable RaftMetadata raft;
     private @Nullable Metadata metadata;
 
     private boolean createdCluster;
@@ -74,14 +75,18 @@ final class OpenedMetadata {
 
     /** @param known the id of the cluster that this process's data directories belong to, if any */
     ClusterState open(Optional<UUID> known, Consumer<Throwable> onFailure) {
-        known.ifPresent(this::rejectSecondBootstrap);
-        RaftMetadata opened = shutdown.runInterruptibly(() -> start(onFailure));
+        if (disks.isEmpty()) {
+            rejectMovedMetadata();
+            known.ifPresent(this::rejectSecondBootstrap);
+        }
+        RaftMetadata opened = shutdown.runInterruptibly(() -> start(known, onFailure));
         raft = opened;
         metadata = new MeteredMetadata(opened, metrics.registry(), System::nanoTime);
         ClusterState state = shutdown.runInterruptibly(this::initialize);
         known.filter(cluster -> !cluster.equals(state.clusterId())).ifPresent(cluster -> {
             throw new StartFailedException("The data directories of this process belong to cluster " + cluster
-                    + ", but the metadata in " + metaDirectory()
+                    + ", but the metadata in "
+                    + (disks.isPresent() ? disks.get().directories() : metaDirectory())
                     + (createdCluster ? " was empty" : " belongs to cluster " + state.clusterId())
                     + ". No chunk was changed. Restore the correct metadata directory, or move the current "
                     + "one away and import a backup ('flare metadata import').");
@@ -103,7 +108,10 @@ final class OpenedMetadata {
 
     /** Describes the current startup step, as a phrase such as "is opening its ports". */
     String step() {
-        return step;
+        RaftMetadata opened = raft;
+        return opened == null || opened.notReadyReasons().isEmpty()
+                ? step
+                : "is waiting, because " + opened.notReadyReasons().get(0);
     }
 
     /**
@@ -131,11 +139,24 @@ final class OpenedMetadata {
         }
     }
 
+    /** Fails the startup if the process has used {@code flare.disks} before. It would otherwise create a second store. */
+    private void rejectMovedMetadata() {
+        try {
+            if (RetiredDirectories.hasMovedToDisks(metaDirectory())) {
+                throw new StartFailedException("The metadata in " + metaDirectory()
+                        + " has moved to the disks in flare.disks. Start the server with the same disks as before, as in"
+                        + " 'flare server DIR...'.");
+            }
+        } catch (IOException e) {
+            throw new StartFailedException("Cannot open the metadata: " + IoReason.of(e), e);
+        }
+    }
+
     private Path metaDirectory() {
         return settings.node().dataDir().resolve("meta");
     }
 
-    private RaftMetadata start(Consumer<Throwable> onFailure) {
+    private RaftMetadata start(Optional<UUID> known, Consumer<Throwable> onFailure) {
         if (!settings.raft().peers().isEmpty()) {
             step = "is opening its metadata. The first start waits for every peer in flare.raft.peers, "
                     + settings.raft().peers() + ". The log shows which peers are missing";
@@ -144,23 +165,33 @@ final class OpenedMetadata {
         // The S3 port is bound last. Check it now, so that a conflict is not buried under the metadata's log messages.
         ListenPort.OBJECTS.requireFree(settings.node().bind(), settings.http().port());
         try {
-            RaftMetadata opened = RaftMetadata.start(
-                    system,
-                    new RaftMetadata.Options(
-                            settings.raft(),
-                            settings.session(),
-                            metaDirectory(),
-                            raftBind(),
-                            adminPort(),
-                            nodesTls.raft()),
-                    Clock.systemUTC(),
-                    onFailure);
+            RaftMetadata.Options options = new RaftMetadata.Options(
+                    settings.raft(), settings.session(), metaDirectory(), raftBind(), adminPort(), nodesTls.raft());
+            RaftMetadata opened = disks.isEmpty()
+                    ? RaftMetadata.start(system, options, Clock.systemUTC(), onFailure)
+                    : RaftMetadata.start(
+                            system,
+                            options,
+                            new RaftMetadata.Disks(disks.get(), known, otherPorts(), waiting -> step = waiting),
+                            Clock.systemUTC(),
+                            onFailure);
             shutdown.add("metadata", opened);
             opened.measure(metrics.registry());
             return opened;
         } catch (IOException e) {
             throw new StartFailedException("Cannot open the metadata: " + IoReason.of(e), e);
         }
+    }
+
+    /** Returns the ports that are bound later, or that stay unbound while their disks are missing. */
+    private Set<Integer> otherPorts() {
+        int firstData = settings.data().port();
+        return IntStream.concat(
+                        IntStream.of(settings.http().port()),
+                        IntStream.range(
+                                firstData, firstData + settings.node().disks().size()))
+                .boxed()
+                .collect(Collectors.toSet());
     }
 
     /** Returns the admin port to advertise, or empty if it is chosen dynamically. */
@@ -217,7 +248,7 @@ final class OpenedMetadata {
         // Unlike the command that creates the cluster, these requests fail until there is a leader and a session.
         while (!await(tryMarkInitialCoding())) {
             if (System.nanoTime() - warnAtNanos > 0) {
-                LOG.warn("Still starting: this process {}", step);
+                LOG.warn("Still starting: this process {}", step());
                 warnAtNanos = System.nanoTime() + LOG_INTERVAL.toNanos();
             }
             Await.pause(RETRY_PAUSE);
@@ -239,7 +270,7 @@ final class OpenedMetadata {
 
     private <R> R await(CompletionStage<R> result) {
         while (!Await.done("Initializing the cluster", result, LOG_INTERVAL)) {
-            LOG.warn("Still starting: this process {}", step);
+            LOG.warn("Still starting: this process {}", step());
         }
         return Await.started("Initializing the cluster", result, START_LIMIT);
     }

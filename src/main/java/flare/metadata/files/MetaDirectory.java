@@ -142,7 +142,7 @@ public final class MetaDirectory implements AutoCloseable {
      */
     public Optional<Identity> identity(String name) throws IOException {
         rejectUnfinishedImport();
-        Optional<Identity> found = readIdentity();
+        Optional<Identity> found = readIdentity(root);
         if (found.isPresent()) {
             check(found.get(), name);
             // Remove the bootstrap marker. If it remained and all other files were lost, this peer could vote again.
@@ -213,8 +213,13 @@ public final class MetaDirectory implements AutoCloseable {
         lock.close();
     }
 
+    /** Returns true if the id is the configured name, with or without the random suffix of a peer that joined. */
+    public static boolean hasName(String id, String name) {
+        return id.equals(name) || id.matches(Pattern.quote(name) + "-[0-9a-f]{8}");
+    }
+
     private void check(Identity identity, String name) throws IOException {
-        if (!identity.peer().equals(name) && !identity.peer().matches(Pattern.quote(name) + "-[0-9a-f]{8}")) {
+        if (!hasName(identity.peer(), name)) {
             throw new IOException("The metadata directory " + root + " belongs to peer " + identity.peer()
                     + ", but this process is peer " + name);
         }
@@ -284,14 +289,20 @@ public final class MetaDirectory implements AutoCloseable {
 
     /** Returns the directory in which Ratis stores the group's log and vote. */
     Path current(Identity identity) {
-        return raft().resolve(identity.group().toString()).resolve("current");
+        return current(root, identity);
     }
 
-    private Optional<Identity> readIdentity() throws IOException {
-        if (!Files.exists(identityFile())) {
+    static Path current(Path root, Identity identity) {
+        return root.resolve("raft").resolve(identity.group().toString()).resolve("current");
+    }
+
+    /** Reads the identity without locking or changing the directory. Returns empty if there is none. */
+    static Optional<Identity> readIdentity(Path root) throws IOException {
+        Path file = root.resolve(IDENTITY);
+        if (!Files.exists(file)) {
             return Optional.empty();
         }
-        String text = Files.readString(identityFile());
+        String text = Files.readString(file);
         String[] lines = text.split("\n", -1);
         if (lines.length >= 3 && lines[1].startsWith("peer ") && lines[2].startsWith("group ")) {
             try {
@@ -300,10 +311,10 @@ public final class MetaDirectory implements AutoCloseable {
                     return Optional.of(identity);
                 }
             } catch (IllegalArgumentException e) {
-                throw new IOException(identityFile() + " is damaged", e);
+                throw new IOException(file + " is damaged", e);
             }
         }
-        throw new IOException(identityFile() + " is damaged or was written by a newer version");
+        throw new IOException(file + " is damaged or was written by a newer version");
     }
 
     private static String render(Identity identity) {

@@ -52,6 +52,7 @@ public final class OpenPeerFiles implements Closeable {
     private final Pinned log;
     private final Pinned state;
     private Optional<WrittenSegment> written = Optional.empty();
+    private Optional<Path> openSegment = Optional.empty();
 
     public OpenPeerFiles(MetaDirectory directory, Identity identity) throws IOException {
         this.directory = directory;
@@ -68,6 +69,24 @@ public final class OpenPeerFiles implements Closeable {
     /** Returns an error message if the log directory or one of its parents is gone. Needs only one system call. */
     public Optional<String> logDirectoryLoss() {
         return log.loss();
+    }
+
+    /**
+     * Checks that the log directory and its open segment still exist. Usually needs two system calls. Only the thread
+     * that writes the log may call this, and only while a segment is open.
+     */
+    public Optional<String> openSegmentLoss() throws IOException {
+        Optional<String> loss = log.loss();
+        if (loss.isPresent() || openSegment.filter(Files::exists).isPresent()) {
+            return loss;
+        }
+        openSegment = LogFiles.segments(log.path).stream()
+                .filter(segment -> segment.last().isEmpty())
+                .map(Segment::file)
+                .findAny();
+        return openSegment.isPresent()
+                ? Optional.empty()
+                : Optional.of("the open log segment is missing from " + log.path);
     }
 
     /** Checks the identity file and the file with the peer's vote. */

@@ -47,6 +47,11 @@ public final class RatisProperties {
     /** Responses can be larger than their commands, because some include all of an object's attributes. */
     private static final SizeInBytes MAX_MESSAGE = SizeInBytes.valueOf("128MB");
 
+    /** Each peer keeps two log segments on the heap. */
+    private static final long LOCAL_SEGMENT_BYTES = 2 << 20;
+
+    private static final SizeInBytes LOCAL_SNAPSHOT_CHUNK = SizeInBytes.ONE_MB;
+
     private RatisProperties() {}
 
     public static RaftProperties of(RaftSettings settings, boolean alone, Path directory, String bind, int port) {
@@ -64,6 +69,25 @@ public final class RatisProperties {
         RaftServerConfigKeys.RetryCache.setExpiryTime(properties, duration(RETRY_CACHE_EXPIRY));
         RaftServerConfigKeys.setCloseThreshold(properties, duration(CLOSE_THRESHOLD));
         RaftClientConfigKeys.Rpc.setRequestTimeout(properties, duration(REQUEST_TIMEOUT));
+        return properties;
+    }
+
+    /**
+     * Returns the properties for one of several peers in this process. They use smaller buffers, because each peer has
+     * its own.
+     */
+    public static RaftProperties ofLocalPeer(
+            RaftSettings settings, boolean alone, Path directory, String bind, int port) {
+        RaftProperties properties = of(settings, alone, directory, bind, port);
+        long segment = Math.min(settings.segmentSize().bytes(), LOCAL_SEGMENT_BYTES);
+        Log.setSegmentSizeMax(properties, size(segment));
+        Log.setPreallocatedSize(properties, size(segment));
+        Log.setSegmentCacheSizeMax(properties, size(segment));
+        Log.setWriteBufferSize(properties, size(appendBytes(settings) + ENTRY_BYTES));
+        Log.setQueueByteLimit(properties, size(2 * appendBytes(settings)));
+        Log.Appender.setSnapshotChunkSizeMax(properties, LOCAL_SNAPSHOT_CHUNK);
+        // By default, the leader waits 1 ms between two requests to a follower, which limits the rate of one client.
+        Log.Appender.setWaitTimeMin(properties, TimeDuration.ZERO);
         return properties;
     }
 

@@ -139,7 +139,7 @@ final class Bootstrap {
                 .findFirst()
                 .orElseThrow();
         boolean removed = wasRemoved(other);
-        return new IOException("Peer " + own.peer()
+        return new GroupExistsException("Peer " + own.peer()
                 + (removed ? " was removed from the Raft group" : " has lost its Raft log") + ", according to "
                 + other.id() + " at " + other.address() + ". This peer must not vote, because its directory is empty. "
                 + (removed ? MetaDirectory.rejoinInstructions() : MetaDirectory.replaceInstructions(own.peer())));

@@ -388,7 +388,7 @@ public final class GroupAdmin implements RaftPeers, Closeable {
         }
     }
 
-    private void setMembers(GroupView view, List<RaftPeer> voters, List<RaftPeer> listeners) throws IOException {
+    void setMembers(GroupView view, List<RaftPeer> voters, List<RaftPeer> listeners) throws IOException {
         changeRpc.setConfiguration(
                 view.requireLeader(),
                 group,

@@ -1,5 +1,6 @@
 package flare.metadata.group;
 
+import flare.metadata.PeerIds;
 import flare.metadata.files.MetaDirectory;
 import flare.metadata.files.MetaDirectory.Identity;
 import flare.metadata.group.RaftMembers.Member;
@@ -10,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.UUID;
 import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.protocol.GroupInfoReply;
@@ -50,12 +52,47 @@ public record Membership(Identity identity, Member own, List<RaftPeer> initialPe
         }
         try (PeerRpc rpc = new PeerRpc(QUERY_TIMEOUT, transport)) {
             if (members.joins()) {
-                return join(directory, members, rpc, limit);
+                Member own = members.own().withId(members.own().id() + "-" + randomSuffix());
+                return join(directory, members, own, rpc, limit);
             }
             Bootstrap.await(directory, members, bind, rpc, transport);
             Identity identity = new Identity(members.own().id(), members.group());
             return new Membership(identity, members.own(), peers(members, members.own()), false);
         }
+    }
+
+    /** Returns the membership of a peer on one of several disks, whose directory has the identity {@code own}. */
+    public static Membership resume(MetaDirectory directory, RaftMembers members, Member own) throws IOException {
+        Identity identity = directory
+                .identity(own.id())
+                .orElseThrow(() -> new IOException("The identity file in " + directory.root() + " is missing"));
+        boolean joined = members.joins() || PeerIds.isLocal(own.id());
+        return new Membership(
+                identity, own, peers(new RaftMembers(own, members.all(), joined), own), directory.joining());
+    }
+
+    /** Returns the membership of a new peer that joins a group whose voters are known. */
+    public static Membership joinKnown(MetaDirectory directory, UUID group, List<Member> voters, Member own)
+            throws IOException {
+        directory.setJoining(true);
+        List<RaftPeer> first = new ArrayList<>();
+        voters.forEach(voter -> first.add(peer(voter).build()));
+        first.add(peer(own).setStartupRole(RaftPeerRole.LISTENER).build());
+        return new Membership(new Identity(own.id(), group), own, first, true);
+    }
+
+    /** Returns the membership of a new peer that finds its group through the configured peers. */
+    public static Membership joinConfigured(
+            MetaDirectory directory, RaftMembers members, Member own, Duration limit, RaftTransport transport)
+            throws IOException {
+        try (PeerRpc rpc = new PeerRpc(QUERY_TIMEOUT, transport)) {
+            return join(directory, members, own, rpc, limit);
+        }
+    }
+
+    /** Returns the same membership in a group with a random id, which no other server can mistake for its own. */
+    public Membership inUniqueGroup() {
+        return new Membership(new Identity(id(), UUID.randomUUID()), own, initialPeers, joins);
     }
 
     public String id() {
@@ -70,44 +107,43 @@ public record Membership(Identity identity, Member own, List<RaftPeer> initialPe
         return peer(own).build();
     }
 
-    private static Membership join(MetaDirectory directory, RaftMembers members, PeerRpc rpc, Duration limit)
-            throws IOException {
+    private static Membership join(
+            MetaDirectory directory, RaftMembers members, Member own, PeerRpc rpc, Duration limit) throws IOException {
         long deadline = System.nanoTime() + limit.toNanos();
         while (true) {
             for (Member seed : members.all()) {
-                Optional<Membership> found = joinBy(seed, members, rpc);
+                Optional<Membership> found = joinBy(seed, own, rpc);
                 if (found.isPresent()) {
                     directory.setJoining(true);
                     return found.get();
                 }
             }
             if (System.nanoTime() > deadline) {
-                throw new IOException("Cannot join: flare.raft.join = true, but none of flare.raft.peers "
-                        + members.all() + " reported a Raft group within " + limit.toSeconds() + " s");
+                throw new IOException("Cannot join the cluster: none of flare.raft.peers " + members.all()
+                        + " reported a Raft group within " + limit.toSeconds() + " s");
             }
             GroupAdmin.pause();
         }
     }
 
-    private static Optional<Membership> joinBy(Member seed, RaftMembers members, PeerRpc rpc) {
+    private static Optional<Membership> joinBy(Member seed, Member own, PeerRpc rpc) {
         try {
             RaftPeer peer = peer(seed).build();
             for (RaftGroupId group : rpc.groups(peer)) {
                 GroupInfoReply info = rpc.info(peer, group);
                 Optional<RaftConfigurationProto> conf = info.getConf();
                 if (conf.isPresent() && conf.get().getPeersCount() > 0) {
-                    Member own = members.own().withId(members.own().id() + "-" + randomSuffix());
                     List<RaftPeer> first = new ArrayList<>();
-                    // If a sole voter's address has just changed, the new address may not be recorded yet.
+                    // If a sole voter's address has just changed, the new address may not be recorded yet. A local
+                    // peer may respond through the seed port, which is not its own address.
+                    String responder = info.getRoleInfoProto().getSelf().getId().toStringUtf8();
                     conf.get()
                             .getPeersList()
                             .forEach(voter -> first.add(RaftPeer.newBuilder()
                                     .setId(voter.getId())
                                     .setAddress(
-                                            voter.getId()
-                                                            .equals(info.getRoleInfoProto()
-                                                                    .getSelf()
-                                                                    .getId())
+                                            voter.getId().toStringUtf8().equals(responder)
+                                                            && !PeerIds.isLocal(responder)
                                                     ? seed.address()
                                                     : voter.getAddress())
                                     .build()));

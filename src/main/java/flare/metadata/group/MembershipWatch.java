@@ -1,5 +1,6 @@
 package flare.metadata.group;
 
+import flare.metadata.PeerIds;
 import java.io.Closeable;
 import java.io.IOException;
 import java.time.Duration;
@@ -49,7 +50,7 @@ public final class MembershipWatch implements Closeable {
         thread.setDaemon(true);
         return thread;
     });
-    private boolean joining;
+    private volatile boolean joining;
     private boolean addressRecorded;
     private int silent;
 
@@ -63,6 +64,11 @@ public final class MembershipWatch implements Closeable {
 
     public void start() {
         var unused = timer.scheduleWithFixedDelay(this::check, 0, PERIOD.toMillis(), TimeUnit.MILLISECONDS);
+    }
+
+    /** Returns true until the leader has confirmed that this peer is a member. */
+    public boolean isJoining() {
+        return joining;
     }
 
     private void check() {
@@ -86,8 +92,9 @@ public final class MembershipWatch implements Closeable {
         if (group.joinAsListener(own.peer)) {
             joining = false;
             LOG.info(
-                    "Peer {} has joined the Raft group as a listener. Run 'flare raft add' to make it a voter.",
-                    own.peer.getId());
+                    "Peer {} has joined the Raft group as a listener.{}",
+                    own.peer.getId(),
+                    PeerIds.isLocal(own.peer.getId().toString()) ? "" : " Run 'flare raft add' to make it a voter.");
             events.joined();
         }
     }

@@ -29,10 +29,12 @@ public final class PeerRpc implements Closeable {
     private final ClientId id = ClientId.randomId();
     private final AtomicLong calls = new AtomicLong();
     private final RaftClientRpc rpc;
+    private final RaftTransport transport;
     private final Duration timeout;
 
     public PeerRpc(Duration limit, RaftTransport transport) {
         timeout = limit;
+        this.transport = transport;
         rpc = new GrpcFactory(transport.parameters()).newRaftClientRpc(id, RatisProperties.client(limit));
     }
 
@@ -96,7 +98,7 @@ public final class PeerRpc implements Closeable {
     }
 
     private RaftClientReply send(RaftPeer peer, RaftClientRequest request) throws IOException {
-        rpc.addRaftPeers(List.of(peer));
+        rpc.addRaftPeers(List.of(transport.resolve(peer)));
         try {
             return rpc.sendRequest(request);
         } catch (IOException | RuntimeException e) {

@@ -37,6 +37,11 @@ public record RaftMembers(Member own, List<Member> all, boolean joins) {
                     "flare.raft.peers = " + text + " is not allowed: expected id@host:port, such as a@host-a:8010");
         }
 
+        /** @param address {@code host:port}, as in the Raft configuration */
+        public static Member at(String id, String address) {
+            return parse("peer@" + address).withId(id);
+        }
+
         public String address() {
             return host + ":" + port;
         }

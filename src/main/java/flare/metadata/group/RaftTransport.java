@@ -2,12 +2,15 @@ package flare.metadata.group;
 
 import java.io.IOException;
 import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.LongPredicate;
 import javax.net.ssl.X509ExtendedKeyManager;
 import javax.net.ssl.X509ExtendedTrustManager;
 import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.grpc.GrpcConfigKeys;
 import org.apache.ratis.grpc.GrpcTlsConfig;
 import org.apache.ratis.grpc.GrpcUtil;
+import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.thirdparty.io.grpc.netty.NettyServerBuilder;
 
@@ -16,8 +19,15 @@ public final class RaftTransport {
 
     private final Optional<GrpcTlsConfig> tls;
 
+    private final Function<String, Optional<String>> addresses;
+
     private RaftTransport(Optional<GrpcTlsConfig> tls) {
+        this(tls, peer -> Optional.empty());
+    }
+
+    private RaftTransport(Optional<GrpcTlsConfig> tls, Function<String, Optional<String>> addresses) {
         this.tls = tls;
+        this.addresses = addresses;
     }
 
     public static RaftTransport plain() {
@@ -32,6 +42,19 @@ public final class RaftTransport {
         return new RaftTransport(Optional.of(new GrpcTlsConfig(keys, trust, true)));
     }
 
+    /** Returns a transport that prefers the given addresses, by peer id, to those in the Raft configuration. */
+    public RaftTransport withAddresses(Function<String, Optional<String>> preferred) {
+        return new RaftTransport(tls, preferred);
+    }
+
+    /** Returns the peer with the address at which it is reached. */
+    public RaftPeer resolve(RaftPeer peer) {
+        return addresses
+                .apply(peer.getId().toString())
+                .map(address -> RaftPeer.newBuilder(peer).setAddress(address).build())
+                .orElse(peer);
+    }
+
     public boolean isSecured() {
         return tls.isPresent();
     }
@@ -42,10 +65,13 @@ public final class RaftTransport {
         return parameters;
     }
 
-    public Parameters parameters(RaftPeerId own) {
+    /** @param isDurable tests whether the peer may acknowledge the log up to an index */
+    public Parameters parameters(RaftPeerId own, LongPredicate isDurable) {
         Parameters parameters = parameters();
         GrpcConfigKeys.Server.setServicesCustomizer(
-                parameters, (server, services) -> server.intercept(new PeerIdInterceptor(own)));
+                parameters,
+                (server, services) ->
+                        server.intercept(new PeerIdInterceptor(own)).intercept(new DurableReplies(isDurable)));
         return parameters;
     }
 

@@ -3,6 +3,9 @@ package flare.metadata.peer;
 import flare.model.Fault;
 import flare.model.FlareException;
 import java.io.IOException;
+import java.nio.file.FileStore;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -36,6 +39,11 @@ final class LogDiskReserve {
         this.gauge = gauge;
         this.nanoTime = nanoTime;
         this.measuredAtNanos = nanoTime.getAsLong() - MAX_AGE_NANOS;
+    }
+
+    static double freeShare(Path directory) throws IOException {
+        FileStore store = Files.getFileStore(directory);
+        return (double) store.getUsableSpace() / store.getTotalSpace();
     }
 
     /** Returns the error for commands that grow the metadata, or empty if there is enough free space. */

@@ -11,6 +11,8 @@ import flare.metadata.Query;
 import flare.metadata.files.LogFiles;
 import flare.metadata.files.MetaDirectory;
 import flare.metadata.files.MetaDirectory.Identity;
+import flare.metadata.files.PeerRecord;
+import flare.metadata.files.PeerRecord.Origin;
 import flare.metadata.files.SnapshotDigests;
 import flare.metadata.fsck.Fsck;
 import flare.metadata.fsck.FsckFindings;
@@ -164,6 +166,9 @@ public final class MetadataImport {
         DurableFiles.syncTree(group);
 
         Files.move(group, directory.raft().resolve(identity.group().toString()));
+        // With flare.disks, this shows that the directories on disks that return later are outdated.
+        Origin origin = new Origin(report.header().cluster(), restored.epoch(), identity.group());
+        new PeerRecord(0, Optional.of(origin)).write(directory.root());
         directory.writeIdentity(identity);
         DurableFiles.deleteTree(work);
         DurableFiles.sync(directory.root());

@@ -3,7 +3,7 @@ package flare.metadata.peer;
 import flare.backup.BackupSource;
 import flare.config.RaftSettings;
 import flare.config.SessionSettings;
-import flare.metadata.ClusterState;
+import flare.io.DiskSet;
 import flare.metadata.Command;
 import flare.metadata.FsckReport;
 import flare.metadata.Metadata;
@@ -18,6 +18,7 @@ import flare.metadata.codec.CommandSpec.Trait;
 import flare.metadata.codec.CommandSpecs;
 import flare.metadata.files.MetaDirectory;
 import flare.metadata.group.RaftTransport;
+import flare.metadata.group.VoterPlan;
 import flare.metadata.raft.LiveState;
 import flare.metadata.raft.PeerStart;
 import flare.metadata.raft.RatisNode;
@@ -35,20 +36,18 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.net.URI;
-import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.ExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -62,10 +61,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The Raft implementation of {@link Metadata}: the local peer, the actors in front of it, and the session.
- *
- * <p>Commands go through {@link MetadataActor}. Reads wait for confirmation by {@link ReadActor} and run on
- * {@link QueryThreads}. A sole voter needs no confirmation, and runs single-row lookups on the caller's thread.
+ * The Raft implementation of {@link Metadata}: this process's {@link Peers}, the actors in front of them, and the
+ * session. Commands go through {@link MetadataActor}, and queries through {@link LinearizableReads}.
  */
 public final class RaftMetadata implements Metadata, AutoCloseable {
 
@@ -83,27 +80,29 @@ public final class RaftMetadata implements Metadata, AutoCloseable {
         }
     }
 
+    /**
+     * The options for a process with {@code flare.disks}.
+     *
+     * @param cluster the cluster that the process is known to belong to
+     * @param otherPorts the process's other ports, which may not be bound yet
+     * @param onStep receives a phrase such as "is waiting for the disks" while the start is delayed
+     */
+    public record Disks(DiskSet set, Optional<UUID> cluster, Set<Integer> otherPorts, Consumer<String> onStep) {}
+
     private static final Logger LOG = LoggerFactory.getLogger(RaftMetadata.class);
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(5);
     private static final AtomicInteger INSTANCES = new AtomicInteger();
 
-    /** Queries that read only a few rows. They run on the caller's thread, because a thread switch would cost more. */
-    private static final Set<Class<?>> LOOKUPS = Set.of(
-            Query.GetCluster.class,
-            Query.FindBucket.class,
-            Query.FindWriteTarget.class,
-            Query.GetBucket.class,
-            Query.CheckQuota.class,
-            Query.StatObject.class,
-            Query.OpenObject.class);
+    private static final int MAX_LOCAL_PEERS = VoterPlan.peerLimit(1);
+    /** With a smaller share of the write buffer, a local peer would flush after every few entries. */
+    private static final long MIN_WRITE_BUFFER_BYTES = 8 << 20;
 
-    private final RatisNode node;
-    private final FullScans scans;
+    private final Peers peers;
+    private final Store.SharedCache cache;
     private final LiveSession session;
     private final ActorRef<MetadataActor.Message> commands;
-    private final ActorRef<ReadActor.Message> reads;
+    private final LinearizableReads reads;
     private final ActorRef<SessionKeeper.Message> keeper;
-    private final ExecutorService readers = QueryThreads.start();
     private final LogDiskReserve diskReserve;
     private final AtomicBoolean checking = new AtomicBoolean();
     private final Exports exports = new Exports(System::nanoTime);
@@ -111,20 +110,16 @@ public final class RaftMetadata implements Metadata, AutoCloseable {
     /** The cluster's last known feature level, which never decreases. */
     private volatile int featureLevel = 1;
 
-    private RaftMetadata(ActorSystem<?> system, Options options, RatisNode node, Clock clock) {
-        this.node = node;
-        this.scans = new FullScans(node.live(), node.directory());
+    private RaftMetadata(ActorSystem<?> system, Options options, Peers peers, Store.SharedCache cache, Clock clock) {
+        this.peers = peers;
+        this.cache = cache;
         this.clock = clock;
-        this.diskReserve =
-                new LogDiskReserve(options.raft.reserve(), () -> freeShare(options.directory), System::nanoTime);
-        this.session = new LiveSession(node::appliedIndex);
+        this.diskReserve = new LogDiskReserve(options.raft.reserve(), peers::freeShare, System::nanoTime);
+        this.session = new LiveSession(peers::appliedIndex);
         String suffix = "-" + INSTANCES.incrementAndGet();
         this.commands = system.systemActorOf(
-                MetadataActor.create(options.raft, node, session::idOrZero), "metadata" + suffix, Props.empty());
-        this.reads = system.systemActorOf(
-                ReadActor.create(node, options.raft.readTimeout(), System::nanoTime),
-                "metadata-reads" + suffix,
-                Props.empty());
+                MetadataActor.create(options.raft, peers, session::idOrZero), "metadata" + suffix, Props.empty());
+        this.reads = new LinearizableReads(system, "metadata-reads" + suffix, peers, options.raft.readTimeout());
         this.keeper = system.systemActorOf(
                 SessionKeeper.create(
                         options.session,
@@ -135,14 +130,18 @@ public final class RaftMetadata implements Metadata, AutoCloseable {
                                 return RaftMetadata.this.submit(command);
                             }
                         },
-                        Command.OpenSession.processOf(node.peer()),
-                        adminUrl(options.adminPort, node.host())),
+                        Command.OpenSession.processOf(peers.process()),
+                        adminUrl(options.adminPort, node().host())),
                 "session-keeper" + suffix,
                 Props.empty());
     }
 
+    private RatisNode node() {
+        return peers.serving().node();
+    }
+
     public String host() {
-        return node.host();
+        return node().host();
     }
 
     private static Optional<URI> adminUrl(OptionalInt port, String host) {
@@ -152,11 +151,6 @@ public final class RaftMetadata implements Metadata, AutoCloseable {
     /** Returns true if the directory has ever been used by a peer. */
     public static boolean isUsed(Path directory) {
         return Files.exists(directory.resolve(MetaDirectory.IDENTITY));
-    }
-
-    private static double freeShare(Path directory) throws IOException {
-        FileStore store = Files.getFileStore(directory);
-        return (double) store.getUsableSpace() / store.getTotalSpace();
     }
 
     /**
@@ -183,16 +177,61 @@ public final class RaftMetadata implements Metadata, AutoCloseable {
             ActorSystem<?> system, Options options, RatisNode.Replicated replicated, Consumer<Throwable> onFailure)
             throws IOException {
         RatisNode node = PeerStart.start(options.raft, options.directory, options.bind, replicated, onFailure);
+        return create(system, options, new SinglePeer(node), new Store.SharedCache(), replicated.clock());
+    }
+
+    /**
+     * Starts the peers on the disks, and the one in the options' directory if it still exists. The peers share the block
+     * cache and divide the write buffer.
+     *
+     * @param onFailure called once if no peer can run any more; the process must then stop
+     */
+    public static RaftMetadata start(
+            ActorSystem<?> system, Options options, Disks disks, Clock clock, Consumer<Throwable> onFailure)
+            throws IOException {
+        RocksLibrary.load(options.directory.resolveSibling("native"));
+        Store.SharedCache cache = new Store.SharedCache();
+        long total = options.raft.stateWriteBuffer().bytes();
+        long share = total / Math.min(disks.set.directories().size(), MAX_LOCAL_PEERS);
+        Store.Memory memory = new Store.Memory(
+                Math.max(share, Math.min(total, MIN_WRITE_BUFFER_BYTES)),
+                options.raft.stateBlockCache().bytes(),
+                Optional.of(cache));
+        RatisNode.Replicated replicated =
+                new RatisNode.Replicated(directory -> RocksState.open(directory, memory), clock, options.transport);
+        return start(system, options, disks, replicated, cache, onFailure);
+    }
+
+    static RaftMetadata start(
+            ActorSystem<?> system,
+            Options options,
+            Disks disks,
+            RatisNode.Replicated replicated,
+            Store.SharedCache cache,
+            Consumer<Throwable> onFailure)
+            throws IOException {
+        return create(
+                system, options, LocalPeers.start(options, disks, replicated, onFailure), cache, replicated.clock());
+    }
+
+    private static RaftMetadata create(
+            ActorSystem<?> system, Options options, Peers peers, Store.SharedCache cache, Clock clock)
+            throws IOException {
         try {
-            return new RaftMetadata(system, options, node, replicated.clock());
+            return new RaftMetadata(system, options, peers, cache, clock);
         } catch (RuntimeException | Error e) {
-            node.close();
+            peers.close();
             throw e;
         }
     }
 
+    /** Returns the reasons why the local peers keep this process from being ready. */
+    public List<String> notReadyReasons() {
+        return peers.notReadyReasons();
+    }
+
     public InetSocketAddress address() {
-        return node.address();
+        return node().address();
     }
 
     @Override
@@ -245,16 +284,14 @@ public final class RaftMetadata implements Metadata, AutoCloseable {
 
     @Override
     public Optional<String> lostFiles() {
-        return node.lostFiles();
+        return node().lostFiles();
     }
 
     /** Adapts the command to the cluster's feature level, because an older peer stops on a command it does not know. */
     private <R> Command<R> allowed(Command<R> command) {
         CommandSpec<R, ?> spec = CommandSpecs.of(command);
         if (spec.level(command) > featureLevel) {
-            featureLevel = query(new Query.GetCluster())
-                    .map(ClusterState::featureLevel)
-                    .orElse(featureLevel);
+            featureLevel = peers.serving().featureLevel().orElse(featureLevel);
         }
         return spec.allowedAt(featureLevel, command);
     }
@@ -277,17 +314,7 @@ public final class RaftMetadata implements Metadata, AutoCloseable {
 
     @Override
     public <R> CompletionStage<R> read(Query<R> query) {
-        if (node.failed()) {
-            return CompletableFuture.failedFuture(Unavailable.because("The metadata state machine has failed"));
-        }
-        if (node.confirmed()) {
-            return LOOKUPS.contains(query.getClass())
-                    ? queryInline(query)
-                    : CompletableFuture.supplyAsync(() -> query(query), readers);
-        }
-        CompletableFuture<Void> confirmed = new CompletableFuture<>();
-        reads.tell(new ReadActor.Confirm(confirmed));
-        return confirmed.thenApplyAsync(ignored -> query(query), readers);
+        return reads.read(query);
     }
 
     @Override
@@ -297,17 +324,17 @@ public final class RaftMetadata implements Metadata, AutoCloseable {
 
     @Override
     public RaftStatus status() {
-        return node.status(session.idOrZero() != 0);
+        return peers.choose().node().status(session.idOrZero() != 0);
     }
 
     @Override
     public RaftPeers peers() {
-        return node.peers();
+        return peers.choose().node().peers();
     }
 
     /** Returns true if renames in the directory are durable, so that a vote survives a power loss. */
     public boolean renamesDurable() {
-        return node.renamesDurable();
+        return node().renamesDurable();
     }
 
     @Override
@@ -319,7 +346,7 @@ public final class RaftMetadata implements Metadata, AutoCloseable {
     public CompletionStage<List<Referent>> referents(Set<ChunkId> chunks, int limit) {
         return checking(() -> {
             try {
-                return scans.referents(chunks, limit);
+                return peers.serving().scans().referents(chunks, limit);
             } catch (IOException | UncheckedIOException e) {
                 throw unchecked(e);
             }
@@ -332,7 +359,8 @@ public final class RaftMetadata implements Metadata, AutoCloseable {
             return CompletableFuture.failedFuture(
                     new FlareException(Fault.SLOW_DOWN, "A metadata check is already running. Wait for it to finish."));
         }
-        return CompletableFuture.supplyAsync(walk, readers).whenComplete((result, failure) -> checking.set(false));
+        return CompletableFuture.supplyAsync(walk, peers.serving().readers())
+                .whenComplete((result, failure) -> checking.set(false));
     }
 
     private static FlareException unchecked(Exception e) {
@@ -341,13 +369,15 @@ public final class RaftMetadata implements Metadata, AutoCloseable {
 
     @Override
     public CompletionStage<BackupSource> export() {
-        // After this linearizable read, the local state contains everything that was committed before the call.
-        return read(new Query.GetCluster()).thenApplyAsync(cluster -> exports.begin(this::runExport), readers);
+        // The confirmed peer's state contains everything that was committed before the call.
+        return reads.confirm()
+                .thenCompose(peer ->
+                        CompletableFuture.supplyAsync(() -> exports.begin(() -> runExport(peer)), peer.readers()));
     }
 
-    private BackupSource runExport() {
+    private BackupSource runExport(OpenPeer peer) {
         try {
-            BackupSource backup = scans.export(clock.instant());
+            BackupSource backup = peer.scans().export(clock.instant());
             LOG.info("Exported the metadata up to log entry {}", backup.header().index());
             return backup;
         } catch (IOException | UncheckedIOException e) {
@@ -357,7 +387,7 @@ public final class RaftMetadata implements Metadata, AutoCloseable {
 
     private FsckReport runFsck() {
         try {
-            FsckReport report = scans.fsck();
+            FsckReport report = peers.serving().scans().fsck();
             LOG.info(
                     "Checked {} metadata rows up to log entry {}: {}",
                     report.rows(),
@@ -378,15 +408,19 @@ public final class RaftMetadata implements Metadata, AutoCloseable {
                 .register(metrics);
         Gauge.builder(
                         "flare.metadata.files.lost",
-                        node,
-                        peer -> peer.lostFiles().isPresent() ? 1 : 0)
+                        this,
+                        metadata -> metadata.lostFiles().isPresent() ? 1 : 0)
                 .description(
                         "1 while writes are rejected because the metadata directory was deleted, moved or replaced")
                 .register(metrics);
-        Gauge.builder("flare.snapshot.index", node, RatisNode::snapshotIndex)
+        Gauge.builder("flare.snapshot.index", this, metadata ->
+                        (double) metadata.node().snapshotIndex())
                 .description("Log index of the last snapshot, -1 if there is none")
                 .register(metrics);
-        Gauge.builder("flare.snapshot.failures", node, RatisNode::snapshotFailures)
+        Gauge.builder(
+                        "flare.snapshot.failures",
+                        this,
+                        metadata -> metadata.node().snapshotFailures())
                 .description("Failed snapshots since the last successful one; the Raft log grows until one succeeds")
                 .register(metrics);
     }
@@ -398,17 +432,18 @@ public final class RaftMetadata implements Metadata, AutoCloseable {
         return renewed;
     }
 
-    /** Closes the session, fails all pending commands, and stops the peer. */
+    /** Closes the session, fails all pending commands, and stops the peers. */
     @Override
     public void close() throws IOException {
-        if (!node.failed()) {
+        if (!peers.choose().node().failed()) {
             closeSession();
         }
         exports.close();
         commands.tell(new MetadataActor.Stop());
-        reads.tell(new ReadActor.Stop());
-        node.close();
-        readers.shutdown();
+        reads.stop();
+        try (cache) {
+            peers.close();
+        }
     }
 
     private void closeSession() {
@@ -423,24 +458,6 @@ public final class RaftMetadata implements Metadata, AutoCloseable {
             LOG.warn("Could not close the metadata session. It will expire.", e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-        }
-    }
-
-    private <R> CompletionStage<R> queryInline(Query<R> query) {
-        try {
-            return CompletableFuture.completedFuture(query(query));
-        } catch (RuntimeException e) {
-            return CompletableFuture.failedFuture(e);
-        }
-    }
-
-    /** Runs a query on the local state. An unreadable row means that the state is damaged, so the peer is stopped. */
-    private <R> R query(Query<R> query) {
-        try {
-            return node.live().read(state -> state.query(query));
-        } catch (UncheckedIOException e) {
-            node.stateFailed(Objects.requireNonNull(e.getCause()));
-            throw Unavailable.because("The metadata state machine has failed", e);
         }
     }
 

@@ -1,7 +1,6 @@
 package flare.metadata.peer;
 
 import flare.metadata.Unavailable;
-import flare.metadata.raft.CommandLog;
 import flare.model.Durations;
 import flare.model.FlareException;
 import java.time.Duration;
@@ -11,6 +10,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
@@ -20,76 +20,88 @@ import org.apache.pekko.actor.typed.javadsl.Receive;
 /**
  * Confirms linearizable reads in batches. One confirmation covers all reads that were waiting when it was requested.
  * Later reads wait for the next confirmation. A read that is not confirmed within the timeout fails (invariant I11).
+ *
+ * @param <P> the peer that a confirmation applies to
  */
-final class ReadActor extends AbstractBehavior<ReadActor.Message> {
+final class ReadActor<P> extends AbstractBehavior<ReadActor.Message<P>> {
 
-    sealed interface Message {}
+    sealed interface Message<P> {}
 
     /**
-     * Asks for confirmation that the local state is up to date. The future completes on confirmation, or fails with
+     * Asks for confirmation that a local peer is up to date. The future completes with that peer, or fails with
      * UNAVAILABLE. Its callbacks run outside the actor.
      */
-    record Confirm(CompletableFuture<Void> confirmed) implements Message {}
+    record Confirm<P>(CompletableFuture<P> confirmed) implements Message<P> {}
 
-    record Stop() implements Message {}
+    record Stop<P>() implements Message<P> {}
 
-    private record Confirmed() implements Message {}
+    private record Confirmed<P>(P peer) implements Message<P> {}
 
-    private record Failed(Throwable cause) implements Message {}
+    private record Failed<P>(Throwable cause) implements Message<P> {}
 
-    private record Tick() implements Message {}
+    private record Tick<P>() implements Message<P> {}
 
-    private record Waiting(CompletableFuture<Void> confirmed, long deadlineNanos) {}
+    private record Waiting<P>(CompletableFuture<P> confirmed, long deadlineNanos) {}
 
     private static final Duration RETRY_AFTER = Duration.ofMillis(50);
 
-    private final CommandLog commandLog;
+    private final Supplier<CompletionStage<P>> confirm;
     private final Duration timeout;
     private final LongSupplier nanoTime;
-    private List<Waiting> waiting = new ArrayList<>();
-    private List<Waiting> confirming = List.of();
+    private List<Waiting<P>> waiting = new ArrayList<>();
+    private List<Waiting<P>> confirming = List.of();
 
-    private ReadActor(ActorContext<Message> context, CommandLog commandLog, Duration timeout, LongSupplier nanoTime) {
+    private ReadActor(
+            ActorContext<Message<P>> context,
+            Supplier<CompletionStage<P>> confirm,
+            Duration timeout,
+            LongSupplier nanoTime) {
         super(context);
-        this.commandLog = commandLog;
+        this.confirm = confirm;
         this.timeout = timeout;
         this.nanoTime = nanoTime;
     }
 
-    static Behavior<Message> create(CommandLog commandLog, Duration timeout, LongSupplier nanoTime) {
+    static <P> Behavior<Message<P>> create(
+            Supplier<CompletionStage<P>> confirm, Duration timeout, LongSupplier nanoTime) {
         return Behaviors.setup(context -> Behaviors.withTimers(timers -> {
-            timers.startTimerWithFixedDelay(new Tick(), RETRY_AFTER);
-            return new ReadActor(context, commandLog, timeout, nanoTime);
+            timers.startTimerWithFixedDelay(new Tick<>(), RETRY_AFTER);
+            return new ReadActor<>(context, confirm, timeout, nanoTime);
         }));
     }
 
     @Override
-    public Receive<Message> createReceive() {
-        return newReceiveBuilder()
-                .onMessage(Confirm.class, this::onConfirm)
-                .onMessage(Confirmed.class, this::onConfirmed)
-                .onMessage(Failed.class, this::onFailed)
-                .onMessage(Tick.class, this::onTick)
-                .onMessage(Stop.class, this::onStop)
-                .build();
+    public Receive<Message<P>> createReceive() {
+        return newReceiveBuilder().onAnyMessage(this::onMessage).build();
     }
 
-    private Behavior<Message> onConfirm(Confirm read) {
-        waiting.add(new Waiting(read.confirmed, nanoTime.getAsLong() + timeout.toNanos()));
+    private Behavior<Message<P>> onMessage(Message<P> message) {
+        if (message instanceof Confirm<P> read) {
+            return onConfirm(read);
+        } else if (message instanceof Confirmed<P> confirmed) {
+            return onConfirmed(confirmed);
+        } else if (message instanceof Failed<P> failed) {
+            return onFailed(failed);
+        }
+        return message instanceof Stop<P> ? onStop() : onTick();
+    }
+
+    private Behavior<Message<P>> onConfirm(Confirm<P> read) {
+        waiting.add(new Waiting<>(read.confirmed, nanoTime.getAsLong() + timeout.toNanos()));
         requestConfirmation();
         return this;
     }
 
-    private Behavior<Message> onConfirmed(Confirmed message) {
-        List<Waiting> reads = confirming;
+    private Behavior<Message<P>> onConfirmed(Confirmed<P> message) {
+        List<Waiting<P>> reads = confirming;
         confirming = List.of();
-        getContext().getExecutionContext().execute(() -> reads.forEach(read -> read.confirmed.complete(null)));
+        getContext().getExecutionContext().execute(() -> reads.forEach(read -> read.confirmed.complete(message.peer)));
         requestConfirmation();
         return this;
     }
 
-    private Behavior<Message> onFailed(Failed failed) {
-        List<Waiting> all = new ArrayList<>(confirming);
+    private Behavior<Message<P>> onFailed(Failed<P> failed) {
+        List<Waiting<P>> all = new ArrayList<>(confirming);
         all.addAll(waiting);
         waiting = all;
         confirming = List.of();
@@ -97,13 +109,13 @@ final class ReadActor extends AbstractBehavior<ReadActor.Message> {
         return this;
     }
 
-    private Behavior<Message> onTick(Tick tick) {
+    private Behavior<Message<P>> onTick() {
         requestConfirmation();
         return this;
     }
 
-    private Behavior<Message> onStop(Stop stop) {
-        List<Waiting> all = new ArrayList<>(confirming);
+    private Behavior<Message<P>> onStop() {
+        List<Waiting<P>> all = new ArrayList<>(confirming);
         all.addAll(waiting);
         fail(all, Unavailable.because("The metadata service is stopped"));
         return Behaviors.stopped();
@@ -116,16 +128,14 @@ final class ReadActor extends AbstractBehavior<ReadActor.Message> {
         confirming = waiting;
         waiting = new ArrayList<>();
         getContext()
-                .pipeToSelf(confirmation(), (done, failure) -> failure == null ? new Confirmed() : new Failed(failure));
+                .pipeToSelf(
+                        confirmation(),
+                        (peer, failure) -> failure == null ? new Confirmed<>(peer) : new Failed<>(failure));
     }
 
-    private CompletionStage<Void> confirmation() {
+    private CompletionStage<P> confirmation() {
         try {
-            return commandLog
-                    .confirm()
-                    .toCompletableFuture()
-                    .copy()
-                    .orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS);
+            return confirm.get().toCompletableFuture().copy().orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS);
         } catch (RuntimeException e) {
             return CompletableFuture.failedFuture(e);
         }
@@ -133,7 +143,7 @@ final class ReadActor extends AbstractBehavior<ReadActor.Message> {
 
     private void failTimedOut(Throwable cause) {
         long now = nanoTime.getAsLong();
-        List<Waiting> late =
+        List<Waiting<P>> late =
                 waiting.stream().filter(read -> read.deadlineNanos - now <= 0).toList();
         waiting.removeAll(late);
         fail(
@@ -142,7 +152,7 @@ final class ReadActor extends AbstractBehavior<ReadActor.Message> {
                         "The Raft leader did not confirm the read within " + Durations.format(timeout), cause));
     }
 
-    private void fail(List<Waiting> reads, FlareException error) {
+    private void fail(List<Waiting<P>> reads, FlareException error) {
         getContext()
                 .getExecutionContext()
                 .execute(() -> reads.forEach(read -> read.confirmed.completeExceptionally(error)));

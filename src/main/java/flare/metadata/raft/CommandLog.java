@@ -5,7 +5,7 @@ import flare.metadata.codec.Outcome;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 
-/** The interface of the replicated log that the actors use. All methods are non-blocking. */
+/** The interface of the replicated log that the metadata actor uses. All methods are non-blocking. */
 public interface CommandLog {
 
     /**
@@ -16,12 +16,6 @@ public interface CommandLog {
 
     /** Returns the recent average time to apply one command locally, excluding replication. */
     long nanosPerCommand();
-
-    /** Completes when all entries committed before the call are applied locally. Fails without a leader. */
-    CompletionStage<Void> confirm();
-
-    /** Returns true if {@link #confirm} would complete immediately. This requires this peer to be the only voter. */
-    boolean confirmed();
 
     /** A committed entry, with one outcome per command in the same order. */
     record Committed(long index, List<Outcome> outcomes) {

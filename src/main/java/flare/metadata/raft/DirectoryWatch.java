@@ -18,7 +18,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Stops a peer from acknowledging writes when its directory was deleted, moved or replaced.
  *
- * <p>If there are other voters, the process exits, so that a majority never relies on this peer's lost files. A sole
+ * <p>If there are other voters, the peer stops, so that a majority never relies on this peer's lost files. A sole
  * voter may hold the last copy of the metadata in its open files. It keeps running read-only, so that the operator can
  * put the directory back or copy the objects out. It accepts writes again when its files are back.
  */
@@ -88,6 +88,29 @@ final class DirectoryWatch implements Closeable {
     }
 
     /**
+     * Throws if entries that are synced now would end up in a deleted file. This keeps a local peer from counting
+     * toward a majority until the next periodic check. A sole voter becomes read-only instead.
+     */
+    void requireLogFiles() throws IOException {
+        Optional<String> cause = division.isSoleVoter() ? Optional.empty() : files.openSegmentLoss();
+        if (cause.isPresent()) {
+            stop(new Loss(cause.get(), false));
+            throw new IOException(cause.get());
+        }
+    }
+
+    private void stop(Loss found) throws IOException {
+        try {
+            // Keep the peer from being restarted with a log that lacks acknowledged entries.
+            if (failure.isReplaceable() && !found.stateOnly()) {
+                directory.recordExpectedIndex(division.flushed());
+            }
+        } finally {
+            failure.lostFiles(found.cause(), found.stateOnly());
+        }
+    }
+
+    /**
      * Returns true if a snapshot may be written. After files are lost, this is allowed only during shutdown, and only
      * if the directories still exist. The snapshot then saves the entries of a lost log segment. An earlier snapshot is
      * too risky: if damage is detected while it is written, the process stops, and the process may hold the last copy
@@ -142,7 +165,7 @@ final class DirectoryWatch implements Closeable {
 
     private void react(Optional<Loss> found) throws IOException {
         if (found.isPresent() && !division.isSoleVoter()) {
-            failure.lostFiles(found.get().cause(), found.get().stateOnly());
+            stop(found.get());
             return;
         }
         boolean changed = !found.equals(logged);

@@ -15,6 +15,7 @@ import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.protocol.SnapshotManagementRequest;
+import org.apache.ratis.protocol.TransferLeadershipRequest;
 import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
@@ -78,6 +79,16 @@ final class GroupCalls {
                 LOG.debug("Snapshot request failed; the state machine logs the cause and retries later", failure);
             }
         });
+    }
+
+    /** Makes the local leader a follower. Unlike a transfer, this does not depend on one particular successor. */
+    void stepDown() {
+        try {
+            var unused = own.transferLeadershipAsync(new TransferLeadershipRequest(
+                    client, own.getId(), group, callIds.next(), null, RatisProperties.REQUEST_TIMEOUT.toMillis()));
+        } catch (IOException e) {
+            LOG.debug("Cannot step down as the Raft leader", e);
+        }
     }
 
     private RaftClientRequest request(RaftPeerId peer, Message message, RaftClientRequest.Type type) {

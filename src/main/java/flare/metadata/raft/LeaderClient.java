@@ -29,18 +29,20 @@ final class LeaderClient implements Closeable {
     private static final Duration RECONNECT_PAUSE = Duration.ofSeconds(1);
 
     private final RaftClientRpc rpc;
+    private final RaftTransport transport;
     /** Requests in flight, by peer and call id. */
     private final Map<RaftPeerId, Map<Long, CompletableFuture<RaftClientReply>>> inFlight = new ConcurrentHashMap<>();
 
     private final Set<RaftPeerId> reconnecting = ConcurrentHashMap.newKeySet();
 
     LeaderClient(ClientId id, RaftProperties properties, RaftTransport transport) {
+        this.transport = transport;
         rpc = new GrpcFactory(transport.parameters()).newRaftClientRpc(id, properties);
     }
 
     /** Sends a request to the peer. The future fails after the timeout, but the request may still take effect. */
     CompletableFuture<RaftClientReply> send(RaftClientRequest request, RaftPeer peer) {
-        rpc.addRaftPeers(List.of(peer));
+        rpc.addRaftPeers(List.of(transport.resolve(peer)));
         Map<Long, CompletableFuture<RaftClientReply>> toPeer =
                 inFlight.computeIfAbsent(peer.getId(), id -> new ConcurrentHashMap<>());
         CompletableFuture<RaftClientReply> reply = rpc.sendRequestAsyncUnordered(request)

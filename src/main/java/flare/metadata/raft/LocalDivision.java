@@ -72,6 +72,14 @@ final class LocalDivision implements LogDiskWatch.Log {
                                 < LEADER_TIMEOUT.toMillis());
     }
 
+    long committed() {
+        return get().getRaftLog().getLastCommittedIndex();
+    }
+
+    StallWatch.Progress progress(long applied) {
+        return new StallWatch.Progress(leads(), appended(), flushed(), committed(), applied);
+    }
+
     /** Returns true if this peer is the leader and there are other voters that could take over. */
     @Override
     public boolean leads() {

@@ -74,6 +74,10 @@ final class MetadataStateMachine extends BaseStateMachine {
         /** Returns true if a follower still needs log entries that a snapshot would purge. */
         boolean isFollowerCatchingUp();
 
+        /** Called on the log's thread before each sync. If this throws, the entries are not acknowledged. */
+        void beforeLogSync() throws IOException;
+
+        /** Called when a leader becomes known. On the leader itself, this precedes all of its requests. */
         void leaderChanged(RaftPeerId leader);
 
         /** Returns the {@link ProposerId} of each current voter. */
@@ -240,6 +244,16 @@ final class MetadataStateMachine extends BaseStateMachine {
     }
 
     @Override
+    public CompletableFuture<Void> flush(long logIndex) {
+        try {
+            host.beforeLogSync();
+            return CompletableFuture.completedFuture(null);
+        } catch (IOException e) {
+            return CompletableFuture.failedFuture(e);
+        }
+    }
+
+    @Override
     public void notifyLeaderChanged(RaftGroupMemberId member, RaftPeerId leader) {
         super.notifyLeaderChanged(member, leader);
         if (leader != null) {
@@ -345,7 +359,7 @@ final class MetadataStateMachine extends BaseStateMachine {
 
     private IllegalStateException fail(Throwable cause) {
         failed = true;
-        LOG.error("The metadata state machine failed at log index {}. Stopping this process.", appliedIndex, cause);
+        LOG.error("The metadata state machine failed at log index {}. Stopping this Raft peer.", appliedIndex, cause);
         failWaiting();
         host.failed(cause);
         return new IllegalStateException("The metadata state machine has failed", cause);

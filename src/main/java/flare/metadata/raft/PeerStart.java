@@ -2,33 +2,58 @@ package flare.metadata.raft;
 
 import flare.config.InvalidSettingException;
 import flare.config.RaftSettings;
+import flare.metadata.PeerIds;
 import flare.metadata.files.MetaDirectory;
 import flare.metadata.files.RatisProperties;
 import flare.metadata.group.Membership;
 import flare.metadata.group.RaftMembers;
+import flare.metadata.group.RaftTransport;
 import flare.metadata.rows.DamagedStateException;
 import flare.model.FlareException;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
 import org.apache.ratis.conf.RaftProperties;
+import org.apache.ratis.protocol.RaftPeer;
+import org.apache.ratis.util.ExitUtils;
 
 /** Starts the local Raft peer from its settings and directory. */
 public final class PeerStart {
 
-    private static final Duration JOIN_TIMEOUT = Duration.ofSeconds(60);
+    /** Determines a peer's id and group, given its locked directory. */
+    public interface Enrollment {
+        Membership of(MetaDirectory directory) throws IOException;
+    }
+
+    public static final Duration JOIN_TIMEOUT = Duration.ofSeconds(60);
 
     private final RaftSettings settings;
     private final String bind;
     private final RatisNode.Replicated replicated;
     private final Consumer<Throwable> onFailure;
+    private final List<RaftPeer> moved;
 
-    private PeerStart(
-            RaftSettings settings, String bind, RatisNode.Replicated replicated, Consumer<Throwable> onFailure) {
+    /**
+     * @param moved the peers whose addresses may differ from those in the Raft log
+     * @param onFailure called once if the peer's state can no longer be trusted
+     */
+    public PeerStart(
+            RaftSettings settings,
+            String bind,
+            RatisNode.Replicated replicated,
+            List<RaftMembers.Member> moved,
+            Consumer<Throwable> onFailure) {
+        this.moved = moved.stream()
+                .map(peer -> RaftPeer.newBuilder()
+                        .setId(peer.id())
+                        .setAddress(peer.address())
+                        .build())
+                .toList();
         this.settings = settings;
         this.bind = bind;
         this.replicated = replicated;
@@ -48,15 +73,23 @@ public final class PeerStart {
             RatisNode.Replicated replicated,
             Consumer<Throwable> onFailure)
             throws IOException {
-        if (!replicated.transport().isSecured()) {
-            rejectInsecure(settings, bind);
-        }
+        rejectInsecure(settings, bind, replicated.transport());
         RaftMembers members = RaftMembers.of(settings, bind);
+        return new PeerStart(settings, bind, replicated, List.of(), onFailure)
+                .start(
+                        metaDir,
+                        members,
+                        directory -> Membership.of(directory, members, bind, JOIN_TIMEOUT, replicated.transport()));
+    }
+
+    public RatisNode start(Path metaDir, RaftMembers members, Enrollment enrollment) throws IOException {
+        if (replicated.local().isPresent()) {
+            // Ratis would otherwise exit the JVM if another program takes the port of one peer.
+            ExitUtils.disableSystemExit();
+        }
         MetaDirectory directory = MetaDirectory.open(metaDir);
         try {
-            Membership membership = Membership.of(directory, members, bind, JOIN_TIMEOUT, replicated.transport());
-            return new PeerStart(settings, bind, replicated, onFailure)
-                    .openUninterruptibly(directory, members, membership);
+            return openUninterruptibly(directory, members, enrollment.of(directory));
         } catch (IOException | RuntimeException | Error e) {
             directory.close();
             throw e;
@@ -89,16 +122,17 @@ public final class PeerStart {
     }
 
     private RatisNode open(MetaDirectory directory, RaftMembers members, Membership membership) throws IOException {
-        RaftProperties properties = RatisProperties.of(
-                settings,
-                settings.bootstrapsAlone()
-                        && directory.recordedVoters(membership.identity()).orElse(1) == 1,
-                directory.raft(),
-                bind,
-                membership.own().port());
+        // A listener must not have a short first timeout, because ListenerTimer has to stop it before it expires.
+        boolean alone = settings.bootstrapsAlone()
+                && !PeerIds.isLocal(membership.id())
+                && directory.recordedVoters(membership.identity()).orElse(1) == 1;
+        int port = membership.own().port();
+        RaftProperties properties = replicated.local().isPresent()
+                ? RatisProperties.ofLocalPeer(settings, alone, directory.raft(), bind, port)
+                : RatisProperties.of(settings, alone, directory.raft(), bind, port);
         RatisNode node = new RatisNode(settings, properties, membership, directory, replicated, onFailure);
         try {
-            node.open(members);
+            node.open(members, moved);
             return node;
         } catch (CompletionException e) {
             node.abandon();
@@ -115,8 +149,11 @@ public final class PeerStart {
         }
     }
 
-    private static void rejectInsecure(RaftSettings settings, String bind) throws IOException {
-        if (!settings.insecure() && !InetAddress.getByName(bind).isLoopbackAddress()) {
+    /** Throws {@link InvalidSettingException} if the Raft port would be open to other machines without TLS. */
+    public static void rejectInsecure(RaftSettings settings, String bind, RaftTransport transport) throws IOException {
+        if (!transport.isSecured()
+                && !settings.insecure()
+                && !InetAddress.getByName(bind).isLoopbackAddress()) {
             throw new InvalidSettingException("flare.bind = " + bind
                     + " is not allowed for the Raft port without flare.nodes-tls, because anyone who can "
                     + "reach the port could change the metadata. Configure flare.nodes-tls, use a loopback "

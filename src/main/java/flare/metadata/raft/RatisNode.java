@@ -1,7 +1,6 @@
 package flare.metadata.raft;
 
 import flare.config.RaftSettings;
-import flare.metadata.RaftPeers;
 import flare.metadata.RaftStatus;
 import flare.metadata.Unavailable;
 import flare.metadata.codec.EncodedEnvelope;
@@ -16,6 +15,7 @@ import flare.metadata.group.MembershipWatch;
 import flare.metadata.group.PeerLocation;
 import flare.metadata.group.RaftMembers;
 import flare.metadata.group.RaftTransport;
+import flare.metadata.group.SeedPort;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -49,8 +49,18 @@ import org.slf4j.LoggerFactory;
  */
 public final class RatisNode implements CommandLog, AutoCloseable {
 
-    /** The replicated state, the clock that timestamps Raft log entries, and the transport between peers. */
-    public record Replicated(LiveState.Opener opener, Clock clock, RaftTransport transport) {}
+    /**
+     * The replicated state, the clock that timestamps Raft log entries, and the transport between peers.
+     *
+     * @param local present if the process runs its peers on {@code flare.disks}
+     */
+    public record Replicated(
+            LiveState.Opener opener, Clock clock, RaftTransport transport, Optional<LocalGroup> local) {
+
+        public Replicated(LiveState.Opener opener, Clock clock, RaftTransport transport) {
+            this(opener, clock, transport, Optional.empty());
+        }
+    }
 
     private static final Logger LOG = LoggerFactory.getLogger(RatisNode.class);
 
@@ -69,6 +79,8 @@ public final class RatisNode implements CommandLog, AutoCloseable {
     private final MembershipWatch watch;
     private final LeadershipTransfer transfer;
     private final LogDiskWatch diskWatch;
+    private final StallWatch stallWatch;
+    private final Optional<LocalGroup> local;
     private final LogClock clock;
     private final GroupCalls calls;
     private volatile Optional<DirectoryWatch> directoryWatch = Optional.empty();
@@ -89,8 +101,10 @@ public final class RatisNode implements CommandLog, AutoCloseable {
         RaftGroupId groupId = membership.group();
         RaftPeerId own = membership.peer().getId();
         ClientId clientId = ProposerId.newClientId(own);
-        this.clock = new LogClock(ProposerId.of(own), replicated.clock(), System::nanoTime);
-        this.failure = new PeerFailure(membership.id(), directory.root(), onFailure);
+        this.local = replicated.local();
+        this.clock = local.map(LocalGroup::clock)
+                .orElseGet(() -> new LogClock(ProposerId.of(own), replicated.clock(), System::nanoTime));
+        this.failure = new PeerFailure(membership.id(), directory.root(), local.isPresent(), onFailure);
         this.rollback = new RollbackCheck(groupId, own, membership.initialPeers(), replicated.transport());
         StateMachineHost host = new StateMachineHost();
         this.stateMachine = new MetadataStateMachine(
@@ -103,9 +117,13 @@ public final class RatisNode implements CommandLog, AutoCloseable {
         this.server = RaftServer.newBuilder()
                 .setThreadGroup(threads)
                 .setServerId(membership.peer().getId())
-                .setGroup(RaftGroup.valueOf(groupId, membership.initialPeers()))
+                .setGroup(RaftGroup.valueOf(
+                        groupId,
+                        membership.initialPeers().stream()
+                                .map(replicated.transport()::resolve)
+                                .toList()))
                 .setProperties(properties)
-                .setParameters(replicated.transport().parameters(own))
+                .setParameters(replicated.transport().parameters(own, this::isDurable))
                 // RECOVER formats the directory only if it is new. The default option would always format it.
                 .setOption(RaftStorage.StartupOption.RECOVER)
                 .setStateMachine(stateMachine)
@@ -118,7 +136,7 @@ public final class RatisNode implements CommandLog, AutoCloseable {
         this.watch = new MembershipWatch(
                 new MembershipWatch.Own(
                         membership.peer(),
-                        membership.own().isRoutable(),
+                        membership.own().isRoutable() && local.isEmpty(),
                         division::isMember,
                         division::hasActiveLeader,
                         () -> division.info().getCurrentTerm()),
@@ -127,16 +145,25 @@ public final class RatisNode implements CommandLog, AutoCloseable {
                 membership.joins());
         this.transfer = new LeadershipTransfer(peers, server.getId(), division::leads);
         this.diskWatch = new LogDiskWatch(division, transfer::begin, System::nanoTime);
+        this.stallWatch = new StallWatch(
+                membership.id(), () -> division.progress(appliedIndex()), calls::stepDown, failure::report);
     }
 
     /** Starts the peer, which may not have a leader yet. If this throws, the caller must call {@link #abandon}. */
-    void open(RaftMembers members) throws IOException {
+    void open(RaftMembers members, List<RaftPeer> moved) throws IOException {
+        // Ratis keeps the first address that it learns for a peer, so these take precedence over those in the log.
+        server.getServerRpc().addRaftPeers(moved);
         server.start();
         stopListenerTimer();
         OpenPeerFiles files = new OpenPeerFiles(directory, membership.identity());
         directoryWatch = Optional.of(new DirectoryWatch(directory, files, division, stateMachine, failure));
         directoryWatch.get().start();
         begin(members);
+    }
+
+    /** A process with a single peer exits when that peer fails, whereas a local peer stays reachable until it is closed. */
+    private boolean isDurable(long index) {
+        return local.isEmpty() || (!failed() && index <= division.flushed());
     }
 
     private void stopListenerTimer() throws IOException {
@@ -151,6 +178,10 @@ public final class RatisNode implements CommandLog, AutoCloseable {
                 .setAddress(membership.own().host() + ":" + address().getPort())
                 .build());
         watch.start();
+        if (local.isPresent()) {
+            stallWatch.start();
+            return;
+        }
         diskWatch.start();
         // Losing the vote stored on disk is harmless for a sole voter. 'flare doctor' warns if voters are added later.
         if (!division.isSoleVoter()) {
@@ -172,11 +203,18 @@ public final class RatisNode implements CommandLog, AutoCloseable {
     /** Stops the peer without closing the directory, which the caller still owns after a failed start. */
     void abandon() throws IOException {
         closing = true;
+        if (local.isPresent() && failed()) {
+            // Stop the heartbeats first, because the other steps may wait for the disk.
+            watch.close();
+            stallWatch.close();
+            server.close();
+        }
         if (directoryWatch.isPresent()) {
             directoryWatch.get().close();
         }
         watch.close();
         diskWatch.close();
+        stallWatch.close();
         peers.close();
         leaderClient.close();
         server.close();
@@ -202,16 +240,49 @@ public final class RatisNode implements CommandLog, AutoCloseable {
 
     /**
      * Reports that the metadata state cannot be read. The peer stops proposing commands, confirming that reads are up
-     * to date, and acting as leader. The process must then stop.
+     * to date, and acting as leader. The peer must then be closed.
      */
     public void stateFailed(Throwable cause) {
-        LOG.error("Cannot read the metadata state. Stopping this process.", cause);
+        LOG.error("Cannot read the metadata state. Stopping this Raft peer.", cause);
         failure.report(cause);
+    }
+
+    /** Makes the peer fail for a reason that it cannot detect itself, such as the failure of its disk. */
+    public void fail(Throwable cause) {
+        failure.report(cause);
+    }
+
+    public boolean isSoleVoter() {
+        return division.isSoleVoter();
+    }
+
+    public boolean isJoining() {
+        return watch.isJoining();
+    }
+
+    public PeerCondition condition() {
+        DivisionInfo info = division.info();
+        return new PeerCondition(
+                info.isLeader(),
+                division.hasActiveLeader(),
+                stallWatch.isStalled(),
+                info.getCurrentTerm(),
+                appliedIndex());
+    }
+
+    public GroupMembers members() {
+        return GroupMembers.of(membership.identity().group(), division.conf(), appliedIndex());
+    }
+
+    /** Serves this peer's view of the group at a second address. */
+    public SeedPort openSeedPort(InetSocketAddress address, RaftTransport transport) throws IOException {
+        return SeedPort.open(address, server, transport);
     }
 
     /** Describes lost metadata files and the remedy. No write may be acknowledged while files are lost. */
     public Optional<String> lostFiles() {
-        return directoryWatch.flatMap(DirectoryWatch::problem);
+        // One of several local voters acknowledges nothing after a loss, and is about to be replaced.
+        return directoryWatch.flatMap(DirectoryWatch::problem).filter(problem -> local.isEmpty() || isSoleVoter());
     }
 
     public LiveState live() {
@@ -268,24 +339,39 @@ public final class RatisNode implements CommandLog, AutoCloseable {
         return live.nanosPerCommand();
     }
 
-    @Override
+    /** Returns true if {@link #confirm} would complete immediately. */
     public boolean confirmed() {
-        // A sole voter needs no confirmation from others. However, it must have applied all committed entries, because
-        // a client may already have seen those changes on a non-voting peer (a listener).
+        // The leader must have applied all committed entries, because a client may already have seen those changes on
+        // another peer, such as a listener.
+        return confirmsAlone() && stateMachine.appliedIndex() >= division.committed();
+    }
+
+    /** Returns true if this peer is the ready leader and knows that there is no newer one. */
+    private boolean confirmsAlone() {
+        if (local.isEmpty()) {
+            return !failure.happened()
+                    && division.isSoleVoter()
+                    && division.info().isLeaderReady();
+        }
+        DivisionInfo info = division.info();
+        long term = info.getCurrentTerm();
         return !failure.happened()
-                && division.isSoleVoter()
-                && division.info().isLeaderReady()
-                && stateMachine.appliedIndex() >= division.get().getRaftLog().getLastCommittedIndex();
+                && info.isLeaderReady()
+                && local.get().isLatestLeader(term, division.conf(), division.committed());
     }
 
     /**
-     * Uses the read index protocol if possible. During a membership change or with older peers, commits an empty entry
+     * Completes when all entries committed before the call are applied on this peer. Fails without a leader.
+     *
+     * <p>Uses the read index protocol if possible. During a membership change or with older peers, commits an empty entry
      * instead. Once that entry is applied locally, all entries committed before the call are applied too.
      */
-    @Override
     public CompletionStage<Void> confirm() {
         if (confirmed()) {
             return CompletableFuture.completedFuture(null);
+        }
+        if (local.isPresent() && confirmsAlone()) {
+            return stateMachine.applied(division.committed());
         }
         CompletionStage<Long> index = readIndex
                 .find()
@@ -302,9 +388,13 @@ public final class RatisNode implements CommandLog, AutoCloseable {
     /** Takes a final snapshot, so that the next start has nothing to replay. */
     @Override
     public void close() throws IOException {
-        transfer.finish();
-        abandon();
-        directory.close();
+        boolean hasSuccessor = local.isEmpty() || (!failed() && !local.get().hasOnlyLocalVoters(division.conf()));
+        if (hasSuccessor) {
+            transfer.finish();
+        }
+        try (directory) {
+            abandon();
+        }
     }
 
     private Committed committed(RaftClientReply reply) {
@@ -312,8 +402,8 @@ public final class RatisNode implements CommandLog, AutoCloseable {
         if (!reply.isSuccess()) {
             throw Unavailable.because("The Raft leader did not accept the entry", reply.getException());
         }
-        if (reply.getMessage() instanceof MetadataStateMachine.Reply local) {
-            return local.committed();
+        if (reply.getMessage() instanceof MetadataStateMachine.Reply own) {
+            return own.committed();
         }
         try {
             ByteString outcomes = reply.getMessage().getContent();
@@ -329,7 +419,7 @@ public final class RatisNode implements CommandLog, AutoCloseable {
         return directory.renamesDurable();
     }
 
-    public RaftPeers peers() {
+    public GroupAdmin peers() {
         return peers;
     }
 
@@ -350,6 +440,9 @@ public final class RatisNode implements CommandLog, AutoCloseable {
 
         @Override
         public boolean allowsSnapshot() throws IOException {
+            if (local.isPresent() && failure.happened()) {
+                return false;
+            }
             // Ratis can stop by itself, for example if it cannot rename a deleted segment. That counts as a shutdown.
             return directoryWatch.isEmpty()
                     || directoryWatch
@@ -358,7 +451,15 @@ public final class RatisNode implements CommandLog, AutoCloseable {
         }
 
         @Override
+        public void beforeLogSync() throws IOException {
+            if (local.isPresent() && directoryWatch.isPresent()) {
+                directoryWatch.get().requireLogFiles();
+            }
+        }
+
+        @Override
         public void leaderChanged(RaftPeerId leader) {
+            local.ifPresent(group -> group.elected(division.info().getCurrentTerm()));
             leaderClient.leaderChanged(leader);
         }
 

@@ -1,5 +1,6 @@
 package flare.metadata.raft;
 
+import flare.metadata.PeerIds;
 import flare.metadata.files.LogFiles;
 import flare.metadata.files.LogGap;
 import flare.metadata.group.PeerRpc;
@@ -129,9 +130,12 @@ final class RollbackCheck {
                     .max();
             return new Response(other, committed, false);
         } catch (IOException | RuntimeException e) {
-            LOG.info(
-                    "Peer {} has not responded yet, so it cannot confirm that the local Raft log is complete",
-                    other.getId());
+            // The peers of one process start together, so they rarely respond to each other this early.
+            if (!PeerIds.processOf(other.getId().toString()).equals(PeerIds.processOf(own.toString()))) {
+                LOG.info(
+                        "Peer {} has not responded yet, so it cannot confirm that the local Raft log is complete",
+                        other.getId());
+            }
             LOG.debug("The rollback check failed", e);
             return new Response(other, OptionalLong.empty(), System.nanoTime() - startNanos >= timeout.toNanos());
         }

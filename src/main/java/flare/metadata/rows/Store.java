@@ -10,6 +10,7 @@ import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
@@ -30,6 +31,7 @@ import org.rocksdb.InfoLogLevel;
 import org.rocksdb.LRUCache;
 import org.rocksdb.Options;
 import org.rocksdb.ReadOptions;
+import org.rocksdb.ReadTier;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksIterator;
@@ -50,7 +52,32 @@ import org.rocksdb.WriteOptions;
 public final class Store implements AutoCloseable {
 
     /** The sizes of the write buffer and the block cache, which are shared by all column families. */
-    public record Memory(long writeBufferBytes, long blockCacheBytes) {}
+    public record Memory(long writeBufferBytes, long blockCacheBytes, Optional<SharedCache> shared) {
+
+        public Memory(long writeBufferBytes, long blockCacheBytes) {
+            this(writeBufferBytes, blockCacheBytes, Optional.empty());
+        }
+    }
+
+    /** A block cache for several stores. Its memory is freed when it and all of these stores are closed. */
+    public static final class SharedCache implements AutoCloseable {
+        private @Nullable Cache cache;
+
+        private synchronized Cache get(long bytes) {
+            if (cache == null) {
+                cache = new LRUCache(bytes);
+            }
+            return cache;
+        }
+
+        @Override
+        public synchronized void close() {
+            if (cache != null) {
+                cache.close();
+                cache = null;
+            }
+        }
+    }
 
     private static final double FILTER_BITS_PER_KEY = 10;
     /**
@@ -90,7 +117,9 @@ public final class Store implements AutoCloseable {
     }
 
     private Store(Path directory, Memory memory, Set<String> existing) throws RocksDBException {
-        Cache cache = own(new LRUCache(memory.blockCacheBytes));
+        Cache cache = memory.shared.isPresent()
+                ? memory.shared.get().get(memory.blockCacheBytes)
+                : own(new LRUCache(memory.blockCacheBytes));
         ColumnFamilyOptions plain = familyOptions(cache, false);
         queueOptions = familyOptions(cache, true);
         options = own(new DBOptions()
@@ -210,10 +239,17 @@ public final class Store implements AutoCloseable {
 
     /** Scans the snapshot {@code at}, or the latest state if it is null. */
     RowScan scan(Family family, byte[] from, byte[] to, @Nullable Snapshot at) {
+        return scan(family, from, to, at, false);
+    }
+
+    RowScan scan(Family family, byte[] from, byte[] to, @Nullable Snapshot at, boolean memoryOnly) {
         Slice bound = new Slice(to);
         ReadOptions bounded = new ReadOptions().setIterateUpperBound(bound);
         if (at != null) {
             bounded.setSnapshot(at);
+        }
+        if (memoryOnly) {
+            bounded.setReadTier(ReadTier.BLOCK_CACHE_TIER);
         }
         return new RowScan(db.newIterator(handle(family), bounded), from, List.of(bounded, bound));
     }

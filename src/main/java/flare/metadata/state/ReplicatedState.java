@@ -44,6 +44,11 @@ public interface ReplicatedState extends AutoCloseable {
     /** Runs a query, and throws {@link flare.model.FlareException} if the query fails. Thread-safe. */
     <R> R query(Query<R> query);
 
+    /** Runs a query without waiting for the disk. Throws {@link java.io.UncheckedIOException} if a row is not cached. */
+    default <R> R queryInMemory(Query<R> query) {
+        return query(query);
+    }
+
     /** Writes a consistent, fsynced copy of the state to a directory that does not exist yet. */
     void checkpoint(Path directory) throws IOException;
 

@@ -175,13 +175,22 @@ public final class RocksState implements ReplicatedState {
         return read(rows -> new StateQueries(rows).execute(query));
     }
 
+    @Override
+    public <R> R queryInMemory(Query<R> query) {
+        return read(rows -> new StateQueries(rows).execute(query), true);
+    }
+
     public <R> R read(Function<RowReader, R> reader) {
+        return read(reader, false);
+    }
+
+    private <R> R read(Function<RowReader, R> reader, boolean memoryOnly) {
         closeLock.readLock().lock();
         try {
             if (closed) {
                 throw new FlareException(Fault.UNAVAILABLE, "The metadata store is closed");
             }
-            try (SnapshotReader rows = new SnapshotReader(store)) {
+            try (SnapshotReader rows = new SnapshotReader(store, memoryOnly)) {
                 return reader.apply(rows);
             }
         } finally {

@@ -209,15 +209,5 @@ class MetadataActorTest extends MetadataActorFixture {
         public long nanosPerCommand() {
             return 0;
         }
-
-        @Override
-        public CompletionStage<Void> confirm() {
-            throw new AssertionError();
-        }
-
-        @Override
-        public boolean confirmed() {
-            return true;
-        }
     }
 }

@@ -19,7 +19,8 @@ class ReadActorTest {
 
     private final ScriptedLog log = new ScriptedLog();
     private final AtomicLong nanos = new AtomicLong();
-    private final ActorRef<ReadActor.Message> actor = KIT.spawn(ReadActor.create(log, TIMEOUT, nanos::get));
+    private final ActorRef<ReadActor.Message<Void>> actor =
+            KIT.spawn(ReadActor.create(log::confirm, TIMEOUT, nanos::get));
 
     @AfterAll
     static void stop() {
@@ -62,7 +63,7 @@ class ReadActorTest {
         CompletableFuture<Void> asked = read();
         CompletableFuture<Void> unanswered = log.nextConfirmation();
         CompletableFuture<Void> waiting = read();
-        actor.tell(new ReadActor.Stop());
+        actor.tell(new ReadActor.Stop<>());
         assertThat(waiting).failsWithin(LIMIT);
         assertThat(asked).failsWithin(LIMIT);
         assertThat(unanswered).isNotDone();
@@ -70,7 +71,7 @@ class ReadActorTest {
 
     private CompletableFuture<Void> read() {
         CompletableFuture<Void> confirmed = new CompletableFuture<>();
-        actor.tell(new ReadActor.Confirm(confirmed));
+        actor.tell(new ReadActor.Confirm<>(confirmed));
         return confirmed;
     }
 }

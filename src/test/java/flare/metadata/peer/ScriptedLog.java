@@ -71,16 +71,10 @@ final class ScriptedLog implements CommandLog {
         return nanosACommand;
     }
 
-    @Override
-    public CompletionStage<Void> confirm() {
+    CompletionStage<Void> confirm() {
         CompletableFuture<Void> confirmation = new CompletableFuture<>();
         confirmations.add(confirmation);
         return confirmation;
-    }
-
-    @Override
-    public boolean confirmed() {
-        return false;
     }
 
     private static <T> T taken(LinkedBlockingQueue<T> queue) {

@@ -32,6 +32,9 @@ class LogFailureTest {
                 new SnapshotPace(Long.MAX_VALUE, Long.MAX_VALUE, System::nanoTime),
                 new MetadataStateMachine.Host() {
                     @Override
+                    public void beforeLogSync() {}
+
+                    @Override
                     public boolean allowsSnapshot() {
                         return true;
                     }

@@ -1,0 +1,75 @@
+package flare.metadata.files;
+
+import flare.io.IoReason;
+import flare.metadata.files.MetaDirectory.Identity;
+import flare.metadata.files.PeerRecord.Origin;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * The contents of a metadata directory, which are read without locking or changing it.
+ *
+ * @param id the peer's id, or empty if the directory is unused or its identity is unreadable
+ * @param members the address of each member of the last Raft configuration that the peer has applied
+ * @param damage the reason why the peer cannot be started
+ */
+public record FoundPeer(
+        Path directory,
+        Optional<String> id,
+        Optional<PeerRecord> peerRecord,
+        Map<String, String> members,
+        Optional<String> damage) {
+
+    public FoundPeer {
+        members = Map.copyOf(members);
+    }
+
+    public static FoundPeer in(Path directory) {
+        Optional<Identity> identity = Optional.empty();
+        Optional<PeerRecord> peerRecord = Optional.empty();
+        Map<String, String> members = new HashMap<>();
+        Optional<String> damage = Optional.empty();
+        try {
+            peerRecord = PeerRecord.read(directory);
+            identity = MetaDirectory.readIdentity(directory);
+            if (identity.isPresent()) {
+                LogFiles.recordedPeers(MetaDirectory.current(directory, identity.get()))
+                        .forEach(peer -> members.put(peer.getId().toString(), peer.getAddress()));
+            } else if (hasLogOrState(directory)) {
+                damage = Optional.of(directory.resolve(MetaDirectory.IDENTITY) + " is missing");
+            }
+        } catch (IOException e) {
+            damage = Optional.of(IoReason.of(e));
+        } catch (UncheckedIOException e) {
+            damage = Optional.of(e.getMessage() == null ? e.toString() : e.getMessage());
+        }
+        return new FoundPeer(directory, identity.map(Identity::peer), peerRecord, members, damage);
+    }
+
+    /** A first start that was interrupted leaves neither, because the identity is written before them. */
+    private static boolean hasLogOrState(Path directory) throws IOException {
+        if (Files.notExists(directory)) {
+            return false;
+        }
+        try (Stream<Path> files = Files.walk(directory, 4)) {
+            return files.map(file -> String.valueOf(file.getFileName()))
+                    .anyMatch(
+                            name -> name.startsWith("log_") || name.startsWith("generation-") || name.equals("import"));
+        }
+    }
+
+    /** Returns true if a new peer may be created in the directory. */
+    public boolean isUnused() {
+        return id.isEmpty() && damage.isEmpty();
+    }
+
+    public Optional<Origin> origin() {
+        return isUnused() ? Optional.empty() : peerRecord.flatMap(PeerRecord::origin);
+    }
+}

@@ -1,0 +1,222 @@
+package flare.metadata.peer;
+
+import flare.metadata.PeerIds;
+import flare.metadata.raft.PeerCondition;
+import flare.metadata.raft.PeerStart;
+import flare.metadata.raft.RatisNode;
+import java.io.IOException;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The Raft peers of a process with {@code flare.disks}, each on its own disk. One of them serves the process at a time.
+ * A peer that fails is closed and replaced while the others continue (decision 0059).
+ *
+ * <p>The monitor thread closes and restarts peers, and never waits for a disk or for the group. {@link PeerManager}
+ * makes the changes that need a majority.
+ */
+final class LocalPeers implements Peers {
+
+    private static final Logger LOG = LoggerFactory.getLogger(LocalPeers.class);
+    private static final Duration PERIOD = Duration.ofMillis(100);
+    private static final Duration LOG_INTERVAL = Duration.ofSeconds(30);
+    /** An election normally ends within this time. */
+    private static final Duration ELECTION_LIMIT = Duration.ofSeconds(5);
+
+    private final PeerSlots slots;
+    private final PeerLauncher launcher;
+    private final PeerManager manager;
+    private final double reserve;
+    private final Consumer<Throwable> onFailure;
+    private final AtomicLong appliedIndex = new AtomicLong(-1);
+    private final ScheduledExecutorService monitor = Executors.newSingleThreadScheduledExecutor(work -> {
+        Thread thread = new Thread(work, "peer-monitor");
+        thread.setDaemon(true);
+        return thread;
+    });
+    private volatile OpenPeer serving;
+    private volatile Optional<String> noMajority = Optional.empty();
+    private volatile boolean closed;
+
+    // Only the monitor thread uses the following fields.
+    private long leaderSeenNanos = System.nanoTime();
+    private long nextLogNanos = System.nanoTime();
+
+    private LocalPeers(
+            PeerSlots slots, PeerStartup.Result startup, double reserve, Clock clock, Consumer<Throwable> onFailure) {
+        this.slots = slots;
+        this.launcher = startup.launcher();
+        this.serving = startup.first();
+        this.reserve = reserve;
+        this.onFailure = onFailure;
+        this.manager = new PeerManager(this::choose, slots, startup, reserve, clock);
+    }
+
+    /**
+     * Returns once a peer is running, which may not have a leader yet.
+     *
+     * @param onFailure called once if no local peer can run any more
+     */
+    static LocalPeers start(
+            RaftMetadata.Options options,
+            RaftMetadata.Disks disks,
+            RatisNode.Replicated replicated,
+            Consumer<Throwable> onFailure)
+            throws IOException {
+        PeerStart.rejectInsecure(options.raft(), options.bind(), replicated.transport());
+        PeerSlots slots = new PeerSlots(disks.set(), options.directory());
+        try {
+            PeerStartup.Result startup = new PeerStartup(options, disks, replicated, slots).run();
+            LocalPeers peers = new LocalPeers(slots, startup, options.raft().reserve(), replicated.clock(), onFailure);
+            var unused =
+                    peers.monitor.scheduleWithFixedDelay(peers::check, 0, PERIOD.toMillis(), TimeUnit.MILLISECONDS);
+            peers.manager.start();
+            return peers;
+        } catch (IOException | RuntimeException | Error e) {
+            slots.close(slot -> true);
+            throw e;
+        }
+    }
+
+    private void check() {
+        try {
+            slots.update();
+            RatisNode node = choose().node();
+            boolean hasLeader = !node.failed() && node.condition().follows();
+            Optional<List<String>> members =
+                    hasLeader ? Optional.of(node.members().ids()) : Optional.empty();
+            leaderSeenNanos = hasLeader ? System.nanoTime() : leaderSeenNanos;
+            boolean overdue = System.nanoTime() - leaderSeenNanos > ELECTION_LIMIT.toNanos();
+            if (!PeerRestarts.run(slots, launcher, manager.origin(), members, overdue, reserve) && !closed) {
+                monitor.shutdown();
+                onFailure.accept(new IllegalStateException("No Raft peer of this process can run ("
+                        + String.join("; ", slots.problems()) + "). Repair the disks and restart the process."));
+                return;
+            }
+            launcher.serveSeedPort(node, PeerPlan.ids(slots.states()));
+            checkMajority(node, hasLeader, overdue);
+        } catch (RuntimeException e) {
+            LOG.warn("Cannot check the local Raft peers, retrying", e);
+        }
+    }
+
+    private void checkMajority(RatisNode node, boolean hasLeader, boolean overdue) {
+        long now = System.nanoTime();
+        if (hasLeader) {
+            noMajority = Optional.empty();
+            return;
+        }
+        Set<String> active = PeerPlan.ids(slots.states());
+        List<String> voters = node.members().voterIds();
+        long down = voters.stream()
+                .filter(id -> PeerIds.processOf(id).equals(process()) && !active.contains(id))
+                .count();
+        if (down > 0 && (overdue || 2 * down >= voters.size())) {
+            String problem = "the metadata has no Raft majority, and " + down + " of its " + voters.size()
+                    + " voters are on unavailable disks of this server (" + String.join("; ", slots.problems())
+                    + "). Bring the disks back. If they are gone, stop the server and run 'flare metadata recover'";
+            noMajority = Optional.of(problem);
+            if (now - nextLogNanos >= 0) {
+                nextLogNanos = now + LOG_INTERVAL.toNanos();
+                LOG.error("Waiting, because {}.", problem);
+            }
+        } else if (!overdue) {
+            noMajority = Optional.empty();
+        }
+    }
+
+    @Override
+    public String process() {
+        return launcher.process();
+    }
+
+    @Override
+    public OpenPeer serving() {
+        return serving;
+    }
+
+    @Override
+    public OpenPeer choose() {
+        OpenPeer current = serving;
+        if (current.node().confirmed()) {
+            return current;
+        }
+        Map<OpenPeer, PeerCondition> conditions = new HashMap<>();
+        slots.running().forEach(peer -> conditions.put(peer, peer.node().condition()));
+        OpenPeer chosen = PeerChoice.of(conditions, current).orElse(current);
+        synchronized (this) {
+            if (!chosen.equals(current) && serving.equals(current)) {
+                serving = chosen;
+                current.abortCalls();
+            }
+            return serving;
+        }
+    }
+
+    /** Every applied entry is committed, so any peer that confirms a read later has applied it too. */
+    @Override
+    public long appliedIndex() {
+        return appliedIndex.accumulateAndGet(serving.node().appliedIndex(), Math::max);
+    }
+
+    /** Returns the share that is free on at least half of the local voters, so that one full disk stops no writes. */
+    @Override
+    public double freeShare() {
+        List<String> voters = serving.node().members().voterIds();
+        double[] shares = slots.states().stream()
+                .filter(slot -> slot.id().filter(voters::contains).isPresent())
+                .mapToDouble(SlotState::freeShare)
+                .sorted()
+                .toArray();
+        return shares.length == 0 ? 1 : shares[shares.length / 2];
+    }
+
+    @Override
+    public boolean replacesPeers() {
+        return true;
+    }
+
+    @Override
+    public List<String> notReadyReasons() {
+        return noMajority
+                .or(() -> manager.isForming()
+                        ? Optional.of("the metadata is still being replicated to the other disks")
+                        : Optional.empty())
+                .stream()
+                .toList();
+    }
+
+    @Override
+    public void close() {
+        closed = true;
+        monitor.shutdown();
+        manager.close();
+        try {
+            if (!monitor.awaitTermination(ELECTION_LIMIT.toMillis(), TimeUnit.MILLISECONDS)) {
+                LOG.warn("A check of the local Raft peers is still running");
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+        launcher.close();
+        OpenPeer last = choose();
+        if (!last.node().members().voterIds().stream()
+                .allMatch(id -> PeerIds.processOf(id).equals(process()))) {
+            // A leader closes last, so that it transfers its leadership to another process.
+            slots.close(slot -> !slot.peer().equals(Optional.of(last)));
+        }
+        slots.close(slot -> true);
+    }
+}

@@ -1,0 +1,245 @@
+package flare.metadata.peer;
+
+import flare.config.RaftSettings;
+import flare.io.DiskSet.Disk;
+import flare.metadata.PeerIds;
+import flare.metadata.files.FoundPeer;
+import flare.metadata.files.MetaDirectory;
+import flare.metadata.files.PeerRecord;
+import flare.metadata.files.PeerRecord.Origin;
+import flare.metadata.group.Membership;
+import flare.metadata.group.RaftMembers;
+import flare.metadata.group.RaftMembers.Member;
+import flare.metadata.group.RaftTransport;
+import flare.metadata.group.SeedPort;
+import flare.metadata.raft.GroupMembers;
+import flare.metadata.raft.LocalGroup;
+import flare.metadata.raft.PeerStart;
+import flare.metadata.raft.RatisNode;
+import java.io.Closeable;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Starts local peers: the founder of a group, a peer that has run before, or a new peer that joins as a listener. */
+final class PeerLauncher implements Closeable {
+
+    private record Seed(RatisNode peer, SeedPort port) {}
+
+    private static final Logger LOG = LoggerFactory.getLogger(PeerLauncher.class);
+
+    private final RaftSettings settings;
+    private final String bind;
+    private final RaftMembers configured;
+    private final String process;
+    private final PeerPorts ports;
+    private final RatisNode.Replicated replicated;
+    private final SecureRandom random = new SecureRandom();
+    private Optional<Seed> seed = Optional.empty();
+
+    PeerLauncher(
+            RaftMetadata.Options options, RatisNode.Replicated replicated, String process, Set<Integer> otherPorts) {
+        this.settings = options.raft();
+        this.bind = options.bind();
+        this.configured = RaftMembers.of(settings, bind);
+        this.process = process;
+        Set<Integer> reserved = new HashSet<>(otherPorts);
+        if (!isStandalone()) {
+            reserved.add(configured.own().port());
+            configured.all().forEach(member -> reserved.add(member.port()));
+        }
+        this.ports = new PeerPorts(bind, configured.own().port(), reserved);
+        this.replicated = new RatisNode.Replicated(
+                replicated.opener(),
+                replicated.clock(),
+                replicated.transport().withAddresses(peer -> ports.of(peer).map(this::address)),
+                Optional.of(new LocalGroup(process, replicated.clock())));
+    }
+
+    String process() {
+        return process;
+    }
+
+    PeerPorts ports() {
+        return ports;
+    }
+
+    RaftTransport transport() {
+        return replicated.transport();
+    }
+
+    /** Returns true if other processes are configured, through which this one can find its group. */
+    boolean canRejoin() {
+        return !settings.bootstrapsAlone();
+    }
+
+    private boolean isStandalone() {
+        return settings.peers().isEmpty();
+    }
+
+    /** Assigns ports to this process's members, as far as the directories name them. */
+    void restorePorts(List<FoundPeer> found) throws IOException {
+        List<Member> members = found.stream()
+                .flatMap(peer -> peer.members().entrySet().stream())
+                .map(member -> Member.at(member.getKey(), member.getValue()))
+                .toList();
+        Map<String, Integer> recorded = new LinkedHashMap<>();
+        found.forEach(peer -> peer.id().ifPresent(id -> recorded.put(id, recordedPort(peer))));
+        for (Member member : members) {
+            if (isOwn(member)) {
+                recorded.putIfAbsent(member.id(), member.port());
+            }
+        }
+        if (!isStandalone()) {
+            recorded.computeIfPresent(process, (id, port) -> configured.own().port());
+        }
+        ports.restore(
+                recorded, isStandalone() || (!canRejoin() && members.stream().allMatch(this::isOwn)));
+    }
+
+    private boolean isOwn(Member member) {
+        return PeerIds.processOf(member.id()).equals(process);
+    }
+
+    private int recordedPort(FoundPeer found) {
+        return found.peerRecord()
+                .map(PeerRecord::port)
+                .filter(port -> port != 0)
+                .orElse(configured.own().port());
+    }
+
+    /** Bootstraps the group under the process's plain name. */
+    void found(PeerSlot slot) {
+        slot.start(process, false, onFailure -> {
+            Member own = claim(process, configured.own().port());
+            RaftMembers members = isStandalone() ? new RaftMembers(own, List.of(own), false) : configured;
+            return start(slot, onFailure, directory -> {
+                new PeerRecord(own.port(), Optional.empty()).write(directory.root());
+                Membership first = Membership.of(directory, members, bind, PeerStart.JOIN_TIMEOUT, transport());
+                return isStandalone() ? first.inUniqueGroup() : first;
+            });
+        });
+    }
+
+    void resume(PeerSlot slot, FoundPeer found) {
+        String id = found.id().orElseThrow();
+        slot.start(id, false, onFailure -> {
+            Member own = claim(id, recordedPort(found));
+            return start(slot, onFailure, directory -> {
+                if (found.peerRecord()
+                        .filter(known -> known.port() != own.port())
+                        .isPresent()) {
+                    new PeerRecord(own.port(), found.origin()).write(directory.root());
+                }
+                return Membership.resume(directory, configured, own);
+            });
+        });
+    }
+
+    /** Starts a new peer that joins through the given members. */
+    void join(PeerSlot slot, GroupMembers members, Origin origin) {
+        String id = PeerIds.local(process, random.nextInt());
+        LOG.info("Adding Raft peer {} in {}", id, slot.directory());
+        slot.start(id, true, onFailure -> {
+            Member own = claim(id, 0);
+            return start(slot, onFailure, directory -> {
+                prepare(directory, new PeerRecord(own.port(), Optional.of(origin)));
+                return Membership.joinKnown(directory, members.group(), members.voters(), own);
+            });
+        });
+    }
+
+    /** Starts a new peer that joins through the other processes, because no local peer is left. */
+    void rejoin(PeerSlot slot) {
+        String id = PeerIds.local(process, random.nextInt());
+        LOG.info("Joining the Raft group through {} as peer {} in {}", configured.all(), id, slot.directory());
+        slot.start(id, true, onFailure -> {
+            Member own = claim(id, 0);
+            return start(slot, onFailure, directory -> {
+                prepare(directory, new PeerRecord(own.port(), Optional.empty()));
+                return Membership.joinConfigured(directory, configured, own, PeerStart.JOIN_TIMEOUT, transport());
+            });
+        });
+    }
+
+    /** Removes what an interrupted first start has left, after checking again under the lock that nothing is lost. */
+    private static void prepare(MetaDirectory directory, PeerRecord first) throws IOException {
+        if (!FoundPeer.in(directory.root()).isUnused()) {
+            throw new IOException("Cannot create a Raft peer in " + directory.root() + ", which is no longer empty");
+        }
+        directory.deleteGroups();
+        first.write(directory.root());
+    }
+
+    private RatisNode start(PeerSlot slot, Consumer<Throwable> onFailure, PeerStart.Enrollment enrollment)
+            throws IOException {
+        Optional<Path> disk = slot.disk().map(Disk::directory);
+        if (disk.isPresent() && !Files.isDirectory(disk.get())) {
+            throw new IOException("The directory " + disk.get() + " is missing");
+        }
+        List<Member> moved = ports.all().entrySet().stream()
+                .map(peer -> new Member(peer.getKey(), configured.own().host(), peer.getValue()))
+                .toList();
+        return new PeerStart(settings, bind, replicated, moved, onFailure)
+                .start(slot.directory(), configured, enrollment);
+    }
+
+    private synchronized Member claim(String id, int wanted) throws IOException {
+        int port = ports.assign(id, wanted);
+        if (port == configured.own().port()) {
+            close();
+        }
+        if (!ports.isFree(port)) {
+            throw new IOException("Raft port " + port + " of peer " + id
+                    + " is in use by another program. Stop that program. With flare.disks, a server uses several"
+                    + " ports, starting at flare.raft.port.");
+        }
+        return new Member(id, configured.own().host(), port);
+    }
+
+    private String address(int port) {
+        return configured.own().host() + ":" + port;
+    }
+
+    /** Returns true if a local peer listens at another address than the one in the Raft configuration. */
+    boolean hasMoved(Member member) {
+        return ports.of(member.id())
+                .filter(port -> !address(port).equals(member.address()))
+                .isPresent();
+    }
+
+    /** Keeps the configured address usable for joining processes, unless one of the active peers listens there. */
+    synchronized void serveSeedPort(RatisNode serving, Set<String> active) {
+        int port = configured.own().port();
+        if (isStandalone() || active.stream().anyMatch(id -> ports.of(id).equals(Optional.of(port)))) {
+            return;
+        }
+        if (seed.filter(open -> !open.peer.failed()).isEmpty() && !serving.failed()) {
+            close();
+            try {
+                seed = Optional.of(
+                        new Seed(serving, serving.openSeedPort(new InetSocketAddress(bind, port), transport())));
+            } catch (IOException e) {
+                LOG.debug("Cannot serve Raft port {} yet", port, e);
+            }
+        }
+    }
+
+    /** Closes the seed port. */
+    @Override
+    public synchronized void close() {
+        seed.ifPresent(open -> open.port.close());
+        seed = Optional.empty();
+    }
+}

@@ -1,0 +1,247 @@
+package flare.metadata.peer;
+
+import flare.metadata.ClusterState;
+import flare.metadata.FeatureLevel;
+import flare.metadata.PeerIds;
+import flare.metadata.Query;
+import flare.metadata.files.FoundPeer;
+import flare.metadata.files.PeerRecord.Origin;
+import flare.metadata.group.AddressChange;
+import flare.metadata.group.VoterChanges;
+import flare.metadata.raft.GroupMembers;
+import flare.metadata.raft.RatisNode;
+import flare.metadata.raft.RemovedPeerException;
+import flare.model.FlareException;
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Carries out the {@link PeerPlan}: adds local peers, moves aside those that were removed, and changes the votes. Each
+ * round begins with a confirmed read of the members, so nothing changes while the group has no majority.
+ */
+final class PeerManager implements Closeable {
+
+    private record Settled(List<String> members, List<String> voters, Set<String> running) {}
+
+    private static final Logger LOG = LoggerFactory.getLogger(PeerManager.class);
+    private static final Duration PERIOD = Duration.ofSeconds(1);
+    private static final Duration BUSY_PERIOD = Duration.ofMillis(50);
+    /** The number of rounds at the short period after each change. */
+    private static final int BUSY_ROUNDS = 40;
+    /** A settled group is checked this often, because checking it takes a request to every member. */
+    private static final Duration SETTLED_PERIOD = Duration.ofSeconds(10);
+
+    private static final Duration READ_LIMIT = Duration.ofSeconds(5);
+    private static final Duration CHANGE_LIMIT = Duration.ofMinutes(1);
+
+    private final Supplier<OpenPeer> serving;
+    private final PeerSlots slots;
+    private final PeerLauncher launcher;
+    private final PeerStartup.Result startup;
+    private final double reserve;
+    private final Clock clock;
+    private final Thread thread = new Thread(this::run, "peer-manager");
+    private volatile Optional<Origin> origin;
+    private volatile boolean forming;
+    private volatile boolean closed;
+
+    // Only the manager's thread uses the following fields.
+    private final Set<Path> foreign = new HashSet<>();
+    private Optional<Settled> settled = Optional.empty();
+    private long settledNanos;
+    private Set<String> seen = Set.of();
+    private int busyRounds = BUSY_ROUNDS;
+
+    PeerManager(Supplier<OpenPeer> serving, PeerSlots slots, PeerStartup.Result startup, double reserve, Clock clock) {
+        this.serving = serving;
+        this.slots = slots;
+        this.launcher = startup.launcher();
+        this.startup = startup;
+        this.reserve = reserve;
+        this.clock = clock;
+        this.origin = startup.origin();
+        this.forming = startup.isNew();
+    }
+
+    void start() {
+        thread.setDaemon(true);
+        thread.start();
+    }
+
+    Optional<Origin> origin() {
+        return origin;
+    }
+
+    /** Returns true until the planned voters of a new server vote. */
+    boolean isForming() {
+        return forming;
+    }
+
+    private void run() {
+        try {
+            while (!closed) {
+                try {
+                    round();
+                } catch (ExecutionException | TimeoutException | IOException | FlareException e) {
+                    LOG.debug("Cannot manage the local Raft peers now", e);
+                } catch (RuntimeException e) {
+                    LOG.warn("Cannot manage the local Raft peers, retrying", e);
+                }
+                busyRounds = Math.max(0, busyRounds - 1);
+                Thread.sleep((busyRounds > 0 ? BUSY_PERIOD : PERIOD).toMillis());
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private void round() throws ExecutionException, TimeoutException, InterruptedException, IOException {
+        List<SlotState> before = slots.states();
+        OpenPeer peer = await(serving.get().confirm(), READ_LIMIT);
+        GroupMembers members = peer.node().members();
+        Optional<ClusterState> cluster = await(peer.queryAsync(new Query.GetCluster()), READ_LIMIT)
+                .filter(state -> startup.known().map(state.clusterId()::equals).orElse(true));
+        if (cluster.isEmpty() || !members.isFinal() || peer.node().lostFiles().isPresent()) {
+            return;
+        }
+        Origin current = new Origin(cluster.get().clusterId(), cluster.get().epoch(), members.group());
+        if (!recordOrigin(current)) {
+            return;
+        }
+        notice(before, members);
+        PeerPlan plan = new PeerPlan(before, members, launcher.process(), current, reserve);
+        giveUp(plan, members, current);
+        if (cluster.get().featureLevel() < FeatureLevel.LOCAL_PEERS) {
+            // The level of a new single server rises at once. In a cluster, that depends on the other processes.
+            forming = forming && startup.founded() && !launcher.canRejoin();
+        } else if (before.stream()
+                .noneMatch(slot -> slot.isBusy() && slot.found().isEmpty())) {
+            change(peer.node(), plan, members, current);
+        }
+    }
+
+    /** Returns true once the origin is recorded, which must happen before the group gets a second directory. */
+    private boolean recordOrigin(Origin current) {
+        slots.inspect(current);
+        if (slots.all().stream().anyMatch(slot -> slot.origin().equals(Optional.of(current)))) {
+            origin = Optional.of(current);
+        }
+        return origin.equals(Optional.of(current));
+    }
+
+    /** Shortens the period after a change, and reports each directory of another cluster once. */
+    private void notice(List<SlotState> states, GroupMembers members) {
+        Set<String> now = new HashSet<>(members.ids());
+        members.voterIds().forEach(id -> now.add("voter " + id));
+        states.forEach(slot -> now.add(slot.directory() + " " + slot.phase()));
+        if (!now.equals(seen)) {
+            busyRounds = BUSY_ROUNDS;
+            seen = now;
+        }
+        states.stream()
+                .flatMap(slot -> slot.idle().stream())
+                .filter(found -> !found.isUnused() && Ownership.of(found, origin) == Ownership.FOREIGN)
+                .filter(found -> foreign.add(found.directory()))
+                .forEach(found -> LOG.warn(
+                        "Ignoring {}, which holds the metadata of another cluster. Move it away if you no longer need it.",
+                        found.directory()));
+    }
+
+    private void giveUp(PeerPlan plan, GroupMembers members, Origin current) {
+        for (SlotState state : plan.removed()) {
+            slots.of(state)
+                    .flatMap(PeerSlot::peer)
+                    .map(OpenPeer::node)
+                    .filter(node -> state.id().equals(Optional.of(node.peer())))
+                    .ifPresent(node -> node.fail(new RemovedPeerException(node.peer())));
+        }
+        for (SlotState state : plan.obsolete()) {
+            FoundPeer found = state.idle().orElseThrow();
+            boolean redundant = state.disk().isPresent() && found.origin().equals(Optional.of(current));
+            if (state.mayRetry() || state.failures() <= 1) {
+                slots.of(state)
+                        .ifPresent(slot -> slot.changeIfIdle(found, () -> {
+                            if (redundant) {
+                                RetiredDirectories.replaceLatest(found.directory());
+                            } else {
+                                RetiredDirectories.keep(found.directory(), clock.instant());
+                            }
+                        }));
+            }
+        }
+        Set<String> needed = new HashSet<>(members.ids());
+        needed.addAll(PeerPlan.ids(slots.states()));
+        launcher.ports().retain(needed);
+    }
+
+    private void change(RatisNode node, PeerPlan plan, GroupMembers members, Origin current)
+            throws ExecutionException, TimeoutException, InterruptedException, IOException {
+        if (plan.isJoining()) {
+            return;
+        }
+        // Remove dead members first, because that restores fault tolerance sooner than a new peer does.
+        if (plan.hasDeadMembers() || (plan.next().isEmpty() && !plan.expectsPeer())) {
+            if (changeVotes(node, plan, members)) {
+                forming = false;
+                recordAddresses(node, members);
+            }
+            if (!node.members().ids().equals(members.ids())) {
+                return;
+            }
+        }
+        plan.next().flatMap(slots::of).ifPresent(slot -> launcher.join(slot, members, current));
+    }
+
+    /** Returns true if the group is settled. */
+    private boolean changeVotes(RatisNode node, PeerPlan plan, GroupMembers members)
+            throws ExecutionException, TimeoutException, InterruptedException {
+        Set<String> running = new HashSet<>(
+                PeerPlan.ids(slots.states().stream().filter(SlotState::isActive).toList()));
+        Set<String> retiring = new HashSet<>(plan.retiring());
+        retiring.retainAll(running);
+        running.removeAll(retiring);
+        Optional<Settled> now = Optional.of(new Settled(members.ids(), members.voterIds(), running));
+        if (!now.equals(settled) || System.nanoTime() - settledNanos > SETTLED_PERIOD.toNanos()) {
+            settled = Optional.empty();
+            if (await(VoterChanges.step(node.peers(), launcher.process(), running, retiring), CHANGE_LIMIT)) {
+                settled = now;
+                settledNanos = System.nanoTime();
+            }
+        }
+        return settled.isPresent();
+    }
+
+    private void recordAddresses(RatisNode node, GroupMembers members) throws IOException {
+        boolean alone =
+                members.voterIds().stream().allMatch(id -> PeerIds.processOf(id).equals(launcher.process()));
+        if (alone && members.all().stream().anyMatch(launcher::hasMoved)) {
+            AddressChange.attempt(node.peers(), launcher.transport());
+            LOG.info("Recorded the new addresses of the local Raft peers");
+        }
+    }
+
+    private static <T> T await(CompletionStage<T> result, Duration limit)
+            throws ExecutionException, TimeoutException, InterruptedException {
+        return result.toCompletableFuture().get(limit.toMillis(), TimeUnit.MILLISECONDS);
+    }
+
+    @Override
+    public void close() {
+        closed = true;
+        thread.interrupt();
+    }
+}

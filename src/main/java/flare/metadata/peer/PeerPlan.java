@@ -1,0 +1,143 @@
+package flare.metadata.peer;
+
+import flare.io.DiskSet.Disk;
+import flare.metadata.PeerIds;
+import flare.metadata.files.FoundPeer;
+import flare.metadata.files.PeerRecord.Origin;
+import flare.metadata.group.VoterPlan;
+import flare.metadata.raft.GroupMembers;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Decides which local peers to start, keep and give up, given the committed members of the group. Does no I/O. */
+final class PeerPlan {
+
+    private final List<SlotState> slots;
+    private final List<String> members;
+    private final List<String> voters;
+    private final String process;
+    private final Origin origin;
+    private final double reserve;
+
+    /**
+     * @param slots the states from before the members were confirmed, so that a peer that joined since is still joining
+     * @param reserve the fraction of a metadata disk that should stay free
+     */
+    PeerPlan(List<SlotState> slots, GroupMembers members, String process, Origin origin, double reserve) {
+        this.slots = List.copyOf(slots);
+        this.members = members.ids();
+        this.voters = members.voterIds();
+        this.process = process;
+        this.origin = origin;
+        this.reserve = reserve;
+    }
+
+    /** Returns the slots whose running peers are no longer members. */
+    List<SlotState> removed() {
+        return filter(slot -> slot.phase() == SlotState.Phase.RUNNING && !slot.joining() && !isMember(slot.id()));
+    }
+
+    /** Returns the idle slots whose directories the group no longer needs. */
+    List<SlotState> obsolete() {
+        return filter(slot -> slot.idle().filter(this::isObsolete).isPresent());
+    }
+
+    private boolean isObsolete(FoundPeer found) {
+        if (found.isUnused()) {
+            return false;
+        }
+        return switch (Ownership.of(found, Optional.of(origin))) {
+            case FOREIGN -> false;
+            case OUTDATED -> true;
+            // A directory without a readable identity may belong to any member that is not running.
+            case OWN -> found.id().isPresent() ? !isMember(found.id()) : !hasDeadMembers();
+        };
+    }
+
+    boolean hasDeadMembers() {
+        Set<String> active = ids(filter(SlotState::isActive));
+        return members.stream().anyMatch(id -> PeerIds.processOf(id).equals(process) && !active.contains(id));
+    }
+
+    /** Returns true while a new peer joins. Ratis handles only one membership change at a time. */
+    boolean isJoining() {
+        return slots.stream().anyMatch(slot -> slot.joining() && !slot.overdue());
+    }
+
+    /** Returns the slot in which to start a new peer now. */
+    Optional<SlotState> next() {
+        if (onDisks().size() >= limit() || isJoining()) {
+            return Optional.empty();
+        }
+        return best(slots, reserve);
+    }
+
+    /** Returns the unused slot that is best suited for a new peer. */
+    static Optional<SlotState> best(List<SlotState> slots, double reserve) {
+        Set<String> volumes = slots.stream()
+                .filter(SlotState::isActive)
+                .flatMap(slot -> slot.disk().stream())
+                .map(Disk::volume)
+                .collect(Collectors.toSet());
+        return slots.stream()
+                .filter(slot -> slot.acceptsNewPeer() && slot.mayRetry())
+                .min(Comparator.comparing((SlotState slot) -> slot.freeShare() < reserve)
+                        .thenComparingInt(SlotState::failures)
+                        .thenComparing(slot ->
+                                volumes.contains(slot.disk().orElseThrow().volume()))
+                        .thenComparingInt(PeerPlan::index));
+    }
+
+    /** Returns true if a peer is missing and a disk will soon accept it. No working voter should be removed then. */
+    boolean expectsPeer() {
+        return onDisks().size() < limit()
+                && slots.stream()
+                        .filter(slot -> slot.disk().isPresent() && slot.failures() <= 1)
+                        .anyMatch(slot -> slot.isBusy()
+                                || slot.acceptsNewPeer()
+                                || slot.idle().filter(this::isObsolete).isPresent());
+    }
+
+    /** Returns the peers that should leave: those beyond the limit, and the one outside the disks. */
+    Set<String> retiring() {
+        List<SlotState> onDisks = onDisks();
+        Stream<SlotState> surplus = onDisks.stream()
+                .sorted(Comparator.comparing(
+                                (SlotState slot) -> !voters.contains(slot.id().orElseThrow()))
+                        .thenComparingInt(PeerPlan::index))
+                .skip(limit());
+        Stream<SlotState> former =
+                slots.stream().filter(slot -> slot.isActive() && slot.disk().isEmpty() && !onDisks.isEmpty());
+        return ids(Stream.concat(surplus, former).toList());
+    }
+
+    private List<SlotState> onDisks() {
+        return filter(slot -> slot.isActive() && slot.disk().isPresent() && (slot.joining() || isMember(slot.id())));
+    }
+
+    private int limit() {
+        return VoterPlan.peerLimit(
+                (int) members.stream().map(PeerIds::processOf).distinct().count());
+    }
+
+    private boolean isMember(Optional<String> id) {
+        return id.filter(members::contains).isPresent();
+    }
+
+    private List<SlotState> filter(Predicate<SlotState> test) {
+        return slots.stream().filter(test).toList();
+    }
+
+    static Set<String> ids(List<SlotState> slots) {
+        return slots.stream().flatMap(slot -> slot.id().stream()).collect(Collectors.toSet());
+    }
+
+    private static int index(SlotState slot) {
+        return slot.disk().orElseThrow().index();
+    }
+}

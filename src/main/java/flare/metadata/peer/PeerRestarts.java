@@ -1,0 +1,54 @@
+package flare.metadata.peer;
+
+import flare.metadata.files.FoundPeer;
+import flare.metadata.files.PeerRecord.Origin;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/** Starts the peers that need no confirmation by the group, because the group may depend on them for its majority. */
+final class PeerRestarts {
+
+    private PeerRestarts() {}
+
+    /**
+     * Resumes the intact peers. If there are none, joins the group through the other processes.
+     *
+     * @param members the members, if the group has a leader. Other peers are then not started.
+     * @param needsFailed true to retry peers that have failed. A group with a majority replaces them instead.
+     * @return false if no peer is running, and none is likely to start
+     */
+    static boolean run(
+            PeerSlots slots,
+            PeerLauncher launcher,
+            Optional<Origin> origin,
+            Optional<List<String>> members,
+            boolean needsFailed,
+            double reserve) {
+        List<SlotState> states = slots.states();
+        Set<String> active = new HashSet<>(PeerPlan.ids(states));
+        for (SlotState state : states) {
+            state.idle()
+                    .filter(found ->
+                            (state.failures() == 0 || (needsFailed && state.mayRetry())) && isIntact(found, origin))
+                    .filter(found -> members.isEmpty()
+                            || members.get().contains(found.id().orElseThrow()))
+                    // A cloned disk holds the same peer a second time.
+                    .filter(found -> active.add(found.id().orElseThrow()))
+                    .ifPresent(found -> slots.of(state).ifPresent(slot -> launcher.resume(slot, found)));
+        }
+        if (!active.isEmpty() || states.stream().anyMatch(SlotState::isBusy)) {
+            return true;
+        }
+        if (!launcher.canRejoin()) {
+            return false;
+        }
+        PeerPlan.best(states, reserve).flatMap(slots::of).ifPresent(launcher::rejoin);
+        return states.stream().anyMatch(SlotState::acceptsNewPeer);
+    }
+
+    private static boolean isIntact(FoundPeer found, Optional<Origin> origin) {
+        return found.id().isPresent() && found.damage().isEmpty() && Ownership.of(found, origin) == Ownership.OWN;
+    }
+}

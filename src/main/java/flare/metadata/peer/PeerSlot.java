@@ -1,0 +1,288 @@
+package flare.metadata.peer;
+
+import flare.io.DiskSet;
+import flare.io.DiskSet.Disk;
+import flare.io.IoReason;
+import flare.metadata.files.FoundPeer;
+import flare.metadata.files.PeerRecord;
+import flare.metadata.files.PeerRecord.Origin;
+import flare.metadata.group.GroupExistsException;
+import flare.metadata.raft.RatisNode;
+import flare.metadata.raft.RemovedPeerException;
+import flare.model.FlareException;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * One metadata directory, and the local peer that runs in it. Every disk access runs on a thread of its own, and at
+ * most one is in flight, so a hung disk blocks no caller. Thread-safe.
+ */
+final class PeerSlot {
+
+    /** Starts a peer. Runs on the slot's thread. */
+    interface Starter {
+        RatisNode start(Consumer<Throwable> onFailure) throws IOException;
+    }
+
+    interface DiskTask {
+        void run() throws IOException;
+    }
+
+    private static final Logger LOG = LoggerFactory.getLogger(PeerSlot.class);
+    private static final Duration FIRST_BACKOFF = Duration.ofSeconds(2);
+    private static final Duration MAX_BACKOFF = Duration.ofMinutes(2);
+    /** Earlier failures are forgotten once a peer has run for this long. */
+    private static final Duration RECOVERED_AFTER = Duration.ofMinutes(10);
+
+    private static final Duration BUSY_LIMIT = Duration.ofSeconds(10);
+    /** A peer that starts or joins may have to copy the whole state. */
+    private static final Duration START_LIMIT = Duration.ofMinutes(5);
+
+    private final Path directory;
+    private final DiskSet disks;
+    private Optional<Disk> disk;
+    private SlotState.Phase phase = SlotState.Phase.BUSY;
+    private long phaseNanos = System.nanoTime();
+    private Optional<FoundPeer> found = Optional.empty();
+    private Optional<String> id = Optional.empty();
+    private Optional<Thread> worker = Optional.empty();
+    private boolean created;
+    private boolean inspecting;
+    private boolean dropped;
+    private int failures;
+    private long retryNanos = System.nanoTime();
+    private double freeShare = 1;
+    private Optional<Throwable> lastFailure = Optional.empty();
+    private volatile Optional<OpenPeer> peer = Optional.empty();
+    private volatile @Nullable Throwable reported;
+
+    private PeerSlot(Path directory, Optional<Disk> disk, DiskSet disks) {
+        this.directory = directory;
+        this.disk = disk;
+        this.disks = disks;
+    }
+
+    /** Creates a slot and starts to read its directory. */
+    static PeerSlot open(Path directory, Optional<Disk> disk, DiskSet disks) {
+        PeerSlot slot = new PeerSlot(directory, disk, disks);
+        slot.change(() -> {});
+        return slot;
+    }
+
+    Path directory() {
+        return directory;
+    }
+
+    Optional<OpenPeer> peer() {
+        return peer;
+    }
+
+    synchronized Optional<Disk> disk() {
+        return disk;
+    }
+
+    synchronized void setDisk(Disk returned) {
+        disk = Optional.of(returned);
+    }
+
+    synchronized Optional<Throwable> lastFailure() {
+        return lastFailure;
+    }
+
+    synchronized SlotState state() {
+        long now = System.nanoTime();
+        Duration limit = phase == SlotState.Phase.BUSY ? BUSY_LIMIT : START_LIMIT;
+        boolean joining = created
+                && id.isPresent()
+                && peer.map(open -> open.node().isJoining()).orElse(true);
+        return new SlotState(
+                directory,
+                disk,
+                phase,
+                found,
+                id,
+                joining,
+                now - phaseNanos > limit.toNanos(),
+                failures,
+                now - retryNanos >= 0,
+                freeShare);
+    }
+
+    /** Starts a peer if the slot is idle. {@code isNew} is true if the peer has yet to join the group. */
+    synchronized void start(String peerId, boolean isNew, Starter starter) {
+        if (phase == SlotState.Phase.IDLE && !dropped) {
+            enter(SlotState.Phase.STARTING);
+            id = Optional.of(peerId);
+            created = isNew;
+            reported = null;
+            worker = Optional.of(spawn(() -> run(starter)));
+        }
+    }
+
+    private void run(Starter starter) {
+        try {
+            started(new OpenPeer(starter.start(cause -> reported = cause), true));
+        } catch (IOException | RuntimeException | LinkageError e) {
+            synchronized (this) {
+                failed(e);
+                change(() -> {});
+            }
+        }
+    }
+
+    private synchronized void started(OpenPeer opened) {
+        if (dropped) {
+            opened.node().fail(new IOException("The peer was stopped while it was starting"));
+            change(opened::close);
+        } else {
+            peer = Optional.of(opened);
+            enter(SlotState.Phase.RUNNING);
+        }
+    }
+
+    /** Closes the peer if it has failed. */
+    synchronized void check() {
+        Throwable cause = reported;
+        if (cause != null && peer.isPresent()) {
+            failed(cause);
+            closePeer();
+        }
+    }
+
+    private void failed(Throwable cause) {
+        boolean recovered =
+                phase == SlotState.Phase.RUNNING && System.nanoTime() - phaseNanos > RECOVERED_AFTER.toNanos();
+        failures = recovered ? 1 : failures + 1;
+        long backoff = FIRST_BACKOFF.toNanos() << Math.min(failures - 1, Byte.SIZE);
+        retryNanos = System.nanoTime() + Math.min(backoff, MAX_BACKOFF.toNanos());
+        lastFailure = Optional.of(cause);
+        if (cause instanceof RemovedPeerException) {
+            LOG.info("{}. Closing {}.", cause.getMessage(), directory);
+        } else if (!dropped && !(cause instanceof GroupExistsException)) {
+            LOG.error("Cannot use the metadata in {}: {}", directory, describe(cause));
+            LOG.debug("The cause of the failure", cause);
+            disk.ifPresent(failing -> disks.reportError(failing, cause));
+        }
+    }
+
+    static String describe(Throwable cause) {
+        return cause instanceof IOException failure ? IoReason.of(failure) : FlareException.rootMessage(cause);
+    }
+
+    private void closePeer() {
+        OpenPeer closing = peer.orElseThrow();
+        peer = Optional.empty();
+        closing.abortCalls();
+        change(closing::close);
+    }
+
+    /** Runs a task that changes the directory, if the slot is still idle and contains {@code expected}. */
+    synchronized void changeIfIdle(FoundPeer expected, DiskTask task) {
+        if (phase == SlotState.Phase.IDLE && !dropped && found.equals(Optional.of(expected))) {
+            change(task);
+        }
+    }
+
+    /** Runs a task in the background, and then reads the directory again. */
+    private synchronized void change(DiskTask task) {
+        enter(SlotState.Phase.BUSY);
+        id = Optional.empty();
+        worker = Optional.of(spawn(() -> {
+            try {
+                task.run();
+            } catch (IOException | RuntimeException e) {
+                synchronized (this) {
+                    failed(e);
+                }
+            }
+            if (!isDropped()) {
+                FoundPeer contents = FoundPeer.in(directory);
+                measure();
+                synchronized (this) {
+                    found = Optional.of(contents);
+                    enter(SlotState.Phase.IDLE);
+                }
+            }
+        }));
+    }
+
+    /** Measures the free space in the background, and records the origin in the directory of a running peer. */
+    synchronized void inspect(Origin origin) {
+        if (inspecting || dropped || phase == SlotState.Phase.BUSY) {
+            return;
+        }
+        inspecting = true;
+        Optional<OpenPeer> unmarked = peer.filter(open -> origin().isEmpty());
+        spawn(() -> {
+            unmarked.ifPresent(open -> mark(open.node(), origin));
+            measure();
+            synchronized (this) {
+                inspecting = false;
+            }
+        });
+    }
+
+    synchronized Optional<Origin> origin() {
+        return found.flatMap(FoundPeer::origin);
+    }
+
+    private void mark(RatisNode node, Origin origin) {
+        try {
+            new PeerRecord(node.address().getPort(), Optional.of(origin)).write(directory);
+            FoundPeer contents = FoundPeer.in(directory);
+            synchronized (this) {
+                found = Optional.of(contents);
+            }
+        } catch (IOException e) {
+            node.fail(e);
+        }
+    }
+
+    private void measure() {
+        try {
+            double share = LogDiskReserve.freeShare(disk().map(Disk::directory).orElse(directory));
+            synchronized (this) {
+                freeShare = share;
+            }
+        } catch (IOException e) {
+            LOG.debug("Cannot determine the free space for {}", directory, e);
+        }
+    }
+
+    /**
+     * Closes the peer and ends the use of the directory.
+     *
+     * @return the thread that is closing the peer, if there is one
+     */
+    synchronized Optional<Thread> drop() {
+        dropped = true;
+        if (phase == SlotState.Phase.STARTING) {
+            worker.ifPresent(Thread::interrupt);
+        } else if (peer.isPresent()) {
+            closePeer();
+        }
+        return worker;
+    }
+
+    private synchronized boolean isDropped() {
+        return dropped;
+    }
+
+    private void enter(SlotState.Phase next) {
+        phase = next;
+        phaseNanos = System.nanoTime();
+    }
+
+    private static Thread spawn(Runnable work) {
+        Thread thread = new Thread(work, "peer-disk");
+        thread.setDaemon(true);
+        thread.start();
+        return thread;
+    }
+}

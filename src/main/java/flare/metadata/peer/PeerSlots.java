@@ -1,0 +1,162 @@
+package flare.metadata.peer;
+
+import flare.io.DiskSet;
+import flare.io.DiskSet.Disk;
+import flare.metadata.files.PeerRecord.Origin;
+import flare.model.Durations;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The {@link PeerSlot} of each healthy disk, and that of the directory that was used before {@code flare.disks}. */
+final class PeerSlots {
+
+    private static final Logger LOG = LoggerFactory.getLogger(PeerSlots.class);
+    private static final String META = "meta";
+    private static final Duration CLOSE_LIMIT = Duration.ofSeconds(30);
+
+    private final DiskSet disks;
+    private final List<PeerSlot> slots = new CopyOnWriteArrayList<>();
+    private boolean closed;
+
+    PeerSlots(DiskSet disks, Path former) {
+        this.disks = disks;
+        Path absolute = former.toAbsolutePath().normalize();
+        if (disks.directories().stream()
+                .noneMatch(disk -> disk.resolve(META).normalize().equals(absolute))) {
+            slots.add(PeerSlot.open(absolute, Optional.empty(), disks));
+        }
+    }
+
+    List<PeerSlot> all() {
+        return slots;
+    }
+
+    List<SlotState> states() {
+        return slots.stream().map(PeerSlot::state).toList();
+    }
+
+    Optional<PeerSlot> of(SlotState state) {
+        return slots.stream()
+                .filter(slot -> slot.directory().equals(state.directory())
+                        && slot.disk().equals(state.disk()))
+                .findAny();
+    }
+
+    List<OpenPeer> running() {
+        return slots.stream()
+                .flatMap(slot -> slot.peer().stream())
+                .filter(peer -> !peer.node().failed())
+                .toList();
+    }
+
+    /** Returns the configured directories that are not in use, or that have not been read yet. */
+    List<Path> missingDisks() {
+        List<Path> present = states().stream()
+                .filter(state -> state.found().isPresent())
+                .flatMap(state -> state.disk().stream())
+                .filter(disks.healthy()::contains)
+                .map(Disk::directory)
+                .toList();
+        return disks.directories().stream()
+                .filter(directory -> !present.contains(directory))
+                .toList();
+    }
+
+    /** Starts {@link PeerSlot#inspect} on each slot whose disk may be used. */
+    void inspect(Origin origin) {
+        List<Disk> healthy = disks.healthy();
+        slots.stream()
+                .filter(slot ->
+                        slot.disk().map(healthy::contains).orElse(slot.peer().isPresent()))
+                .forEach(slot -> slot.inspect(origin));
+    }
+
+    /** Describes each disk that is missing, and each directory whose peer has failed. */
+    List<String> problems() {
+        List<String> problems = new ArrayList<>();
+        missingDisks().forEach(directory -> problems.add(directory + " is missing or has failed"));
+        for (PeerSlot slot : slots) {
+            SlotState state = slot.state();
+            state.found()
+                    .filter(found -> slot.peer().isEmpty())
+                    .flatMap(found -> found.damage()
+                            .or(() -> slot.lastFailure().map(PeerSlot::describe))
+                            .or(() -> state.acceptsNewPeer() ? Optional.of("it is empty") : Optional.empty()))
+                    .ifPresent(reason -> problems.add(slot.directory() + ": " + reason));
+        }
+        return problems;
+    }
+
+    /** Closes the peers that have failed or whose disks have, and opens a slot for each new disk. */
+    synchronized void update() {
+        if (closed) {
+            return;
+        }
+        List<Disk> healthy = disks.healthy();
+        for (PeerSlot slot : List.copyOf(slots)) {
+            slot.check();
+            // A sole voter keeps running, because its open files may be the last copy of the metadata.
+            boolean needed =
+                    slot.peer().filter(peer -> peer.node().isSoleVoter()).isPresent();
+            if (!needed && slot.disk().filter(disk -> !healthy.contains(disk)).isPresent()) {
+                slot.peer().ifPresent(peer -> {
+                    LOG.warn(
+                            "Stopping Raft peer {}, because the disk of {} has failed",
+                            peer.node().peer(),
+                            slot.directory());
+                    peer.node().fail(new IOException("The disk of " + slot.directory() + " has failed"));
+                });
+                slots.remove(slot);
+                slot.drop();
+            }
+        }
+        for (Disk disk : healthy) {
+            Path directory = disk.directory().resolve(META);
+            slots.stream()
+                    .filter(slot -> slot.directory().equals(directory))
+                    .findAny()
+                    .ifPresentOrElse(
+                            slot -> slot.setDisk(disk),
+                            () -> slots.add(PeerSlot.open(directory, Optional.of(disk), disks)));
+        }
+    }
+
+    /** Closes the peers that match, and waits a limited time for them. Afterward, no slots are added. */
+    void close(Predicate<PeerSlot> which) {
+        synchronized (this) {
+            closed = true;
+        }
+        long deadline = System.nanoTime() + CLOSE_LIMIT.toNanos();
+        List<PeerSlot> closing = slots.stream().filter(which).toList();
+        slots.removeAll(closing);
+        closing.forEach(PeerSlot::drop);
+        try {
+            for (PeerSlot slot : closing) {
+                // A peer that was still starting is closed by a second thread.
+                for (int pass = 0; pass < 2; pass++) {
+                    Optional<Thread> thread = slot.drop();
+                    if (thread.isPresent()) {
+                        TimeUnit.NANOSECONDS.timedJoin(thread.get(), deadline - System.nanoTime());
+                    }
+                }
+                if (slot.drop().filter(Thread::isAlive).isPresent()) {
+                    LOG.warn(
+                            "The Raft peer in {} did not close within {}",
+                            slot.directory(),
+                            Durations.format(CLOSE_LIMIT));
+                }
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+}

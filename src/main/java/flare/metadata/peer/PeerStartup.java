@@ -1,0 +1,170 @@
+package flare.metadata.peer;
+
+import flare.metadata.PeerIds;
+import flare.metadata.files.FoundPeer;
+import flare.metadata.files.MetaDirectory;
+import flare.metadata.files.PeerRecord.Origin;
+import flare.metadata.group.GroupExistsException;
+import flare.metadata.group.RaftMembers;
+import flare.metadata.raft.RatisNode;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Starts the local peers that the disks hold. Founds a group only if nothing indicates that one exists. */
+final class PeerStartup {
+
+    /**
+     * @param first a running peer
+     * @param isNew true if the process has never had more than one peer, and that peer is on a disk
+     */
+    record Result(
+            PeerLauncher launcher,
+            OpenPeer first,
+            Optional<Origin> origin,
+            Optional<UUID> known,
+            boolean founded,
+            boolean isNew) {}
+
+    private static final Logger LOG = LoggerFactory.getLogger(PeerStartup.class);
+    private static final Duration PAUSE = Duration.ofMillis(10);
+    private static final Duration LOG_INTERVAL = Duration.ofSeconds(30);
+
+    private final RaftMetadata.Options options;
+    private final RaftMetadata.Disks disks;
+    private final RatisNode.Replicated replicated;
+    private final PeerSlots slots;
+    private long nextLogNanos = System.nanoTime();
+
+    PeerStartup(
+            RaftMetadata.Options options, RaftMetadata.Disks disks, RatisNode.Replicated replicated, PeerSlots slots) {
+        this.options = options;
+        this.disks = disks;
+        this.replicated = replicated;
+        this.slots = slots;
+    }
+
+    /** Returns once a peer is running. Waits indefinitely while a missing disk may hold the metadata. */
+    Result run() throws IOException {
+        while (true) {
+            Optional<Result> started = attempt(readDirectories());
+            if (started.isPresent()) {
+                return started.get();
+            }
+            List<Path> missing = slots.missingDisks();
+            if (missing.isEmpty()) {
+                throw new IOException(noMetadata());
+            }
+            do {
+                reportWaiting();
+                pause();
+            } while (slots.missingDisks().equals(missing));
+        }
+    }
+
+    private List<FoundPeer> readDirectories() throws IOException {
+        do {
+            pause();
+        } while (slots.states().stream().anyMatch(SlotState::isBusy));
+        return slots.states().stream()
+                .flatMap(slot -> slot.found().stream())
+                .filter(found -> !found.isUnused())
+                .toList();
+    }
+
+    private Optional<Result> attempt(List<FoundPeer> used) throws IOException {
+        Optional<Origin> origin = Ownership.choose(used, disks.cluster());
+        List<FoundPeer> own = used.stream()
+                .filter(found -> Ownership.of(found, origin) == Ownership.OWN)
+                .toList();
+        PeerLauncher launcher = new PeerLauncher(options, replicated, process(own), disks.otherPorts());
+        launcher.restorePorts(own);
+        boolean founds =
+                used.isEmpty() && disks.cluster().isEmpty() && !options.raft().join();
+        if (founds && !slots.missingDisks().isEmpty()) {
+            return Optional.empty();
+        }
+        boolean founded = founds && found(launcher);
+        boolean isNew =
+                own.stream().flatMap(found -> found.members().keySet().stream()).noneMatch(PeerIds::isLocal)
+                        && slots.states().stream()
+                                .noneMatch(slot -> slot.disk().isEmpty()
+                                        && slot.found().filter(own::contains).isPresent());
+        while (PeerRestarts.run(
+                slots, launcher, origin, Optional.empty(), true, options.raft().reserve())) {
+            List<OpenPeer> running = slots.running();
+            if (!running.isEmpty()) {
+                return Optional.of(new Result(launcher, running.get(0), origin, disks.cluster(), founded, isNew));
+            }
+            pause();
+        }
+        return Optional.empty();
+    }
+
+    /** Returns the process's name. It has a random suffix if the process joined before it had {@code flare.disks}. */
+    private String process(List<FoundPeer> own) throws IOException {
+        String name = RaftMembers.of(options.raft(), options.bind()).own().id();
+        for (FoundPeer found : own) {
+            Optional<String> process = found.id().map(PeerIds::processOf);
+            if (process.isPresent()) {
+                if (!MetaDirectory.hasName(process.get(), name)) {
+                    throw new IOException("The metadata directory " + found.directory() + " belongs to peer "
+                            + found.id().orElseThrow() + ", but this process is peer " + name);
+                }
+                return process.get();
+            }
+        }
+        return name;
+    }
+
+    /** Returns false if the other processes already have the group, which this one must then join. */
+    private boolean found(PeerLauncher launcher) throws IOException {
+        PeerSlot slot = PeerPlan.best(slots.states(), options.raft().reserve())
+                .flatMap(slots::of)
+                .orElseThrow(
+                        () -> new IOException("No disk can hold the metadata: " + String.join("; ", slots.problems())));
+        launcher.found(slot);
+        while (slot.state().phase() == SlotState.Phase.STARTING) {
+            pause();
+        }
+        Optional<Throwable> failure = slot.lastFailure();
+        if (failure.isPresent() && !(failure.get() instanceof GroupExistsException)) {
+            throw new IOException(PeerSlot.describe(failure.get()), failure.get());
+        }
+        return failure.isEmpty();
+    }
+
+    private String noMetadata() {
+        return "No disk holds usable metadata"
+                + disks.cluster().map(id -> " of cluster " + id).orElse("") + " ("
+                + String.join("; ", slots.problems())
+                + "). Put the original disks back, or restore the metadata with 'flare metadata recover' or"
+                + " 'flare metadata import'.";
+    }
+
+    private void reportWaiting() {
+        String step = "is waiting for the disks " + slots.missingDisks()
+                + ", because no other disk holds usable metadata. Mount them. If they are gone, restore the metadata"
+                + " with 'flare metadata recover' or 'flare metadata import'";
+        disks.onStep().accept(step);
+        if (System.nanoTime() - nextLogNanos >= 0) {
+            nextLogNanos = System.nanoTime() + LOG_INTERVAL.toNanos();
+            LOG.warn("Still starting: this process {}", step);
+        }
+    }
+
+    private void pause() throws IOException {
+        slots.update();
+        try {
+            Thread.sleep(PAUSE.toMillis());
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new IOException("Interrupted while starting the Raft peers", e);
+        }
+    }
+}

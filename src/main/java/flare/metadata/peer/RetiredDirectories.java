@@ -1,0 +1,69 @@
+package flare.metadata.peer;
+
+import flare.io.DurableFiles;
+import flare.io.LockFile;
+import flare.metadata.PeerIds;
+import flare.metadata.files.FoundPeer;
+import flare.metadata.files.PeerRecord;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Moves aside the directories of peers that are no longer members. */
+public final class RetiredDirectories {
+
+    private static final Logger LOG = LoggerFactory.getLogger(RetiredDirectories.class);
+    private static final String KEPT = "meta.retired-";
+    private static final String LATEST = "meta.removed";
+    private static final DateTimeFormatter TIME =
+            DateTimeFormatter.ofPattern("yyyyMMdd'T'HHmmss.SSS'Z'", Locale.ROOT).withZone(ZoneOffset.UTC);
+
+    private RetiredDirectories() {}
+
+    /** Renames a directory that the group has a copy of. It replaces the previous such directory on the disk. */
+    static void replaceLatest(Path directory) throws IOException {
+        Path target = directory.resolveSibling(LATEST);
+        DurableFiles.deleteTree(target);
+        rename(directory, target);
+    }
+
+    /** Renames a directory that Flare must never delete. */
+    static void keep(Path directory, Instant now) throws IOException {
+        rename(directory, directory.resolveSibling(KEPT + TIME.format(now)));
+    }
+
+    private static void rename(Path directory, Path target) throws IOException {
+        LockFile lock = LockFile.tryAcquire(directory.resolve("lock"))
+                .orElseThrow(() -> new IOException("Cannot move " + directory + " aside, because it is still in use"));
+        try (lock) {
+            DurableFiles.rename(directory, target);
+        }
+        LOG.info("Moved {} to {}, because its Raft peer is no longer a member", directory, target);
+    }
+
+    /** Returns true if the metadata of {@code directory} has moved to {@code flare.disks}, fully or in part. */
+    public static boolean hasMovedToDisks(Path directory) throws IOException {
+        if (RaftMetadata.isUsed(directory)) {
+            FoundPeer found = FoundPeer.in(directory);
+            Optional<String> process = found.id().map(PeerIds::processOf);
+            return found.members().keySet().stream()
+                    .anyMatch(id -> PeerIds.isLocal(id) && process.equals(Optional.of(PeerIds.processOf(id))));
+        }
+        Path parent = directory.toAbsolutePath().getParent();
+        if (parent == null || !Files.isDirectory(parent)) {
+            return false;
+        }
+        try (Stream<Path> siblings = Files.list(parent)) {
+            return siblings.anyMatch(
+                    sibling -> String.valueOf(sibling.getFileName()).startsWith(KEPT) && PeerRecord.existsIn(sibling));
+        }
+    }
+}

@@ -1,0 +1,92 @@
+package flare.metadata.raft;
+
+import flare.model.Durations;
+import java.io.Closeable;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Detects that the disk of a local peer hangs. A stalled leader steps down, and a peer whose log stays stalled fails.
+ * It counts checks instead of measuring time, so that a pause of the whole process is not mistaken for a hang.
+ */
+final class StallWatch implements Closeable {
+
+    /** @param leads true if the peer is the leader and other voters could take over */
+    record Progress(boolean leads, long appended, long flushed, long committed, long applied) {}
+
+    static final Duration PERIOD = Duration.ofMillis(250);
+    static final Duration LOG_LIMIT = Duration.ofSeconds(4);
+    /** Shorter than {@link #LOG_LIMIT}, because reads wait for committed entries to be applied. */
+    static final Duration APPLY_LIMIT = Duration.ofMillis(2_500);
+
+    static final Duration FAILURE_LIMIT = Duration.ofSeconds(30);
+
+    private static final Logger LOG = LoggerFactory.getLogger(StallWatch.class);
+
+    private final String peer;
+    private final Supplier<Progress> progress;
+    private final Runnable stepDown;
+    private final Consumer<Throwable> onHang;
+    private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor(work -> {
+        Thread thread = new Thread(work, "raft-stall");
+        thread.setDaemon(true);
+        return thread;
+    });
+    private Progress last = new Progress(false, -1, -1, -1, -1);
+    private Duration logStall = Duration.ZERO;
+    private Duration applyStall = Duration.ZERO;
+    private volatile boolean stalled;
+
+    StallWatch(String peer, Supplier<Progress> progress, Runnable stepDown, Consumer<Throwable> onHang) {
+        this.peer = peer;
+        this.progress = progress;
+        this.stepDown = stepDown;
+        this.onHang = onHang;
+    }
+
+    void start() {
+        var unused = timer.scheduleWithFixedDelay(this::check, 0, PERIOD.toMillis(), TimeUnit.MILLISECONDS);
+    }
+
+    boolean isStalled() {
+        return stalled;
+    }
+
+    void check() {
+        try {
+            Progress now = progress.get();
+            boolean logWaits = now.flushed == last.flushed && now.flushed < now.appended;
+            boolean applyWaits = now.applied == last.applied && now.applied < now.committed;
+            // A new leader gets the full time limit, because it may have to finish a snapshot first.
+            boolean elected = now.leads && !last.leads;
+            logStall = logWaits ? logStall.plus(PERIOD) : Duration.ZERO;
+            applyStall = applyWaits && !elected ? applyStall.plus(PERIOD) : Duration.ZERO;
+            last = now;
+
+            stalled = logStall.compareTo(LOG_LIMIT) >= 0 || applyStall.compareTo(APPLY_LIMIT) >= 0;
+
+            if (stalled && now.leads) {
+                LOG.warn("The disk of Raft leader {} makes no progress. Electing another leader.", peer);
+                stepDown.run();
+            }
+            if (logStall.equals(FAILURE_LIMIT)) {
+                onHang.accept(new IOException(
+                        "Log entry " + (now.flushed + 1) + " was not synced within " + Durations.format(logStall)));
+            }
+        } catch (RuntimeException e) {
+            LOG.debug("Cannot check the progress of peer {}", peer, e);
+        }
+    }
+
+    @Override
+    public void close() {
+        timer.shutdownNow();
+    }
+}

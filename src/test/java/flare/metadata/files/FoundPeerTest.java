@@ -1,0 +1,50 @@
+package flare.metadata.files;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import flare.metadata.files.PeerRecord.Origin;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.UUID;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class FoundPeerTest {
+
+    @TempDir
+    Path root;
+
+    @Test
+    void readsAMissingDirectoryWithoutCreatingIt() {
+        assertThat(FoundPeer.in(root.resolve("meta")).isUnused()).isTrue();
+        assertThat(root).isEmptyDirectory();
+    }
+
+    @Test
+    void aLogWithoutAnIdentityIsDamagedAndNotUnused() throws IOException {
+        Path current = Files.createDirectories(root.resolve("raft/group/current"));
+        assertThat(FoundPeer.in(root).isUnused()).isTrue();
+        Files.createFile(current.resolve("log_inprogress_0"));
+        assertThat(FoundPeer.in(root).damage().orElseThrow()).contains("identity is missing");
+    }
+
+    @Test
+    void detectsAChangedRecord() throws IOException {
+        PeerRecord written = new PeerRecord(8011, Optional.of(new Origin(new UUID(1, 2), 3, new UUID(4, 5))));
+        written.write(root);
+        Path file = root.resolve("local-peer");
+        assertThat(Files.readString(file)).startsWith("""
+                        flare-local-peer 1
+                        port 8011
+                        cluster 00000000-0000-0001-0000-000000000002
+                        epoch 3
+                        group 00000000-0000-0004-0000-000000000005
+                        crc32c""");
+        assertThat(FoundPeer.in(root).peerRecord()).contains(written);
+
+        Files.writeString(file, Files.readString(file).replace("epoch 3", "epoch 4"));
+        assertThat(FoundPeer.in(root).damage().orElseThrow()).contains("local-peer is damaged");
+    }
+}
