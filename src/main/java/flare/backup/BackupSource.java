@@ -1,5 +1,6 @@
 package flare.backup;
 
+import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.Closeable;
 import java.io.IOException;
@@ -101,6 +102,35 @@ public final class BackupSource implements Closeable {
         end.writeBytes(encodeFile(BackupLayout.DIGESTS, FileDigest.encode(digests)));
         end.writeBytes(new byte[BackupLayout.END_BYTES]);
         return Optional.of(end.toByteArray());
+    }
+
+    /** Returns the backup as a stream. Closing the stream closes this source. */
+    public InputStream asStream() {
+        return new InputStream() {
+            private InputStream piece = InputStream.nullInputStream();
+
+            @Override
+            public int read() throws IOException {
+                return hasMore() ? piece.read() : -1;
+            }
+
+            @Override
+            public int read(byte[] into, int offset, int length) throws IOException {
+                return length == 0 ? 0 : hasMore() ? piece.read(into, offset, length) : -1;
+            }
+
+            private boolean hasMore() throws IOException {
+                if (piece.available() == 0) {
+                    piece = new ByteArrayInputStream(next().orElse(new byte[0]));
+                }
+                return piece.available() > 0;
+            }
+
+            @Override
+            public void close() throws IOException {
+                BackupSource.this.close();
+            }
+        };
     }
 
     /**

@@ -6,10 +6,13 @@ import flare.admin.json.TimeReset;
 import flare.backup.BackupException;
 import flare.backup.BackupReader;
 import flare.backup.BackupReport;
+import flare.config.DiskList;
 import flare.config.InvalidSettingException;
 import flare.io.IoReason;
 import flare.metadata.FsckRepair;
 import flare.metadata.peer.MetadataImport;
+import flare.metadata.peer.OfflineExport;
+import flare.metadata.peer.StoppedDisks;
 import java.io.FileDescriptor;
 import java.io.FileInputStream;
 import java.io.FileOutputStream;
@@ -18,7 +21,10 @@ import java.io.InputStream;
 import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
+import java.util.List;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -30,6 +36,7 @@ import picocli.CommandLine.Parameters;
         name = "metadata",
         mixinStandardHelpOptions = true,
         description = "Back up and restore the metadata (not the object data).",
+        subcommands = RecoverCommand.class,
         footerHeading = "%nExamples:%n",
         footer = {
             "  flare metadata export metadata-2026-01-31.tar",
@@ -37,6 +44,9 @@ import picocli.CommandLine.Parameters;
             "  flare metadata verify metadata-2026-01-31.tar",
             "  flare metadata import metadata-2026-01-31.tar --dir /var/lib/flare",
             "  flare metadata import metadata-2026-01-31.tar --dir /var/lib/flare --repair",
+            "  flare metadata import metadata-2026-01-31.tar /mnt/disk{1...6}",
+            "  flare metadata export --dir /mnt/disk2/meta metadata.tar",
+            "  flare metadata recover /mnt/disk{1...6}",
             "  flare metadata reset-time",
             "",
             "A backup contains the secret keys of all users. Protect it like the data directory."
@@ -45,6 +55,10 @@ final class MetadataCommand extends CommandGroup {
 
     private static final String EXPORT = "/admin/metadata/export";
     private static final String STDIO = "-";
+
+    private interface Source {
+        InputStream open() throws IOException;
+    }
 
     /** The summary of a backup, which is also printed as JSON. */
     record BackupSummary(
@@ -82,19 +96,30 @@ final class MetadataCommand extends CommandGroup {
             })
     void export(
             @Mixin AdminConnection server,
+            @Option(
+                            names = "--dir",
+                            paramLabel = "META_DIR",
+                            description =
+                                    "Read the meta/ directory of a stopped peer instead of contacting a server. The directory is not changed. The backup may lack the last writes if the group had other voters.")
+                    @Nullable
+                    Path directory,
             @Parameters(paramLabel = "FILE", description = "Output file, or - for standard output.") String file) {
         boolean standard = file.equals(STDIO);
         CommandSpec command = subcommand("export");
         BackupReport report;
         try (ProgressLine progress = new ProgressLine(
                 command.commandLine().getErr(), "Exporting", !server.json() && ProgressLine.onTerminal())) {
-            report = standard ? exportToOutput(server, progress) : exportTo(server, Path.of(file), progress);
+            Source source = () -> server.stream("GET", EXPORT);
+            report = directory != null
+                    ? exportStopped(
+                            directory, file, progress, command.commandLine().getErr())
+                    : export(source, file, progress);
         }
         PrintWriter out = standard
                 ? command.commandLine().getErr()
                 : command.commandLine().getOut();
         print(out, server.json(), report, standard ? "The backup" : file);
-        if (!server.json() && hasEncrypted(server)) {
+        if (!server.json() && directory == null && hasEncrypted(server)) {
             out.println("keys      Encrypted objects also need an API node's encryption-key file, which is not "
                     + "in the backup.");
             out.println("          Store a copy of that file safely, apart from the backup. Encrypted objects "
@@ -168,9 +193,9 @@ final class MetadataCommand extends CommandGroup {
             @Option(
                             names = "--dir",
                             paramLabel = "DIR",
-                            required = true,
                             description = "The new peer's flare.data-dir. It must not contain metadata.")
-                    Path directory,
+                    @Nullable
+                    Path dataDir,
             @Option(
                             names = "--peer",
                             paramLabel = "ID@HOST:PORT",
@@ -191,19 +216,34 @@ final class MetadataCommand extends CommandGroup {
                                     + "that become unreferenced are deleted after 'flare repair resume "
                                     + "--orphans'.")
                     boolean lowerCounts,
-            @Parameters(paramLabel = "FILE", description = "Backup file.") Path file) {
+            @Parameters(index = "0", paramLabel = "FILE", description = "Backup file.") Path file,
+            @Parameters(
+                            index = "1..*",
+                            paramLabel = "DIR",
+                            description =
+                                    "Instead of --dir, all disks of a server with flare.disks (default: FLARE_DISKS). The old peers on them are renamed, not deleted.")
+                    @Nullable
+                    List<String> directories) {
         CommandSpec command = subcommand("import");
+        List<Path> disks = dataDir != null && directories == null
+                ? List.of()
+                : disks(directories == null ? List.of() : directories);
+        if ((dataDir == null) == disks.isEmpty()) {
+            throw new ParameterException(
+                    command.commandLine(), "Pass either --dir with the data directory, or the server's disks.");
+        }
         if (lowerCounts && !repair) {
             throw new ParameterException(command.commandLine(), "--lower-counts requires --repair.");
         }
         PrintWriter out = command.commandLine().getOut();
-        MetadataImport.Imported imported;
-        try (InputStream in = Files.newInputStream(file)) {
-            imported = MetadataImport.run(
-                    in,
-                    directory,
-                    peer,
-                    !repair ? FsckRepair.NONE : lowerCounts ? FsckRepair.ALL : FsckRepair.KEEP_REFERENCES);
+        FsckRepair repairs = !repair ? FsckRepair.NONE : lowerCounts ? FsckRepair.ALL : FsckRepair.KEEP_REFERENCES;
+        StoppedDisks.Replaced result;
+        try (InputStream in = Files.newInputStream(file);
+                StoppedDisks stopped = StoppedDisks.lock(disks)) {
+            result = dataDir == null
+                    ? stopped.restore(in, peer, repairs)
+                    : new StoppedDisks.Replaced(
+                            MetadataImport.run(in, dataDir, peer, repairs), dataDir, List.of(), List.of());
         } catch (InvalidSettingException e) {
             throw new CommandFailedException(ExitCode.USAGE, "Invalid --peer " + peer + ": expected id@host:port");
         } catch (IOException e) {
@@ -211,9 +251,29 @@ final class MetadataCommand extends CommandGroup {
         } catch (IllegalStateException e) {
             throw new CommandFailedException(ExitCode.FAILURE, "Nothing was imported: " + e.getMessage());
         }
+        PrintWriter err = command.commandLine().getErr();
+        result.warnings().forEach(warning -> err.println("warning   " + warning));
+        err.flush();
+        printImported(out, json, result);
+    }
+
+    /** Returns the directories in the arguments, or else those in {@code FLARE_DISKS}. */
+    static List<Path> disks(List<String> arguments) {
+        try {
+            return DiskList.expand(
+                    arguments.isEmpty() ? DiskList.split(System.getenv().getOrDefault("FLARE_DISKS", "")) : arguments);
+        } catch (InvalidSettingException e) {
+            throw new CommandFailedException(ExitCode.USAGE, String.valueOf(e.getMessage()));
+        }
+    }
+
+    private static void printImported(PrintWriter out, boolean json, StoppedDisks.Replaced result) {
+        MetadataImport.Imported imported = result.imported();
+        Path directory = result.directory();
         if (json) {
             Text.json(out, imported);
         } else {
+            result.retired().forEach(old -> out.println("retired   " + old));
             out.println(
                     "Restored the backup taken at " + imported.backup().header().taken() + " to " + directory
                             + " as peer " + imported.peer() + ", epoch " + imported.epoch());
@@ -239,9 +299,31 @@ final class MetadataCommand extends CommandGroup {
         out.flush();
     }
 
-    private static BackupReport exportTo(AdminConnection server, Path file, ProgressLine progress) {
+    private static BackupReport export(Source source, String file, ProgressLine progress) {
+        return file.equals(STDIO) ? exportToOutput(source, progress) : exportTo(source, Path.of(file), progress);
+    }
+
+    /** Works next to the output file, because the system's temporary directory is often too small. */
+    private static BackupReport exportStopped(Path directory, String file, ProgressLine progress, PrintWriter err) {
+        Source source = () -> {
+            Path parent = file.equals(STDIO)
+                    ? Path.of(System.getProperty("java.io.tmpdir"))
+                    : Path.of(file).toAbsolutePath().resolveSibling("");
+            try {
+                return OfflineExport.open(
+                        directory, parent, Instant.now(), warning -> err.println("warning   " + warning));
+            } catch (IOException e) {
+                throw new CommandFailedException(ExitCode.FAILURE, "Nothing was exported: " + IoReason.of(e));
+            } finally {
+                err.flush();
+            }
+        };
+        return export(source, file, progress);
+    }
+
+    private static BackupReport exportTo(Source source, Path file, ProgressLine progress) {
         try (BackupFile target = BackupFile.create(file);
-                InputStream in = server.stream("GET", EXPORT)) {
+                InputStream in = source.open()) {
             BackupReport report =
                     BackupReader.read(new CopyingInput(in, target.output(), progress), BackupReader.DISCARD);
             target.commit();
@@ -251,8 +333,8 @@ final class MetadataCommand extends CommandGroup {
         }
     }
 
-    private static BackupReport exportToOutput(AdminConnection server, ProgressLine progress) {
-        try (InputStream in = server.stream("GET", EXPORT);
+    private static BackupReport exportToOutput(Source source, ProgressLine progress) {
+        try (InputStream in = source.open();
                 FileOutputStream out = new FileOutputStream(FileDescriptor.out)) {
             return BackupReader.read(new CopyingInput(in, out, progress), BackupReader.DISCARD);
         } catch (IOException e) {

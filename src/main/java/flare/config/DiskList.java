@@ -28,7 +28,7 @@ public final class DiskList {
      * Splits the value of an environment variable at spaces, commas and semicolons. Quotes protect these characters,
      * unless they enclose the whole value, because Docker's environment files pass such quotes on.
      */
-    static List<String> split(String text) {
+    public static List<String> split(String text) {
         String list = text.strip();
         if (QUOTED.matcher(list).matches()) {
             list = list.substring(1, list.length() - 1).strip();

@@ -98,12 +98,16 @@ public final class LogFiles {
     }
 
     private static Optional<RaftConfigurationProto> configuration(Path directory) throws IOException {
+        return configurationEntry(directory).map(LogEntryProto::getConfigurationEntry);
+    }
+
+    static Optional<LogEntryProto> configurationEntry(Path directory) throws IOException {
         Path file = directory.resolve(CONFIGURATION);
         if (!Files.exists(file)) {
             return Optional.empty();
         }
         try {
-            return Optional.of(LogEntryProto.parseFrom(Files.readAllBytes(file)).getConfigurationEntry());
+            return Optional.of(LogEntryProto.parseFrom(Files.readAllBytes(file)));
         } catch (InvalidProtocolBufferException e) {
             LOG.warn("Cannot parse {}", file, e);
             return Optional.empty();

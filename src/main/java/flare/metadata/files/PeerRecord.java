@@ -21,7 +21,7 @@ public record PeerRecord(int port, Optional<Origin> origin) {
 
     /**
      * Identifies a Raft log. The Raft group id alone cannot do that, because it may be derived from the names of the
-     * first peers, which different clusters share. The epoch orders the restores of a cluster.
+     * first peers, which different clusters share. {@link RestoredGroup} orders the restores of a cluster.
      */
     public record Origin(UUID cluster, int epoch, UUID group) {}
 

@@ -225,7 +225,7 @@ public final class Snapshots implements StateMachineStorage {
         return newestFirst(directory());
     }
 
-    private static List<Path> newestFirst(Path directory) throws IOException {
+    static List<Path> newestFirst(Path directory) throws IOException {
         return children(directory, PREFIX).stream()
                 .sorted(Comparator.comparingLong((Path path) -> position(path).index())
                         .reversed())
@@ -262,7 +262,7 @@ public final class Snapshots implements StateMachineStorage {
                 files, snapshot.position().term(), snapshot.position().index());
     }
 
-    private static Position position(Path directory) {
+    static Position position(Path directory) {
         String[] parts = name(directory).substring(PREFIX.length()).split("_", 2);
         return new Position(Long.parseLong(parts[0]), Long.parseLong(parts[1]));
     }

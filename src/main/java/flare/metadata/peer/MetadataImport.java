@@ -13,6 +13,7 @@ import flare.metadata.files.MetaDirectory;
 import flare.metadata.files.MetaDirectory.Identity;
 import flare.metadata.files.PeerRecord;
 import flare.metadata.files.PeerRecord.Origin;
+import flare.metadata.files.RestoredGroup;
 import flare.metadata.files.SnapshotDigests;
 import flare.metadata.fsck.Fsck;
 import flare.metadata.fsck.FsckFindings;
@@ -35,7 +36,6 @@ import java.time.Clock;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
-import java.util.UUID;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -102,14 +102,15 @@ public final class MetadataImport {
             List<String> fileKeys,
             @Nullable Repaired repaired) {}
 
-    private final Path dataDir;
+    private final List<Path> nodeDirectories;
     private final MetaDirectory directory;
     private final Member peer;
     private final FsckRepair repair;
     private final Instant now;
 
-    private MetadataImport(Path dataDir, MetaDirectory directory, Member peer, FsckRepair repair, Instant now) {
-        this.dataDir = dataDir;
+    private MetadataImport(
+            List<Path> nodeDirectories, MetaDirectory directory, Member peer, FsckRepair repair, Instant now) {
+        this.nodeDirectories = nodeDirectories;
         this.directory = directory;
         this.peer = peer;
         this.repair = repair;
@@ -125,11 +126,23 @@ public final class MetadataImport {
      * @param peer {@code id@host:port}, as in {@code flare.raft.peers}
      */
     public static Imported run(InputStream backup, Path dataDir, String peer, FsckRepair repair) throws IOException {
+        List<Path> children = List.of();
+        if (Files.isDirectory(dataDir)) {
+            try (Stream<Path> entries = Files.list(dataDir)) {
+                children = entries.toList();
+            }
+        }
+        return run(backup, dataDir.resolve("meta"), children, peer, repair);
+    }
+
+    /** @param nodeDirectories the directories that may hold a data node, which must belong to the backup's cluster */
+    static Imported run(InputStream backup, Path metaDir, List<Path> nodeDirectories, String peer, FsckRepair repair)
+            throws IOException {
         Member member = Member.parse(peer);
-        try (MetaDirectory directory = MetaDirectory.open(dataDir.resolve("meta"))) {
+        try (MetaDirectory directory = MetaDirectory.open(metaDir)) {
             directory.requireUnused();
             return new MetadataImport(
-                            dataDir,
+                            nodeDirectories,
                             directory,
                             member,
                             repair,
@@ -160,7 +173,7 @@ public final class MetadataImport {
         Path group = work.resolve("group");
         Restored result = restore(state, report.header(), group);
         Restore.Done restored = result.restore;
-        Identity identity = new Identity(peer.id(), UUID.randomUUID());
+        Identity identity = new Identity(peer.id(), RestoredGroup.newId(now));
         LogFiles.begin(
                 Files.createDirectories(group.resolve("current")), restored.position(), identity, peer.address());
         DurableFiles.syncTree(group);
@@ -214,12 +227,10 @@ public final class MetadataImport {
     }
 
     private void rejectOtherClusters(BackupHeader header) throws IOException {
-        List<Path> nodes;
-        try (Stream<Path> children = Files.list(dataDir)) {
-            nodes = children.map(child -> child.resolve("identity"))
-                    .filter(Files::isRegularFile)
-                    .toList();
-        }
+        List<Path> nodes = nodeDirectories.stream()
+                .map(node -> node.resolve("identity"))
+                .filter(Files::isRegularFile)
+                .toList();
         for (Path node : nodes) {
             Matcher cluster = CLUSTER.matcher(Files.readString(node, StandardCharsets.ISO_8859_1));
             if (cluster.find() && !cluster.group(1).equals(header.cluster().toString())) {

@@ -3,6 +3,7 @@ package flare.metadata.peer;
 import flare.metadata.PeerIds;
 import flare.metadata.files.FoundPeer;
 import flare.metadata.files.PeerRecord.Origin;
+import flare.metadata.files.RestoredGroup;
 import java.io.IOException;
 import java.util.Comparator;
 import java.util.List;
@@ -17,6 +18,10 @@ enum Ownership {
     /** The directory belongs to another cluster. It is never used or changed. */
     FOREIGN;
 
+    private static final Comparator<Origin> RESTORE_ORDER = Comparator.comparingLong(
+                    (Origin origin) -> RestoredGroup.restoredMillis(origin.group()))
+            .thenComparingInt(Origin::epoch);
+
     /** @param origin empty if no directory has recorded its origin yet */
     static Ownership of(FoundPeer found, Optional<Origin> origin) {
         if (origin.isEmpty()) {
@@ -30,14 +35,13 @@ enum Ownership {
         if (recorded.equals(origin.get())) {
             return OWN;
         }
-        return recorded.cluster().equals(origin.get().cluster())
-                        && recorded.epoch() < origin.get().epoch()
+        return recorded.cluster().equals(origin.get().cluster()) && RESTORE_ORDER.compare(recorded, origin.get()) < 0
                 ? OUTDATED
                 : FOREIGN;
     }
 
     /**
-     * Chooses the Raft log to serve: the latest epoch of the known cluster.
+     * Chooses the Raft log to serve: the latest restore of the known cluster.
      *
      * @throws IOException if the directories belong to several clusters, and nothing shows which one is meant
      */
@@ -53,7 +57,7 @@ enum Ownership {
                 .filter(peer -> peer.origin().isEmpty()
                         && peer.id().filter(id -> !PeerIds.isLocal(id)).isPresent())
                 .toList();
-        Optional<Origin> latest = origins.stream().max(Comparator.comparingInt(Origin::epoch));
+        Optional<Origin> latest = origins.stream().max(RESTORE_ORDER);
         if (marked.stream().anyMatch(peer -> of(peer, latest) == FOREIGN)) {
             throw ambiguous(marked);
         }

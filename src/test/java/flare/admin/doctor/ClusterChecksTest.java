@@ -230,6 +230,20 @@ class ClusterChecksTest {
     }
 
     @Test
+    void advisesNoManualChangesForLocalPeers() throws Exception {
+        peer("a", "leader", true, 0);
+        peer("a~00000001", "listener", false, 0);
+        assertThat(onlyBad(look(new RaftCheck(metadata, true, true))).value()).contains("flare metadata recover");
+
+        peer("a~00000002", "follower", true, 0);
+        peer("a~00000003", "follower", true, 0);
+        assertThat(bad(look(new RaftCheck(metadata, true, true)))).isEmpty();
+
+        peer("b~00000004", RaftPeerView.UNREACHABLE, false, -1);
+        assertThat(onlyBad(raft()).wayOut()).contains("'flare raft remove b'");
+    }
+
+    @Test
     void warnsIfEmptiedPeerWouldBootstrapAgain() throws Exception {
         peer("a", "leader", true, 0);
         metadata.copies = 1;

@@ -173,6 +173,30 @@ class MembershipPlanTest {
         refused(() -> add("a", "a"), "each peer only once");
     }
 
+    @Test
+    void rejectsManualChangesOfLocalPeers() {
+        voters("a", "a~00000001", "x");
+        listener("a~00000002", 0);
+        listener("y", 0);
+
+        refused(() -> MembershipPlan.of(add("a~00000002", "y"), members), "assigns their votes by itself");
+        refused(() -> MembershipPlan.of(new Add(List.of("y"), Optional.of("a"), false), members), "by hand");
+        refused(() -> MembershipPlan.of(remove("a~00000002"), members), "by hand");
+        refused(() -> MembershipPlan.of(remove("a"), members), "make sure that the process is stopped");
+    }
+
+    @Test
+    void removesAllPeersOfAProcessThatIsGone() {
+        voters("a", "a~00000001", "b~00000002", "b~00000003");
+        silent("c-0000000c", true);
+        silent("c-0000000c~00000004", false);
+
+        refused(() -> MembershipPlan.of(remove("c-0000000c~00000004"), members), "'flare raft remove c-0000000c'");
+        MembershipPlan plan = MembershipPlan.of(remove("c"), members);
+        assertThat(plan.goal()).containsExactly("a", "a~00000001", "b~00000002", "b~00000003");
+        assertThat(plan.listeners()).isEmpty();
+    }
+
     private static void refused(org.assertj.core.api.ThrowableAssert.ThrowingCallable call, String sentence) {
         assertThatThrownBy(call).isInstanceOf(FlareException.class).hasMessageContaining(sentence);
     }

@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Random;
+import org.apache.ratis.protocol.RaftPeerId;
 import org.junit.jupiter.api.Test;
 
 class LogClockTest {
@@ -43,6 +44,21 @@ class LogClockTest {
         own.set(SetClock.START);
         pass(5_000);
         assertThat(clock.now(List.of(1L), later)).isEqualTo(new LogTime(NOW + 5_000, NOW + 5_000));
+    }
+
+    @Test
+    void aProcessWithSeveralVotersCountsOnceInTheMedian() {
+        clock.observe(2, NOW);
+        clock.observe(3, NOW);
+        own.move(Duration.ofDays(3650));
+        assertThat(clock.stampMillis(List.of(1L, 1L, 1L, 2L, 3L), LOG)).isEqualTo(NOW);
+        assertThat(clock.now(List.of(1L, 1L, 1L), LOG).earliestMillis()).isBetween(NOW, NOW + 60_000);
+        assertThat(ProposerId.of(RaftPeerId.valueOf("a~00000001"))).isEqualTo(ProposerId.of(RaftPeerId.valueOf("a")));
+    }
+
+    @Test
+    void timeAdvancesIfOneProcessHasTheMajorityAndTheOtherIsDown() {
+        assertThat(clock.stampMillis(List.of(1L, 1L, 1L, 2L, 2L), LOG)).isEqualTo(NOW);
     }
 
     @Test

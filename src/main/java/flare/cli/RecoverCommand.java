@@ -1,0 +1,104 @@
+package flare.cli;
+
+import flare.io.IoReason;
+import flare.metadata.peer.MetadataRecovery;
+import flare.metadata.peer.StoppedDisks;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+@Command(
+        name = "recover",
+        mixinStandardHelpOptions = true,
+        description = {
+            "Recover the metadata of a stopped server with several disks that has lost the majority of its voters.",
+            "Continues from the most advanced surviving peer, which may lack the last writes. The old peers' directories"
+                    + " are renamed, not deleted. Without --accept-data-loss, only shows the surviving peers."
+        })
+final class RecoverCommand implements Runnable {
+
+    private static final String LOSS =
+            "The last writes may be missing, because only the lost voters may have stored them.";
+
+    @Spec
+    @SuppressWarnings("NullAway.Init") // set by picocli
+    private CommandSpec spec;
+
+    @Option(names = "--accept-data-loss", description = "Recover even though the last writes may be missing.")
+    private boolean confirmed;
+
+    @Option(
+            names = "--lost",
+            paramLabel = "PROCESS",
+            split = ",",
+            description = "In a cluster, the other processes whose metadata is lost.")
+    private List<String> lost = new ArrayList<>();
+
+    @Parameters(
+            paramLabel = "DIR",
+            description = "All of the server's disks, as for 'flare server' (default: FLARE_DISKS).")
+    private List<String> directories = new ArrayList<>();
+
+    @Override
+    public void run() {
+        if (MetadataCommand.disks(directories).isEmpty()) {
+            throw new ParameterException(spec.commandLine(), "Pass the server's directories, or set FLARE_DISKS.");
+        }
+        PrintWriter out = spec.commandLine().getOut();
+        try (StoppedDisks disks = StoppedDisks.lock(MetadataCommand.disks(directories))) {
+            recover(MetadataRecovery.inspect(disks), out);
+        } catch (IOException e) {
+            throw new CommandFailedException(ExitCode.FAILURE, "Nothing was recovered: " + IoReason.of(e));
+        } finally {
+            out.flush();
+        }
+    }
+
+    private void recover(MetadataRecovery recovery, PrintWriter out) throws IOException {
+        if (confirmed && recovery.completeInterrupted()) {
+            out.println("Completed the interrupted recovery. " + LOSS);
+            printNextSteps(out);
+            return;
+        }
+        List<String> warnings = recovery.warnings();
+        warnings.forEach(warning -> out.println("warning   " + warning));
+        for (MetadataRecovery.Survivor peer : recovery.survivors()) {
+            out.println("found     " + (peer.voter() ? "voter " : "non-voter ") + peer.id() + " in " + peer.directory()
+                    + ", up to " + peer.last()
+                    + peer.damage().map(damage -> "; damaged: " + damage).orElse(""));
+        }
+        out.flush();
+        recovery.check(Set.copyOf(lost));
+        if (!confirmed) {
+            throw new CommandFailedException(
+                    ExitCode.FAILURE,
+                    "Nothing was changed. The majority of the voters " + recovery.voters()
+                            + " is lost. If you can bring"
+                            + " their disks back, do that instead, and nothing is lost. To continue from the surviving"
+                            + " peers, add --accept-data-loss. " + LOSS);
+        }
+        StoppedDisks.Replaced replaced = recovery.run(Set.copyOf(lost), Instant.now());
+        replaced.warnings().stream().skip(warnings.size()).forEach(warning -> out.println("warning   " + warning));
+        replaced.retired().forEach(directory -> out.println("retired   " + directory));
+        out.println("Recovered the metadata up to log entry "
+                + replaced.imported().backup().header().index() + " to " + replaced.directory() + " as peer "
+                + replaced.imported().peer() + ", epoch " + replaced.imported().epoch());
+        out.println(LOSS);
+        printNextSteps(out);
+    }
+
+    private static void printNextSteps(PrintWriter out) {
+        out.println("next      Start the server as usual. 'flare fsck --disks' then lists the damaged objects.");
+        out.println(
+                "          Then run 'flare repair resume --orphans'. Until then, nothing is deleted from the disks.");
+    }
+}

@@ -1,0 +1,174 @@
+package flare.metadata.peer;
+
+import flare.io.IoReason;
+import flare.metadata.FsckRepair;
+import flare.metadata.PeerIds;
+import flare.metadata.files.StoppedPeer;
+import flare.rocksdb.RocksLibrary;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+
+/**
+ * Restores the metadata of a stopped server that has lost the majority of its voters, from the most advanced surviving
+ * peer. It is an {@link OfflineExport} followed by a {@link MetadataImport}, so the result is a new Raft group.
+ */
+public final class MetadataRecovery {
+
+    private static final String DEFAULT_ADDRESS = "127.0.0.1:8010";
+
+    /**
+     * A surviving peer.
+     *
+     * @param last the position of its last log entry
+     */
+    public record Survivor(String id, Path directory, boolean voter, String last, Optional<String> damage) {}
+
+    private final StoppedDisks disks;
+    /** The peers of the newest group, most advanced first. */
+    private final List<StoppedPeer> peers;
+
+    private MetadataRecovery(StoppedDisks disks, List<StoppedPeer> peers) {
+        this.disks = disks;
+        this.peers = peers;
+    }
+
+    /** Reads the peers on the disks without changing them. */
+    public static MetadataRecovery inspect(StoppedDisks disks) {
+        List<StoppedPeer> found = new ArrayList<>();
+        for (Path disk : disks.disks()) {
+            try {
+                StoppedPeer.read(disk.resolve(StoppedDisks.META)).ifPresent(found::add);
+            } catch (IOException e) {
+                disks.warn("Cannot read the peer in " + disk + ": " + IoReason.of(e));
+            }
+        }
+        // Every restore starts a new group at a higher index than any before it.
+        Optional<UUID> group = found.stream()
+                .max(Comparator.comparingLong(peer -> peer.last().index()))
+                .map(peer -> peer.identity().group());
+        return new MetadataRecovery(
+                disks,
+                found.stream()
+                        .filter(peer -> group.equals(Optional.of(peer.identity().group())))
+                        .sorted(Comparator.comparing(StoppedPeer::last, StoppedPeer.LOG_ORDER.reversed()))
+                        .toList());
+    }
+
+    public List<Survivor> survivors() {
+        return peers.stream()
+                .map(peer -> new Survivor(
+                        peer.identity().peer(),
+                        peer.root(),
+                        voters().contains(peer.identity().peer()),
+                        peer.last().toString(),
+                        peer.damage()))
+                .toList();
+    }
+
+    public List<String> warnings() {
+        return disks.warnings();
+    }
+
+    /** Returns the voters according to the most advanced peer. */
+    public List<String> voters() {
+        return voterSets().stream().flatMap(List::stream).distinct().sorted().toList();
+    }
+
+    private List<List<String>> voterSets() {
+        return peers.isEmpty() ? List.of() : peers.get(0).voters();
+    }
+
+    /** Completes a recovery that was interrupted while no other peer was left. Returns false if there is none. */
+    public boolean completeInterrupted() throws IOException {
+        return peers.isEmpty() && disks.publishInterrupted();
+    }
+
+    /**
+     * Throws unless a recovery is both possible and necessary.
+     *
+     * @param lost the other processes whose voters the operator declares lost; all others are assumed to be intact
+     */
+    public void check(Set<String> lost) throws IOException {
+        if (peers.isEmpty()) {
+            throw new IOException("None of the directories contains a metadata peer. Check that the disks are mounted."
+                    + " If all peers are lost, restore a backup with 'flare metadata import'.");
+        }
+        List<String> intact = peers.stream()
+                .filter(peer -> peer.damage().isEmpty())
+                .map(peer -> peer.identity().peer())
+                .toList();
+        if (isMajority(intact)) {
+            throw new IOException("A majority of the voters " + voters() + " is still on these disks, so no recovery is"
+                    + " needed. Start the server. If it reports that a peer is damaged, rename that peer's meta/"
+                    + " directory to meta.damaged and run this command again.");
+        }
+        List<String> remote = voters().stream()
+                .filter(id -> !PeerIds.processOf(id).equals(process()) && !lost.contains(PeerIds.processOf(id)))
+                .toList();
+        List<String> possible = new ArrayList<>(intact);
+        possible.addAll(remote);
+        if (isMajority(possible)) {
+            List<String> processes =
+                    remote.stream().map(PeerIds::processOf).distinct().toList();
+            throw new IOException("A majority may still exist, because the voters " + remote + " belong to other"
+                    + " processes. Start those processes if you can. Otherwise make sure that they are stopped, and name"
+                    + " the ones whose metadata is lost, as in --lost " + String.join(",", processes));
+        }
+    }
+
+    private boolean isMajority(List<String> ids) {
+        return !voterSets().isEmpty()
+                && voterSets().stream()
+                        .allMatch(voters ->
+                                2 * voters.stream().filter(ids::contains).count() > voters.size());
+    }
+
+    private String process() {
+        return PeerIds.processOf(peers.get(0).identity().peer());
+    }
+
+    /** Replaces all peers on the disks with one peer that has the process's plain id. */
+    public StoppedDisks.Replaced run(Set<String> lost, Instant now) throws IOException {
+        check(lost);
+        Path target = disks.chooseTarget(Optional.of(peers.get(0).root()));
+        Path work = disks.createWorkDirectory(target);
+        RocksLibrary.load(work.resolve("native"));
+        OfflineExport.Result export = exportFurthest(work, now);
+        export.warnings().forEach(disks::warn);
+        String address = peers.stream()
+                .flatMap(peer -> peer.address().stream())
+                .findFirst()
+                .orElse(DEFAULT_ADDRESS);
+        try (InputStream backup = export.backup().asStream()) {
+            return disks.restore(backup, target, process() + "@" + address, FsckRepair.NONE);
+        }
+    }
+
+    /** Also tries the other peers if damage hides how far a peer really got, or keeps it from getting there. */
+    private OfflineExport.Result exportFurthest(Path work, Instant now) throws IOException {
+        Optional<OfflineExport.Result> best = Optional.empty();
+        for (StoppedPeer peer : peers) {
+            if (best.isPresent()
+                    && peer.damage().isEmpty()
+                    && StoppedPeer.LOG_ORDER.compare(peer.last(), best.get().position()) <= 0) {
+                continue;
+            }
+            try {
+                best = Optional.of(OfflineExport.furthest(best, OfflineExport.of(peer, work, now)));
+            } catch (IOException e) {
+                disks.warn(Objects.requireNonNullElse(e.getMessage(), e.toString()));
+            }
+        }
+        return best.orElseThrow(() -> new IOException("No surviving peer is readable: "
+                + String.join("; ", disks.warnings()) + ". Restore a backup with 'flare metadata import'."));
+    }
+}

@@ -1,0 +1,172 @@
+package flare.metadata.peer;
+
+import flare.io.DurableFiles;
+import flare.io.IoReason;
+import flare.metadata.FsckRepair;
+import flare.metadata.files.MetaDirectory;
+import java.io.Closeable;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The locked disks of a stopped server with {@code flare.disks}, whose peers are to be replaced by one restored peer.
+ *
+ * <p>The new peer is built under another name and renamed to {@code meta} when it is complete. The peers on the other
+ * disks are retired only after that. A crash therefore leaves either the old group or the new one, which a server
+ * prefers because it was restored later.
+ */
+public final class StoppedDisks implements Closeable {
+
+    static final String META = "meta";
+    private static final String UNPUBLISHED = "meta.restoring";
+    private static final String WORK = "meta.work";
+
+    /**
+     * @param directory the directory that contains the new peer's {@code meta}
+     * @param retired the new names of the old peers' directories
+     * @param warnings problems that did not prevent the restore
+     */
+    public record Replaced(
+            MetadataImport.Imported imported, Path directory, List<Path> retired, List<String> warnings) {
+        public Replaced {
+            retired = List.copyOf(retired);
+            warnings = List.copyOf(warnings);
+        }
+    }
+
+    private final List<Path> disks = new ArrayList<>();
+    private final List<Closeable> locks = new ArrayList<>();
+    private final List<String> warnings = new ArrayList<>();
+
+    private StoppedDisks() {}
+
+    /** Skips the directories that are missing. Throws if a server is using any of them. */
+    public static StoppedDisks lock(List<Path> directories) throws IOException {
+        StoppedDisks stopped = new StoppedDisks();
+        try {
+            for (Path disk : directories.stream()
+                    .map(path -> path.toAbsolutePath().normalize())
+                    .distinct()
+                    .toList()) {
+                if (Files.isDirectory(disk) && Files.isReadable(disk)) {
+                    stopped.locks.add(OfflineExport.lock(disk));
+                    stopped.locks.add(OfflineExport.lock(disk.resolve(META)));
+                    stopped.disks.add(disk);
+                } else {
+                    stopped.warn(disk + " is missing or unreadable");
+                }
+            }
+            return stopped;
+        } catch (IOException | RuntimeException e) {
+            stopped.close();
+            throw e;
+        }
+    }
+
+    /** Restores a backup as the server's only peer. See {@link MetadataImport#run} for the parameters. */
+    public Replaced restore(InputStream backup, String peer, FsckRepair repair) throws IOException {
+        return restore(backup, chooseTarget(Optional.empty()), peer, repair);
+    }
+
+    Replaced restore(InputStream backup, Path target, String peer, FsckRepair repair) throws IOException {
+        Path unpublished = target.resolve(UNPUBLISHED);
+        DurableFiles.deleteTree(unpublished);
+        MetadataImport.Imported imported;
+        try {
+            imported = MetadataImport.run(backup, unpublished, disks, peer, repair);
+        } catch (IOException | RuntimeException e) {
+            DurableFiles.deleteTree(unpublished);
+            throw e;
+        }
+        List<Path> retired = new ArrayList<>();
+        retire(target).ifPresent(retired::add);
+        DurableFiles.rename(unpublished, target.resolve(META));
+        for (Path disk : disks) {
+            try {
+                if (!disk.equals(target)) {
+                    retire(disk).ifPresent(retired::add);
+                    DurableFiles.deleteTree(disk.resolve(UNPUBLISHED));
+                }
+            } catch (IOException e) {
+                warn("Cannot retire the old peer in " + disk + ", which the server will not use: " + IoReason.of(e));
+            }
+        }
+        return new Replaced(imported, target, retired, warnings);
+    }
+
+    /** Completes a restore that crashed after it had retired the target disk's peer. Returns false if there is none. */
+    boolean publishInterrupted() throws IOException {
+        for (Path disk : disks) {
+            if (isInterrupted(disk)) {
+                DurableFiles.rename(disk.resolve(UNPUBLISHED), disk.resolve(META));
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private static boolean isInterrupted(Path disk) {
+        Path unpublished = disk.resolve(UNPUBLISHED);
+        return !Files.exists(disk.resolve(META))
+                && Files.exists(unpublished.resolve(MetaDirectory.IDENTITY))
+                && !Files.exists(unpublished.resolve("import"));
+    }
+
+    /**
+     * Chooses the disk for the new peer. Prefers a disk with a data node, because an empty directory may be a mount
+     * point without its disk. Avoids the source, so that a crash leaves the source peer in place.
+     */
+    Path chooseTarget(Optional<Path> source) throws IOException {
+        return disks.stream()
+                .filter(Files::isWritable)
+                .min(Comparator.comparing((Path disk) -> !Files.exists(disk.resolve("identity")))
+                        .thenComparing(disk -> source.equals(Optional.of(disk.resolve(META)))))
+                .orElseThrow(() -> new IOException("None of the directories exists and is writable. Mount the disks,"
+                        + " and run the command as the user that runs the server."));
+    }
+
+    /** Returns an empty directory on the disk, which is deleted by {@link #close}. */
+    Path createWorkDirectory(Path disk) throws IOException {
+        Path work = disk.resolve(WORK);
+        DurableFiles.deleteTree(work);
+        locks.add(0, () -> DurableFiles.deleteTree(work));
+        return Files.createDirectory(work);
+    }
+
+    List<Path> disks() {
+        return List.copyOf(disks);
+    }
+
+    List<String> warnings() {
+        return List.copyOf(warnings);
+    }
+
+    void warn(String warning) {
+        warnings.add(warning);
+    }
+
+    private static Optional<Path> retire(Path disk) throws IOException {
+        if (!Files.exists(disk.resolve(META))) {
+            return Optional.empty();
+        }
+        // The name differs from that of a peer which the server has replaced, so that no cleanup deletes it.
+        Path retired =
+                disk.resolve("meta.retired-before-restore-" + Instant.now().toEpochMilli());
+        DurableFiles.rename(disk.resolve(META), retired);
+        return Optional.of(retired);
+    }
+
+    @Override
+    public void close() throws IOException {
+        for (Closeable lock : locks) {
+            lock.close();
+        }
+    }
+}
