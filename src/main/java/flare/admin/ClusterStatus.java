@@ -43,15 +43,20 @@ public final class ClusterStatus implements ProcessStatus {
     private final KeyAdministration keys;
     private final Supplier<Optional<CertificateStatus>> certificate;
     private final Supplier<List<String>> localReasons;
+    private final Function<List<NodeStatus>, List<String>> diskWarnings;
 
-    /** @param localReasons the reasons why other parts of this process, such as its data nodes, are not ready */
+    /**
+     * @param localReasons the reasons why other parts of this process, such as its data nodes, are not ready
+     * @param diskWarnings returns the problems of this process's disks that the given nodes do not show
+     */
     public ClusterStatus(
             MetadataReader reader,
             ClusterNodes dataNodes,
             BackgroundWork work,
             KeyAdministration keys,
             Supplier<Optional<CertificateStatus>> certificate,
-            Supplier<List<String>> localReasons) {
+            Supplier<List<String>> localReasons,
+            Function<List<NodeStatus>, List<String>> diskWarnings) {
         this.metadata = reader.metadata();
         this.reader = reader;
         this.dataNodes = dataNodes;
@@ -60,6 +65,7 @@ public final class ClusterStatus implements ProcessStatus {
         this.keys = keys;
         this.certificate = certificate;
         this.localReasons = localReasons;
+        this.diskWarnings = diskWarnings;
     }
 
     @Override
@@ -179,7 +185,13 @@ public final class ClusterStatus implements ProcessStatus {
                 .map(reason -> "this process rejects new data, but still serves reads and deletes: " + reason);
         Optional<String> diskLoss = DiskLossRisk.warning(copies, coded, nodes);
         Stream<String> export = recode.exportNeeded() ? Stream.of(RecodeStatus.EXPORT_NEEDED) : Stream.empty();
-        return Stream.of(singleVoter.stream(), export, shortage.stream(), keys.warnings().stream(), diskLoss.stream())
+        return Stream.of(
+                        singleVoter.stream(),
+                        export,
+                        shortage.stream(),
+                        keys.warnings().stream(),
+                        diskLoss.stream(),
+                        diskWarnings.apply(nodes).stream())
                 .flatMap(Function.identity())
                 .toList();
     }

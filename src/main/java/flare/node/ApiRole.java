@@ -202,6 +202,7 @@ final class ApiRole {
                 new S3Documents(LocalClient.forOperator(system, port)),
                 new KeyAdministration(objects.keys(), secret.secret()),
                 objects.locator(),
+                local.disks(),
                 () -> Stream.of(
                                 opened.raft().notReadyReasons(),
                                 local.disks().packsNotReady(),
@@ -362,6 +363,7 @@ final class ApiRole {
             BucketDocuments buckets,
             KeyAdministration keys,
             ObjectLocator locator,
+            LocalDisks disks,
             Supplier<List<String>> localReasons) {
         MetadataReader reader = new MetadataReader(metadata, settings.raft().readTimeout());
         ClusterNodes nodes =
@@ -369,7 +371,7 @@ final class ApiRole {
         RepairAdmin work = new RepairAdmin(repair, system);
         return new ApiProcess(
                 reader,
-                new ClusterStatus(reader, nodes, work, keys, https::status, localReasons),
+                new ClusterStatus(reader, nodes, work, keys, https::status, localReasons, disks::warnings),
                 nodes,
                 work,
                 new Locations(locator::page, health),

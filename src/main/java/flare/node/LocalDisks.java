@@ -1,11 +1,13 @@
 package flare.node;
 
 import flare.admin.json.DiskStatus;
+import flare.admin.json.NodeStatus;
 import flare.data.DataNode;
 import flare.data.store.LocalDataNode;
 import flare.node.disks.DiskState;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -58,6 +60,25 @@ final class LocalDisks {
             all = all.thenCombine(disk.notReadyReason(), (before, next) -> appended(before, next.stream()));
         }
         return all;
+    }
+
+    /** Returns a warning for each listed disk that is not used and is not represented by a member of the cluster. */
+    List<String> warnings(List<NodeStatus> nodes) {
+        List<String> warnings = new ArrayList<>();
+        for (DiskState state : listed) {
+            Optional<NodeStatus> node = state.node()
+                    .flatMap(uuid -> nodes.stream()
+                            .filter(known -> known.uuid().equals(uuid.toString()))
+                            .findFirst());
+            boolean removed = node.filter(NodeStatus::wasRemoved).isPresent();
+            if (state.online().isEmpty() && (node.isEmpty() || removed)) {
+                warnings.add(state.describeFailure());
+            } else if (removed) {
+                warnings.add(state.path() + " is not used, because its data node was removed from the cluster. Empty"
+                        + " the directory to add it as a new node, or take it off flare.disks");
+            }
+        }
+        return warnings;
     }
 
     private List<String> failures() {

@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import flare.io.DurableFiles;
+import flare.testing.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -93,6 +94,47 @@ class DiskReplacementTest {
             JsonNode cluster = Admin.status(server.flare.admin()).path("cluster");
             assertThat(cluster.path("coding").asText()).isEqualTo("off");
             assertThat(cluster.path("wantedCopies").asInt()).isEqualTo(1);
+        }
+    }
+
+    @Test
+    @Tag("full")
+    void replacesADiskOfADataOnlyProcessAndReportsAnUnusableNewDisk() throws IOException {
+        int port = FreePorts.run(3);
+        String common = """
+                flare { cluster-secret = %s, repair.interval = 200ms, health.interval = 200ms, session.renew-every = 200ms }
+                flare.data { disk-check-interval = 500ms, disk-check-timeout = 1m }
+                """.formatted("s".repeat(32));
+        String dataOnly = common + """
+                flare { roles = [data], disks = "%s/disk{1...3}", data.port = %d }
+                """.formatted(root, port);
+        String api = common + """
+                flare.data-nodes = "http://127.0.0.1:%d,http://127.0.0.1:%d,http://127.0.0.1:%d"
+                flare.disks = "%s"
+                """.formatted(port, port + 1, port + 2, disk(4));
+        try (EmbeddedServer data = new EmbeddedServer(root.resolve("data"), dataOnly)) {
+            try (EmbeddedServer server = new EmbeddedServer(root.resolve("api"), api)) {
+                await().atMost(LIMIT).until(() -> server.admin("/health/ready").statusCode() == 200);
+                store(server);
+
+                takeAway(1);
+                Files.createDirectories(disk(1).resolve("photos"));
+                await().atMost(LIMIT)
+                        .until(() ->
+                                nodes(server, "active", "reason").toString().contains(disk(1) + " failed at"));
+                assertThat(data.json("/admin/disks").get(0).path("state").asText())
+                        .isEqualTo("failed");
+                assertThat(data.admin("/health/ready").statusCode()).isEqualTo(200);
+                Files.delete(disk(1).resolve("photos"));
+
+                awaitNodes(server, "removed", 1);
+                read(server);
+            }
+            Files.createDirectories(disk(5).resolve(".minio.sys"));
+            String more = api + "flare.disks = \"%s/disk{4...5}\"".formatted(root);
+            try (EmbeddedServer server = new EmbeddedServer(root.resolve("api"), more)) {
+                assertThat(server.command("status").output()).contains(disk(5) + " failed at", ".minio.sys");
+            }
         }
     }
 

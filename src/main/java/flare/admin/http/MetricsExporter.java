@@ -36,6 +36,10 @@ public final class MetricsExporter {
         this.diskMetrics = new DiskMetrics(metrics);
     }
 
+    CompletionStage<List<DiskStatus>> disks() {
+        return disks.get();
+    }
+
     MetricsHistory history() {
         return metrics.history();
     }

@@ -15,7 +15,7 @@ import org.apache.pekko.http.javadsl.model.ContentTypes;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.javadsl.server.Route;
 
-/** The status, doctor and metrics routes. Every process serves them, even without access to the metadata. */
+/** The status, disk, doctor and metrics routes. Every process serves them, even without access to the metadata. */
 final class ProcessRoutes extends AdminRoutes {
     private final ProcessStatus process;
     private final Doctor doctor;
@@ -34,6 +34,7 @@ final class ProcessRoutes extends AdminRoutes {
         return concat(
                 at("/metrics", () -> getOrHead(this::metrics)),
                 getJson("/admin/status", process::status),
+                getJson("/admin/disks", exporter::disks),
                 getJson("/admin/doctor", this::runDoctor),
                 getJson("/admin/figures", this::history));
     }

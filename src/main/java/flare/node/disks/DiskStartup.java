@@ -212,17 +212,17 @@ final class DiskStartup {
         }
         logAtNanos = System.nanoTime() + LOG_INTERVAL.toNanos();
         String disks = monitors.stream()
-                .map(monitor -> "\n  " + monitor.path() + ": " + describe(monitor, contents.get(monitor.path())))
-                .collect(Collectors.joining());
+                .map(monitor -> monitor.path() + ": " + describe(monitor, contents.get(monitor.path())))
+                .collect(Collectors.joining("; "));
         String files = found.records().stream()
                 .map(known -> dataDir.file(known).toString())
                 .collect(Collectors.joining(" and "));
         LOG.warn(
-                "Waiting for the disks of cluster {}, because none of them is available:{}\nMount them, and the start"
-                        + " continues. If you have deleted the data on purpose and want a new, empty store, {}.",
+                "Waiting for the disks of cluster {}, because none of them is available. Mount them, and the start"
+                        + " continues. If you have deleted the data on purpose and want a new, empty store, {}. {}",
                 record.cluster().map(String::valueOf).orElse("unknown"),
-                disks,
-                files.isEmpty() ? "empty the directories completely" : "delete " + files);
+                files.isEmpty() ? "empty the directories completely" : "delete " + files,
+                disks);
     }
 
     private static String describe(DiskMonitor monitor, @Nullable DiskContent content) {

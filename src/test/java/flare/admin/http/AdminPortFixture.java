@@ -83,7 +83,7 @@ abstract class AdminPortFixture {
         KeyAdministration keys = FixedKeys.administration();
         return new ApiProcess(
                 reader,
-                new ClusterStatus(reader, nodes, work, keys, Optional::empty, () -> localReasons),
+                new ClusterStatus(reader, nodes, work, keys, Optional::empty, () -> localReasons, all -> List.of()),
                 nodes,
                 work,
                 new Locations(this::locate, () -> List.copyOf(health)),
