@@ -9,7 +9,7 @@ import re
 import statistics
 import subprocess
 import time
-from collections.abc import Callable, Iterable
+from collections.abc import Callable, Iterable, Sequence
 from dataclasses import dataclass, field
 from typing import Any
 
@@ -86,6 +86,7 @@ SCRIPT = """
 local signatures = {{ {signatures} }}
 local dates = {{ {dates} }}
 local paths = {{ {paths} }}
+local ranges = {{ {ranges} }}
 local threads = 0
 local requests = {{}}
 function setup(thread) thread:set("place", threads); threads = threads + 1 end
@@ -98,10 +99,12 @@ function init(args)
   wrk.headers["x-amz-content-sha256"] = "UNSIGNED-PAYLOAD"
   if "{encryption}" ~= "" then wrk.headers["x-amz-server-side-encryption"] = "{encryption}" end
   -- Made once: the load shares the processors with the server.
-  for i = 1, #paths do
+  for n = 1, math.max(#paths, #ranges) do
+    local i = (n - 1) % #paths + 1
+    wrk.headers["Range"] = ranges[n]
     wrk.headers["Authorization"] = signatures[i]
     wrk.headers["x-amz-date"] = dates[i]
-    requests[i] = wrk.format("{method}", paths[i], nil, body)
+    requests[n] = wrk.format("{method}", paths[i], nil, body)
   end
 end
 function request()
@@ -159,7 +162,8 @@ class Load:
         keys = (f"list%2F{i * PAGE:06d}" for i in range(row.objects))
         return [(f"/{BUCKET}", f"list-type=2&max-keys={PAGE}&prefix=list%2F&start-after={key}") for key in keys]
 
-    def run(self, server: Any, row: Row, seconds: int, may_refuse: bool = False) -> Sample:
+    def run(self, server: Any, row: Row, seconds: int, may_refuse: bool = False, ranges: Sequence[str] = ()) -> Sample:
+        """If ranges has values for the Range header, the requests cycle through them."""
         asked = row.headers if row.method == "PUT" else {}
         signed = [(sign(server, row.method, target, asked), target) for target in self.targets(row)]
         script = os.path.join(self.work, "signed.lua")
@@ -169,6 +173,7 @@ class Load:
                     signatures=",\n".join(f'"{headers["authorization"]}"' for headers, _ in signed),
                     paths=",\n".join(f'"{path}{"?" if query else ""}{query}"' for _, (path, query) in signed),
                     dates=", ".join(f'"{headers["x-amz-date"]}"' for headers, _ in signed),
+                    ranges=", ".join(f'"{value}"' for value in ranges),
                     method=row.method,
                     size=row.size,
                     encryption="".join(asked.values()),
@@ -181,7 +186,8 @@ class Load:
         out_text = subprocess.run([*command, "-s", script, server.url], capture_output=True, text=True, check=True).stdout
         used = self.bench.cpu_seconds(server.pids()) - before
         refused = re.search(r"Non-2xx or 3xx responses: (\d+)", out_text)
-        if (refused or "Socket errors" in out_text) and not may_refuse:
+        socket_errors = re.search(r"Socket errors: (.*)", out_text)
+        if (refused or socket_errors) and not may_refuse:
             raise SystemExit(f"bench: {server.name} did not take {row.name}:\n{out_text}")
         requests = float(found(r"Requests/sec: +([0-9.]+)", out_text))
         return Sample(
@@ -189,7 +195,7 @@ class Load:
             span(found(r"50% +(\S+)", out_text)),
             span(found(r"99% +(\S+)", out_text)),
             used / seconds,
-            int(refused[1]) if refused else 0,
+            sum(int(count) for match in (refused, socket_errors) if match for count in re.findall(r"\d+", match[1])),
         )
 
 

@@ -81,15 +81,15 @@ class Peers:
         self.work, self.bench, self.cleaner = work, bench, cleaner
         self.programs = os.path.join(work, "programs")
 
-    def install(self) -> None:
+    def install(self, packages: tuple[str, ...] = PACKAGES) -> None:
         micromamba = shutil.which("micromamba")
         if not micromamba:
             raise SystemExit(
                 "bench: micromamba is needed to install "
-                + ", ".join(PACKAGES)
+                + ", ".join(packages)
                 + ": see https://mamba.readthedocs.io/en/latest/installation/micromamba-installation.html"
             )
-        command = [micromamba, "create", "-y", "-q", "-p", self.programs, "-c", "conda-forge", "--no-rc", *PACKAGES]
+        command = [micromamba, "create", "-y", "-q", "-p", self.programs, "-c", "conda-forge", "--no-rc", *packages]
         done = subprocess.run(command, capture_output=True, text=True)
         if done.returncode:
             raise SystemExit("bench: the peers could not be installed:\n" + done.stderr[-2000:])
