@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -78,7 +79,7 @@ class RecoverDisksTest {
         try (EmbeddedServer server = start()) {
             awaitMembers(server, 5, 0);
             assertThat(server.objects.get("before")).hasValue(SMALL);
-            await().atMost(LIMIT)
+            eventually()
                     .untilAsserted(
                             () -> assertThat(server.command("fsck", "--disks").output())
                                     .contains("large"));
@@ -93,7 +94,7 @@ class RecoverDisksTest {
         try (EmbeddedServer server = start()) {
             awaitMembers(server, 5, 0);
             assertThat(server.objects.get("after")).hasValue(SMALL);
-            await().atMost(LIMIT).until(() -> hasRetiredPeer(lost.get(0)) && hasRetiredPeer(lost.get(1)));
+            eventually().until(() -> hasRetiredPeer(lost.get(0)) && hasRetiredPeer(lost.get(1)));
         }
     }
 
@@ -137,6 +138,11 @@ class RecoverDisksTest {
                 """.formatted(pattern()));
     }
 
+    /** Ignores uncaught exceptions, because a Ratis leader's thread may end with one when its log fails. */
+    private static ConditionFactory eventually() {
+        return await().atMost(LIMIT).dontCatchUncaughtExceptions();
+    }
+
     private String pattern() {
         return root + "/disk{1..." + disks + "}";
     }
@@ -158,12 +164,12 @@ class RecoverDisksTest {
     }
 
     private static void put(EmbeddedServer server, String key, byte[] bytes) {
-        await().atMost(LIMIT).until(() -> server.objects.put(key, bytes) == 200);
+        eventually().until(() -> server.objects.put(key, bytes) == 200);
     }
 
     /** A member counts only if it responds, which its directory in the table shows. */
     private static void awaitMembers(EmbeddedServer server, int voters, int listeners) {
-        await().atMost(LIMIT).pollInterval(Duration.ofMillis(500)).untilAsserted(() -> {
+        eventually().pollInterval(Duration.ofMillis(500)).untilAsserted(() -> {
             List<String> rows =
                     server.command("raft", "status").output().lines().skip(1).toList();
             assertThat(rows)
