@@ -1,0 +1,31 @@
+package flare.telemetry;
+
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.filter.Filter;
+import ch.qos.logback.core.spi.FilterReply;
+import java.util.regex.Pattern;
+
+/**
+ * Drops the warnings that Ratis logs when a stream between local peers ends. Every leader change and every shutdown of
+ * a server with {@code flare.disks} causes dozens of them. Flare logs the failure of a local peer itself.
+ */
+final class LocalPeerNoise extends Filter<ILoggingEvent> {
+
+    private static final Pattern LOCAL_PEER = Pattern.compile("~[0-9a-f]{8}");
+    private static final Pattern ENDED_STREAM =
+            Pattern.compile("CANCELLED|is interrupted|is already CLOSED|Follower failed \\(request=null");
+
+    @Override
+    public FilterReply decide(ILoggingEvent event) {
+        return event.getLevel().equals(Level.WARN) && isNoise(event.getLoggerName(), event.getFormattedMessage())
+                ? FilterReply.DENY
+                : FilterReply.NEUTRAL;
+    }
+
+    static boolean isNoise(String logger, String message) {
+        return logger.startsWith("org.apache.ratis.grpc.")
+                && LOCAL_PEER.matcher(message).find()
+                && ENDED_STREAM.matcher(message).find();
+    }
+}
