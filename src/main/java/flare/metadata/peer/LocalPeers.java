@@ -105,6 +105,9 @@ final class LocalPeers implements Peers {
                         + String.join("; ", slots.problems()) + "). Repair the disks and restart the process."));
                 return;
             }
+            if (overdue) {
+                slots.all().forEach(PeerSlot::refresh);
+            }
             launcher.serveSeedPort(node, PeerPlan.ids(slots.states()));
             checkMajority(node, hasLeader, overdue);
         } catch (RuntimeException e) {

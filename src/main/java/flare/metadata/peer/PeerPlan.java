@@ -44,7 +44,11 @@ final class PeerPlan {
 
     /** Returns the idle slots whose directories the group no longer needs. */
     List<SlotState> obsolete() {
-        return filter(slot -> slot.idle().filter(this::isObsolete).isPresent());
+        return filter(slot -> slot.idle()
+                // An unreadable flare.data-dir does not show that it ever held a peer.
+                .filter(found -> slot.disk().isPresent() || found.id().isPresent())
+                .filter(this::isObsolete)
+                .isPresent());
     }
 
     private boolean isObsolete(FoundPeer found) {

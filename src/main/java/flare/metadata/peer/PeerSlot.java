@@ -40,6 +40,7 @@ final class PeerSlot {
     /** Earlier failures are forgotten once a peer has run for this long. */
     private static final Duration RECOVERED_AFTER = Duration.ofMinutes(10);
 
+    private static final Duration REFRESH_AFTER = Duration.ofSeconds(2);
     private static final Duration BUSY_LIMIT = Duration.ofSeconds(10);
     /** A peer that starts or joins may have to copy the whole state. */
     private static final Duration START_LIMIT = Duration.ofMinutes(5);
@@ -186,6 +187,13 @@ final class PeerSlot {
     synchronized void changeIfIdle(FoundPeer expected, DiskTask task) {
         if (phase == SlotState.Phase.IDLE && !dropped && found.equals(Optional.of(expected))) {
             change(task);
+        }
+    }
+
+    /** Reads an idle directory again from time to time, because the operator may have put its files back. */
+    synchronized void refresh() {
+        if (phase == SlotState.Phase.IDLE && !dropped && System.nanoTime() - phaseNanos > REFRESH_AFTER.toNanos()) {
+            change(() -> {});
         }
     }
 

@@ -26,14 +26,11 @@ import flare.metadata.rows.Store;
 import flare.metadata.state.RocksState;
 import flare.model.ChunkId;
 import flare.model.Durations;
-import flare.model.Fault;
 import flare.model.FlareException;
-import flare.model.text.Plurals;
 import flare.rocksdb.RocksLibrary;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.nio.file.Files;
@@ -50,10 +47,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Props;
@@ -104,22 +99,20 @@ public final class RaftMetadata implements Metadata, AutoCloseable {
     private final LinearizableReads reads;
     private final ActorRef<SessionKeeper.Message> keeper;
     private final LogDiskReserve diskReserve;
-    private final AtomicBoolean checking = new AtomicBoolean();
-    private final Exports exports = new Exports(System::nanoTime);
-    private final Clock clock;
+    private final MetadataScans scans;
     /** The cluster's last known feature level, which never decreases. */
     private volatile int featureLevel = 1;
 
     private RaftMetadata(ActorSystem<?> system, Options options, Peers peers, Store.SharedCache cache, Clock clock) {
         this.peers = peers;
         this.cache = cache;
-        this.clock = clock;
         this.diskReserve = new LogDiskReserve(options.raft.reserve(), peers::freeShare, System::nanoTime);
         this.session = new LiveSession(peers::appliedIndex);
         String suffix = "-" + INSTANCES.incrementAndGet();
         this.commands = system.systemActorOf(
                 MetadataActor.create(options.raft, peers, session::idOrZero), "metadata" + suffix, Props.empty());
         this.reads = new LinearizableReads(system, "metadata-reads" + suffix, peers, options.raft.readTimeout());
+        this.scans = new MetadataScans(peers, reads, clock);
         this.keeper = system.systemActorOf(
                 SessionKeeper.create(
                         options.session,
@@ -339,64 +332,17 @@ public final class RaftMetadata implements Metadata, AutoCloseable {
 
     @Override
     public CompletionStage<FsckReport> fsck() {
-        return checking(this::runFsck);
+        return scans.fsck();
     }
 
     @Override
     public CompletionStage<List<Referent>> referents(Set<ChunkId> chunks, int limit) {
-        return checking(() -> {
-            try {
-                return peers.serving().scans().referents(chunks, limit);
-            } catch (IOException | UncheckedIOException e) {
-                throw unchecked(e);
-            }
-        });
-    }
-
-    /** Runs a full scan. Only one may run at a time. */
-    private <T> CompletionStage<T> checking(Supplier<T> walk) {
-        if (!checking.compareAndSet(false, true)) {
-            return CompletableFuture.failedFuture(
-                    new FlareException(Fault.SLOW_DOWN, "A metadata check is already running. Wait for it to finish."));
-        }
-        return CompletableFuture.supplyAsync(walk, peers.serving().readers())
-                .whenComplete((result, failure) -> checking.set(false));
-    }
-
-    private static FlareException unchecked(Exception e) {
-        return new FlareException(Fault.INTERNAL, "Cannot check the metadata: " + e.getMessage(), e);
+        return scans.referents(chunks, limit);
     }
 
     @Override
     public CompletionStage<BackupSource> export() {
-        // The confirmed peer's state contains everything that was committed before the call.
-        return reads.confirm()
-                .thenCompose(peer ->
-                        CompletableFuture.supplyAsync(() -> exports.begin(() -> runExport(peer)), peer.readers()));
-    }
-
-    private BackupSource runExport(OpenPeer peer) {
-        try {
-            BackupSource backup = peer.scans().export(clock.instant());
-            LOG.info("Exported the metadata up to log entry {}", backup.header().index());
-            return backup;
-        } catch (IOException | UncheckedIOException e) {
-            throw new FlareException(Fault.INTERNAL, "Cannot export the metadata: " + e.getMessage(), e);
-        }
-    }
-
-    private FsckReport runFsck() {
-        try {
-            FsckReport report = peers.serving().scans().fsck();
-            LOG.info(
-                    "Checked {} metadata rows up to log entry {}: {}",
-                    report.rows(),
-                    report.index(),
-                    Plurals.count(report.problems(), "problem"));
-            return report;
-        } catch (IOException | UncheckedIOException e) {
-            throw unchecked(e);
-        }
+        return scans.export();
     }
 
     public void measure(MeterRegistry metrics) {
@@ -438,7 +384,7 @@ public final class RaftMetadata implements Metadata, AutoCloseable {
         if (!peers.choose().node().failed()) {
             closeSession();
         }
-        exports.close();
+        scans.close();
         commands.tell(new MetadataActor.Stop());
         reads.stop();
         try (cache) {

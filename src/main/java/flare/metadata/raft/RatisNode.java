@@ -75,6 +75,7 @@ public final class RatisNode implements CommandLog, AutoCloseable {
     private final LocalDivision division;
     private final LeaderClient leaderClient;
     private final ReadIndex readIndex;
+    private final ReadConfirmation confirmation;
     private final GroupAdmin peers;
     private final MembershipWatch watch;
     private final LeadershipTransfer transfer;
@@ -132,6 +133,7 @@ public final class RatisNode implements CommandLog, AutoCloseable {
         this.leaderClient = new LeaderClient(clientId, properties, replicated.transport());
         this.calls = new GroupCalls(server, groupId, clientId, leaderClient, division::conf);
         this.readIndex = new ReadIndex(new RatisGroup(own, division::get, calls::query), ReadIndex.TIMEOUT);
+        this.confirmation = new ReadConfirmation(division, stateMachine, failure, local, readIndex, calls, this);
         this.peers = new GroupAdmin(groupId, division::conf, replicated.transport());
         this.watch = new MembershipWatch(
                 new MembershipWatch.Own(
@@ -341,48 +343,12 @@ public final class RatisNode implements CommandLog, AutoCloseable {
 
     /** Returns true if {@link #confirm} would complete immediately. */
     public boolean confirmed() {
-        // The leader must have applied all committed entries, because a client may already have seen those changes on
-        // another peer, such as a listener.
-        return confirmsAlone() && stateMachine.appliedIndex() >= division.committed();
+        return confirmation.confirmed();
     }
 
-    /** Returns true if this peer is the ready leader and knows that there is no newer one. */
-    private boolean confirmsAlone() {
-        if (local.isEmpty()) {
-            return !failure.happened()
-                    && division.isSoleVoter()
-                    && division.info().isLeaderReady();
-        }
-        DivisionInfo info = division.info();
-        long term = info.getCurrentTerm();
-        return !failure.happened()
-                && info.isLeaderReady()
-                && local.get().isLatestLeader(term, division.conf(), division.committed());
-    }
-
-    /**
-     * Completes when all entries committed before the call are applied on this peer. Fails without a leader.
-     *
-     * <p>Uses the read index protocol if possible. During a membership change or with older peers, commits an empty entry
-     * instead. Once that entry is applied locally, all entries committed before the call are applied too.
-     */
+    /** Completes when all entries committed before the call are applied on this peer. Fails without a leader. */
     public CompletionStage<Void> confirm() {
-        if (confirmed()) {
-            return CompletableFuture.completedFuture(null);
-        }
-        if (local.isPresent() && confirmsAlone()) {
-            return stateMachine.applied(division.committed());
-        }
-        CompletionStage<Long> index = readIndex
-                .find()
-                .exceptionallyComposeAsync(failure -> propose(List.of()).thenApply(Committed::index));
-        return index.thenCompose(needed -> {
-            CompletableFuture<Void> applied = stateMachine.applied(needed);
-            if (!applied.isDone() && !division.info().isLeader()) {
-                calls.learnCommit();
-            }
-            return applied;
-        });
+        return confirmation.confirm();
     }
 
     /** Takes a final snapshot, so that the next start has nothing to replay. */

@@ -93,9 +93,12 @@ class LocalPeersTest {
             process.start();
             assertThat(process.read("key")).isEqualTo(1);
             process.awaitVoters(5);
-            assertThat(DiskProcess.get(process.metadata().peers().list()))
-                    .extracting(peer -> Member.parse("peer@" + peer.address()).port())
-                    .allSatisfy(used -> assertThat(used).isBetween(port, port + 9));
+            await().atMost(LIMIT)
+                    .untilAsserted(() -> assertThat(
+                                    DiskProcess.get(process.metadata().peers().list()))
+                            .extracting(peer ->
+                                    Member.parse("peer@" + peer.address()).port())
+                            .allSatisfy(used -> assertThat(used).isBetween(port, port + 9)));
         }
     }
 

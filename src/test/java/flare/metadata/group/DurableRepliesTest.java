@@ -1,0 +1,55 @@
+package flare.metadata.group;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.ArrayList;
+import java.util.List;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.thirdparty.io.grpc.ForwardingServerCall;
+import org.apache.ratis.thirdparty.io.grpc.Metadata;
+import org.apache.ratis.thirdparty.io.grpc.ServerCall;
+import org.junit.jupiter.api.Test;
+
+class DurableRepliesTest {
+
+    private static final long SYNCED = 7;
+
+    @Test
+    void dropsOnlyAcknowledgmentsBeyondTheSyncedEntries() {
+        AppendEntriesReplyProto durable = reply(AppendResult.SUCCESS, SYNCED);
+        AppendEntriesReplyProto premature = reply(AppendResult.SUCCESS, SYNCED + 1);
+        AppendEntriesReplyProto rejection = reply(AppendResult.INCONSISTENCY, SYNCED + 1);
+        RecordingCall leader = new RecordingCall();
+
+        new DurableReplies(index -> index <= SYNCED).interceptCall(leader, new Metadata(), (call, headers) -> {
+            List.of(durable, premature, rejection).forEach(call::sendMessage);
+            return new ServerCall.Listener<>() {};
+        });
+
+        assertThat(leader.sent).containsExactly(durable, rejection);
+    }
+
+    private static AppendEntriesReplyProto reply(AppendResult result, long matchIndex) {
+        return AppendEntriesReplyProto.newBuilder()
+                .setResult(result)
+                .setMatchIndex(matchIndex)
+                .build();
+    }
+
+    private static final class RecordingCall
+            extends ForwardingServerCall<AppendEntriesRequestProto, AppendEntriesReplyProto> {
+        private final List<AppendEntriesReplyProto> sent = new ArrayList<>();
+
+        @Override
+        public void sendMessage(AppendEntriesReplyProto reply) {
+            sent.add(reply);
+        }
+
+        @Override
+        protected ServerCall<AppendEntriesRequestProto, AppendEntriesReplyProto> delegate() {
+            throw new AssertionError("Only sendMessage is expected");
+        }
+    }
+}
