@@ -86,8 +86,6 @@ public final class RatisProperties {
         Log.setWriteBufferSize(properties, size(appendBytes(settings) + ENTRY_BYTES));
         Log.setQueueByteLimit(properties, size(2 * appendBytes(settings)));
         Log.Appender.setSnapshotChunkSizeMax(properties, LOCAL_SNAPSHOT_CHUNK);
-        // By default, the leader waits 1 ms between two requests to a follower, which limits the rate of one client.
-        Log.Appender.setWaitTimeMin(properties, TimeDuration.ZERO);
         return properties;
     }
 
