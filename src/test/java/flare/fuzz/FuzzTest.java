@@ -3,6 +3,7 @@ package flare.fuzz;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import flare.testing.Rounds;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -21,7 +22,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  */
 class FuzzTest {
 
-    private static final int MUTATIONS = 1_000;
+    private static final int MUTATIONS = Rounds.of(300, 1_000);
     private static final long SEED = Long.getLong("storm.seed", 1);
 
     static List<String> names() {

@@ -52,6 +52,7 @@ class MemoryTest {
     }
 
     /** Uses the heap size that the launcher chooses on a machine with 1 GiB. */
+    @Tag("full")
     @Test
     void returnsSlowDownWhenClientsExceedSmallHeap() throws Exception {
         try (ServerProcess server = new ServerProcess("small", directory.resolve("data")).jvm("-Xmx400m")) {
@@ -66,6 +67,7 @@ class MemoryTest {
         }
     }
 
+    @Tag("full")
     @Test
     void fiftyUploadsWithOneThrottledCopyFitIntoHeap() throws Exception {
         try (Topology topology = new Topology(directory, 1, 3, 3);

@@ -3,6 +3,7 @@ package flare.harness;
 import flare.Flare;
 import flare.config.Settings;
 import flare.testing.Results;
+import flare.testing.Rounds;
 import flare.testing.Seed;
 import java.io.IOException;
 import java.net.URI;
@@ -38,7 +39,7 @@ class S3ModelTest {
 
     @Test
     void agreesWithAModel() throws IOException {
-        run(Integer.getInteger("storm.histories", 20));
+        run(Integer.getInteger("storm.histories", Rounds.of(6, 20)));
     }
 
     @Tag("full")

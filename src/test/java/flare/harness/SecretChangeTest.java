@@ -20,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Rotates the cluster secret of two servers while a client writes and reads. A write needs both copies of each chunk,
  * so a single rejected call between the servers would fail the test.
  */
-@Tag("long")
+@Tag("full")
 class SecretChangeTest {
 
     private static final String OLD = "0123456789abcdef0123456789abcdef";

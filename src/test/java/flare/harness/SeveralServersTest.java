@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs several servers on one machine, configured only through environment variables. */
-@Tag("long")
+@Tag("full")
 class SeveralServersTest {
 
     private static final Body BODY = new Body(1, 100_000);

@@ -3,6 +3,7 @@ package flare.harness;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import flare.testing.Results;
+import flare.testing.Rounds;
 import flare.testing.Seed;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -33,7 +34,7 @@ class StoppedProcessTest {
     @Tag("long")
     @Test
     void resumedLeaderReturnsNoStaleValue() throws Exception {
-        int rounds = Integer.getInteger("storm.stopped-leaders", 3);
+        int rounds = Integer.getInteger("storm.stopped-leaders", Rounds.of(1, 3));
         int stale = 0;
         List<String> answers = new ArrayList<>();
         try (Topology topology = new Topology(directory, 3, 1, 1)) {

@@ -84,6 +84,7 @@ class WireCorruptionTest {
         }
     }
 
+    @Tag("full")
     @Test
     void writeThroughOneBadLinkSucceedsOnOtherCopies() throws IOException {
         links.get(0).toTarget().flipEvery(FLIP_EVERY);
@@ -122,6 +123,7 @@ class WireCorruptionTest {
         }
     }
 
+    @Tag("full")
     @Test
     void aReadThroughABadLinkFailsOverAndIsNeverWrong() throws IOException {
         fill();

@@ -84,6 +84,7 @@ class LocalClusterTest {
                 .contains("flare.chunk-size = \"7\" is not allowed");
     }
 
+    @Tag("full")
     @Test
     void reportsExitedNodeInsteadOfNodesWaitingForIt() throws IOException {
         ClusterPlan plan = new ClusterPlan(

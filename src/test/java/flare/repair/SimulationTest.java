@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import flare.metadata.Query;
 import flare.repair.check.ReclaimWorker;
 import flare.testing.Results;
+import flare.testing.Rounds;
 import flare.testing.Seed;
 import flare.worker.BlockingMetadata;
 import java.util.stream.LongStream;
@@ -13,7 +14,7 @@ import org.junit.jupiter.api.Test;
 class SimulationTest {
 
     private static final long FIRST = Seed.VALUE;
-    private static final int SEEDS = Integer.getInteger("storm.simulations", 52);
+    private static final int SEEDS = Integer.getInteger("storm.simulations", Rounds.of(24, 52));
     private static final int STEPS = 400;
 
     @Test

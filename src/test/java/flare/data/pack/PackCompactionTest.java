@@ -5,6 +5,7 @@ import static flare.data.pack.PackFixture.chunk;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import flare.data.DataNodeException;
+import flare.testing.Rounds;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -124,7 +125,7 @@ class PackCompactionTest {
 
     @Test
     void survivesRandomHistoriesWithPowerCutsAndIndexRollbacks() {
-        for (int seed = 0; seed < Integer.getInteger("packs.histories", 60); seed++) {
+        for (int seed = 0; seed < Integer.getInteger("packs.histories", Rounds.of(20, 60)); seed++) {
             try (PackFixture packs = new PackFixture(seed, SMALL)) {
                 Random random = new Random(seed);
                 model.clear();

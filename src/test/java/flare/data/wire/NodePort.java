@@ -126,7 +126,7 @@ final class NodePort implements AutoCloseable {
     @Override
     public void close() {
         clients.close();
-        get(server.stop(Duration.ofMillis(200)));
+        get(server.stop(Duration.ofMillis(1)));
         system.terminate();
         get(system.getWhenTerminated());
     }

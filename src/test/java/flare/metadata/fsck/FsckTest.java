@@ -15,6 +15,7 @@ import flare.metadata.state.RandomCommands;
 import flare.metadata.state.ReplicatedState.Position;
 import flare.metadata.wire.BlobRow;
 import flare.metadata.wire.BucketRow;
+import flare.testing.Rounds;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Random;
@@ -65,7 +66,7 @@ class FsckTest {
     void findsALostRow(Family family) throws Exception {
         try (Replica replica = new Replica(directory.resolve("replica"))) {
             int lost = 0;
-            for (long seed = 1; lost < 10; seed++) {
+            for (long seed = 1; lost < Rounds.of(3, 10); seed++) {
                 fill(replica, seed);
                 assertThat(replica.fsck(100).first()).as("seed %d", seed).isEmpty();
                 List<byte[]> keys = replica.keys(family);

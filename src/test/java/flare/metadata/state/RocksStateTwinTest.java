@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import flare.metadata.Command;
 import flare.metadata.state.SequenceTwin.Shape;
+import flare.testing.Rounds;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -16,6 +17,9 @@ final class RocksStateTwinTest {
     private static final Shape SHORT = new Shape(8, 120, 30);
     private static final Shape LONG = new Shape(600, 150, 50);
 
+    /** The number of long sequences in which every command is accepted at least once. */
+    private static final int ENOUGH_FOR_EVERY_COMMAND = 8;
+
     @TempDir
     Path directory;
 
@@ -26,7 +30,7 @@ final class RocksStateTwinTest {
 
     @Test
     void agreesWithTheModelInLongSequences() throws Exception {
-        run(1, 8, LONG);
+        run(1, Rounds.of(2, ENOUGH_FOR_EVERY_COMMAND), LONG);
     }
 
     @Test
@@ -41,7 +45,9 @@ final class RocksStateTwinTest {
             for (long seed = firstSeed; seed < firstSeed + sequences; seed++) {
                 twin.run(seed, shape);
             }
-            assertThat(twin.accepted).containsExactlyInAnyOrder(Command.class.getPermittedSubclasses());
+            if (sequences >= ENOUGH_FOR_EVERY_COMMAND) {
+                assertThat(twin.accepted).containsExactlyInAnyOrder(Command.class.getPermittedSubclasses());
+            }
             assertThat(twin.restarts).isGreaterThan(sequences / 5);
         }
     }
