@@ -33,7 +33,8 @@ final class ServerProcess implements AutoCloseable {
             new ArrayList<>(List.of("-Xmx256m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"));
 
     private final Map<String, String> environment = new LinkedHashMap<>();
-    private final Ports ports;
+    private final List<String> arguments = new ArrayList<>();
+    private Ports ports;
     /** The class path of a different build, if one is used. */
     private Optional<String> classPath = Optional.empty();
 
@@ -51,6 +52,25 @@ final class ServerProcess implements AutoCloseable {
         this.log = directory.resolveSibling(directory.getFileName() + ".log");
         this.ports = Ports.free();
         set("flare.data-dir", directory.toString());
+        setPorts();
+    }
+
+    /** Reserves enough ports for a data node and for Raft peers on each disk. */
+    ServerProcess withPortsForDisks(int disks) {
+        int raftPorts = 4 * disks;
+        int first = FreePorts.run(2 + raftPorts + disks);
+        ports = new Ports(first, first + 1, first + 2, first + 2 + raftPorts);
+        setPorts();
+        return this;
+    }
+
+    /** Adds arguments after {@code flare server}. */
+    ServerProcess arguments(List<String> more) {
+        arguments.addAll(more);
+        return this;
+    }
+
+    private void setPorts() {
         set("flare.http.port", ports.http());
         set("flare.admin.port", ports.admin());
         set("flare.raft.port", ports.raft());
@@ -98,6 +118,7 @@ final class ServerProcess implements AutoCloseable {
         command.add("-cp");
         command.add(classPath.orElseGet(() -> SharedClasses.ofThisBuild().classPath()));
         command.addAll(List.of("flare.Flare", "server"));
+        command.addAll(arguments);
         try {
             Files.createDirectories(directory);
             ProcessBuilder builder = new ProcessBuilder(command)
