@@ -145,6 +145,8 @@ final class Trash {
             remove(since, afterEach);
         } catch (IOException e) {
             LOG.warn("Cannot list the trash in {}: {}", directory, e.getMessage());
+        } catch (DataNodeException e) {
+            LOG.warn("Cannot remove files from the trash in {}: {}", directory, e.getMessage());
         } finally {
             removing.set(false);
             serve();

@@ -312,6 +312,20 @@ class FileChunkStoreTest {
     }
 
     @Test
+    void diskErrorWhileTheTrashExpiresIsNotThrownToTheBackgroundThread() throws Exception {
+        store.close();
+        store = StoreFixture.open(disk, ROOT, "flare.data.trash-ttl = 1ms");
+        fixture.put(store, CHUNK, new byte[10], new WriteSpec(10, OptionalInt.empty(), 5));
+        assertThat(await(store.delete(CHUNK, 6))).isTrue();
+        long deleted = System.currentTimeMillis();
+        disk.cutPowerAfter(0);
+        Awaitility.await().until(() -> System.currentTimeMillis() > deleted + 1);
+
+        store.expireTrash();
+        assertThat(store.trash().files()).isEqualTo(1);
+    }
+
+    @Test
     void aDeleteQuarantinesACorruptCopy() throws Exception {
         fixture.put(store, CHUNK, new byte[10]);
         flip(CHUNK, 20);
