@@ -82,6 +82,19 @@ class DiskReplacementTest {
 
     @Test
     @Tag("full")
+    void startsAndRestartsIfTheDataDirectoryCannotBeCreated() throws IOException {
+        Path dataDir = Files.createFile(root.resolve("file")).resolve("data");
+        String disks = "flare.disks = \"%s/disk{1...3}\"".formatted(root);
+        try (EmbeddedServer server = new EmbeddedServer(dataDir, disks)) {
+            store(server);
+        }
+        try (EmbeddedServer server = new EmbeddedServer(dataDir, disks)) {
+            read(server);
+        }
+    }
+
+    @Test
+    @Tag("full")
     void anExistingServerOptsInAndKeepsItsSettings() throws IOException {
         try (EmbeddedServer server = new EmbeddedServer(root.resolve("data"), "")) {
             store(server);

@@ -5,6 +5,7 @@ import flare.io.DiskSet.Disk;
 import flare.metadata.files.PeerRecord.Origin;
 import flare.model.Durations;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -30,8 +31,10 @@ final class PeerSlots {
     PeerSlots(DiskSet disks, Path former) {
         this.disks = disks;
         Path absolute = former.toAbsolutePath().normalize();
-        if (disks.directories().stream()
-                .noneMatch(disk -> disk.resolve(META).normalize().equals(absolute))) {
+        // A data directory that cannot be created or reached must not count as damaged metadata.
+        if (Files.isDirectory(absolute.resolve("..").normalize())
+                && disks.directories().stream()
+                        .noneMatch(disk -> disk.resolve(META).normalize().equals(absolute))) {
             slots.add(PeerSlot.open(absolute, Optional.empty(), disks));
         }
     }
