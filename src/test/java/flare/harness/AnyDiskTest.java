@@ -59,6 +59,7 @@ class AnyDiskTest {
                 .set("flare.repair.interval", "200ms")
                 .set("flare.cluster-secret-reload-interval", "500ms")
                 .set("flare.data.trash-ttl", "5s")
+                .set("flare.data.disk-check-interval", "500ms")
                 .jvm("-Xmx512m");
         client = new ObjectClient(() -> server.object("/"));
         Path mounts = Files.createDirectory(root.resolve("mnt"));
@@ -93,6 +94,10 @@ class AnyDiskTest {
         server.start().awaitReady();
         assertThat(new MixedLoad(client, ledger).writeUnchangingObjects()).isTrue();
         awaitFullRedundancy();
+        assertThat(Files.readAllLines(Path.of("/proc/" + server.pid() + "/maps")))
+                .filteredOn(mapping -> mapping.contains("librocksdb"))
+                .isNotEmpty()
+                .noneMatch(mapping -> directories().stream().anyMatch(mapping::contains));
 
         List<List<SwappableDisk>> pairs = pairs();
         Loss[] kinds = Loss.values();
@@ -123,6 +128,8 @@ class AnyDiskTest {
                                 .sum())
                 .record();
 
+        eventually(() -> assertThat(Admin.status(server).path("nodes").findValuesAsText("state"))
+                .doesNotContain("lost"));
         loseThreeDisks();
     }
 
@@ -203,8 +210,13 @@ class AnyDiskTest {
     private void awaitFullRedundancy() {
         eventually(() -> {
             JsonNode status = Admin.status(server);
-            assertThat(status.path("nodes")).as("%s", status).hasSize(DISKS);
-            for (JsonNode node : status.path("nodes")) {
+            List<JsonNode> nodes = new ArrayList<>();
+            status.path("nodes").forEach(nodes::add);
+            // After a kill, a replaced node stays lost until the previous session has expired.
+            nodes.removeIf(node ->
+                    List.of("lost", "removed").contains(node.path("state").asText()));
+            assertThat(nodes).as("%s", status).hasSize(DISKS);
+            for (JsonNode node : nodes) {
                 Path directory = Path.of(node.path("directory").asText());
                 assertThat(StoreIdentity.file(directory))
                         .content()
