@@ -33,10 +33,12 @@ import flare.repair.recode.RecodeWorker;
 import flare.worker.BlockingMetadata;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import org.apache.pekko.actor.ActorSystem;
@@ -64,6 +66,7 @@ abstract class RecodeFixture {
     final MultipartService uploads = service.multipart();
     final BlockingMetadata metadata = new BlockingMetadata(flare.metadata, Duration.ofMinutes(1));
 
+    final Set<NodeId> unhealthy = new HashSet<>();
     DiskSpace space = new DiskSpace(1L << 39, 1L << 40, 0, 0, "");
     List<Referent> referents = List.of();
     long repaired;
@@ -107,7 +110,7 @@ abstract class RecodeFixture {
         return metadata.read(new Query.ListNodes()).stream()
                 .map(usage -> new NodeView(
                         usage.node(),
-                        NodeView.Health.HEALTHY,
+                        unhealthy.contains(usage.node().id()) ? NodeView.Health.UNHEALTHY : NodeView.Health.HEALTHY,
                         true,
                         Probe.Disk.OK,
                         flare.unusable.contains(usage.node().id()) ? "down" : "",

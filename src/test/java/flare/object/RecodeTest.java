@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import flare.cluster.DiskSpace;
+import flare.metadata.ClusterSettings;
 import flare.metadata.Command;
 import flare.metadata.Query;
 import flare.metadata.RecodeProgress;
@@ -206,7 +207,21 @@ class RecodeTest extends RecodeFixture {
     }
 
     @Test
-    void doesNotSwitchToASuccessorThatHasBeenLostSince() {
+    void rewritesAtARateAboveTheLimitOfPekkosThrottle() {
+        put("key", LARGE);
+        flare.withCoding(SCHEME);
+        ClusterSettings cluster =
+                metadata.read(new Query.GetCluster()).orElseThrow().settings();
+
+        ObjectFixture.await(rewriter.rewrite(
+                slices().get(0).blob(), LARGE, cluster, Integer.MAX_VALUE, flare.metadata.delegate.term()));
+
+        assertThat(slices().get(0).coding()).contains(SCHEME);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void doesNotSwitchToASuccessorThatHasBeenLostSince(boolean markedLost) {
         byte[] bytes = put("key", LARGE);
         UploadRef upload = createUpload("late");
         copyPart(upload, 1, "key", new ByteRange(0, LARGE));
@@ -216,7 +231,11 @@ class RecodeTest extends RecodeFixture {
         for (ChunkRecord shard : metadata.read(
                         new Query.ListChunks(slices().get(0).blob(), 0, 3))
                 .subList(0, 2)) {
-            metadata.submit(new Command.SetNodeState(shard.nodes().get(0), NodeState.LOST));
+            if (markedLost) {
+                metadata.submit(new Command.SetNodeState(shard.nodes().get(0), NodeState.LOST));
+            } else {
+                unhealthy.add(shard.nodes().get(0));
+            }
         }
 
         start();

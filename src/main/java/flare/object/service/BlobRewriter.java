@@ -32,6 +32,9 @@ import org.apache.pekko.util.ByteString;
  */
 public final class BlobRewriter {
 
+    /** Pekko's throttle rejects rates above one unit per nanosecond. */
+    private static final int MAX_BYTES_PER_SECOND = 1_000_000_000;
+
     private final Metadata metadata;
     private final ReadPath reads;
     private final WritePath writes;
@@ -52,6 +55,7 @@ public final class BlobRewriter {
     public CompletionStage<Command.Done> rewrite(
             BlobId blob, long size, ClusterSettings cluster, int bytesPerSecond, long term) {
         Optional<Coding> scheme = cluster.coding().schemeFor(size);
+        int rate = Math.min(bytesPerSecond, MAX_BYTES_PER_SECOND);
         return Failures.converting(recordedCrc(blob, size)
                 .thenCompose(crc -> reads.withStoredBytes(
                         blob,
@@ -59,7 +63,7 @@ public final class BlobRewriter {
                         bytes -> writes.rewrite(
                                 size,
                                 cluster,
-                                bytes.throttle(bytesPerSecond, Duration.ofSeconds(1), ByteString::size)
+                                bytes.throttle(rate, Duration.ofSeconds(1), ByteString::size)
                                         .via(shutdown.flow()),
                                 successor -> {
                                     requireScheme(successor, scheme);

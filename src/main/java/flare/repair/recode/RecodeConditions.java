@@ -122,10 +122,16 @@ public final class RecodeConditions {
         return space.totalBytes() <= 0 || available >= bytes + freeShare * space.totalBytes();
     }
 
-    /** Returns true if the records show enough copies or shards to read the whole blob. */
+    /** Returns true if healthy nodes hold enough copies or shards to read the whole blob. */
     boolean isRecoverable(BlobId blob) {
         Set<NodeId> lost = lostNodesWithCopies();
-        Predicate<ChunkRecord> exists = chunk -> !lost.containsAll(chunk.nodes());
+        // A dead node is marked LOST only after a delay, and by then the old blob could have been deleted.
+        Set<NodeId> healthy = nodes.get().stream()
+                .filter(view -> view.health() == NodeView.Health.HEALTHY)
+                .map(view -> view.node().id())
+                .filter(node -> !lost.contains(node))
+                .collect(Collectors.toSet());
+        Predicate<ChunkRecord> exists = chunk -> chunk.nodes().stream().anyMatch(healthy::contains);
         int from = 0;
         while (true) {
             List<ChunkRecord> page = metadata.read(new Query.ListChunks(blob, from, settings.batch()));
