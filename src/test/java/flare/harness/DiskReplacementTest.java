@@ -1,6 +1,7 @@
 package flare.harness;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -99,6 +100,11 @@ class DiskReplacementTest {
         try (EmbeddedServer server = new EmbeddedServer(root.resolve("data"), "")) {
             store(server);
         }
+        String onlyNewDisks = "flare.disks = [\"%s\", \"%s\"]".formatted(disk(2), disk(3));
+        assertThatThrownBy(() -> new EmbeddedServer(root.resolve("data"), onlyNewDisks).close())
+                .hasMessageContainingAll("already holds a store", "data-1", "FLARE_DATA_DIR");
+        assertThat(disk(2)).doesNotExist();
+
         String disks =
                 "flare.disks = [\"%s\", \"%s\", \"%s\"]".formatted(root.resolve("data/data-1"), disk(2), disk(3));
         try (EmbeddedServer server = new EmbeddedServer(root.resolve("data"), disks)) {

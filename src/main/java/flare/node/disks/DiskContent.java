@@ -84,7 +84,8 @@ record DiskContent(
         List<String> names = exists ? list(directory) : List.of();
         List<String> storeFiles =
                 names.stream().filter(StoreFiles.NAMES::contains).toList();
-        boolean hasIdentity = Files.exists(StoreIdentity.file(directory));
+        // Files.exists also returns false after an I/O error, which would make a failing disk look wiped.
+        boolean hasIdentity = !Files.notExists(StoreIdentity.file(directory));
         Optional<StoreIdentity> identity = hasIdentity ? readIdentity(directory) : Optional.empty();
         boolean hasChunks = !hasIdentity && !storeFiles.isEmpty() && StoreFiles.hasChunks(directory);
         Path record = directory.resolve(DiskRecord.FILE);

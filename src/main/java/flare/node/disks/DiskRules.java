@@ -92,9 +92,9 @@ final class DiskRules {
     /** Returns the reason why a directory must be neither opened nor formatted, with the remedy (invariant D1). */
     static Optional<String> findRefusal(Path path, DiskRecord record, Map<Path, DiskContent> contents) {
         DiskContent content = contents.getOrDefault(path, DiskContent.unusable(path, "it has not been examined"));
-        if (content.cluster().isPresent() && !content.cluster().equals(record.cluster())) {
+        if (isOfAnotherCluster(content, record)) {
             return Optional.of("the disk belongs to another cluster ("
-                    + content.cluster().get() + "). Mount the right disk. " + DiskContent.REPLACE);
+                    + content.cluster().orElseThrow() + "). Mount the right disk. " + DiskContent.REPLACE);
         }
         if (content.problem().isPresent()) {
             return content.problem();
@@ -111,6 +111,23 @@ final class DiskRules {
                 .findFirst()
                 .filter(name -> !interruptedFormat)
                 .map(DiskContent::describeForeign);
+    }
+
+    static boolean isOfAnotherCluster(DiskContent content, DiskRecord record) {
+        return content.cluster().isPresent() && !content.cluster().equals(record.cluster());
+    }
+
+    /**
+     * Tells the operator how to continue without the disks of the record.
+     *
+     * @param files the records in {@code flare.data-dir}, or an empty string if there are none
+     */
+    static String describeAlternativeToWaiting(DiskRecord record, Map<Path, DiskContent> contents, String files) {
+        if (!files.isEmpty() && contents.values().stream().anyMatch(content -> isOfAnotherCluster(content, record))) {
+            return "To use the other store that is on the listed disks, leave them unchanged and delete " + files;
+        }
+        return "If you have deleted the data on purpose and want a new, empty store, "
+                + (files.isEmpty() ? "empty the directories completely" : "delete " + files);
     }
 
     /** Returns another listed path that holds the same node and is recorded as its place. */

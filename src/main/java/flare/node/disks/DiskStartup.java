@@ -212,20 +212,24 @@ final class DiskStartup {
         }
         logAtNanos = System.nanoTime() + LOG_INTERVAL.toNanos();
         String disks = monitors.stream()
-                .map(monitor -> monitor.path() + ": " + describe(monitor, contents.get(monitor.path())))
+                .map(monitor -> monitor.path() + ": " + describe(monitor, contents.get(monitor.path()), record))
                 .collect(Collectors.joining("; "));
         String files = found.records().stream()
                 .map(known -> dataDir.file(known).toString())
                 .collect(Collectors.joining(" and "));
         LOG.warn(
                 "Waiting for the disks of cluster {}, because none of them is available. Mount them, and the start"
-                        + " continues. If you have deleted the data on purpose and want a new, empty store, {}. {}",
+                        + " continues. {}. {}",
                 record.cluster().map(String::valueOf).orElse("unknown"),
-                files.isEmpty() ? "empty the directories completely" : "delete " + files,
+                DiskRules.describeAlternativeToWaiting(record, contents, files),
                 disks);
     }
 
-    private static String describe(DiskMonitor monitor, @Nullable DiskContent content) {
+    private static String describe(DiskMonitor monitor, @Nullable DiskContent content, DiskRecord record) {
+        if (content != null && DiskRules.isOfAnotherCluster(content, record)) {
+            // The monitor's reason suggests emptying the disk, but this may be the store that the operator wants.
+            return "the disk belongs to cluster " + content.cluster().orElseThrow();
+        }
         return content == null || content.node().isPresent()
                 ? monitor.state().reason()
                 : content.problem().orElse("the directory is empty or missing");

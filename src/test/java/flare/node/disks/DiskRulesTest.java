@@ -76,6 +76,31 @@ class DiskRulesTest {
     }
 
     @Test
+    void doesNotFormatADiskWhoseIdentityFileCannotBeExamined(@TempDir Path disk) throws IOException {
+        // A link to itself makes stat fail with an error other than "no such file", as a failing disk does.
+        Files.createSymbolicLink(disk.resolve("identity"), Path.of("identity"));
+        DiskRecord record = DiskRecord.create(Optional.empty())
+                .withNode(disk, UUID.randomUUID(), Path.of("/"), false, List.of(disk));
+
+        assertThat(DiskRules.findRefusal(disk, record, Map.of(disk, DiskContent.of(disk, Mount::of))))
+                .hasValueSatisfying(reason -> assertThat(reason).contains("cannot be read"));
+    }
+
+    @Test
+    void explainsHowToUseAnotherStoreThatIsOnTheListedDisks(@TempDir Path disk) throws IOException {
+        DiskRecord awaited = DiskRecord.create(Optional.of(UUID.randomUUID()));
+        Map<Path, DiskContent> empty = Map.of(disk, DiskContent.of(disk, Mount::of));
+        DiskRecord.create(Optional.of(UUID.randomUUID())).write(disk.resolve(DiskRecord.FILE));
+        Map<Path, DiskContent> other = Map.of(disk, DiskContent.of(disk, Mount::of));
+
+        assertThat(DiskRules.describeAlternativeToWaiting(awaited, empty, "disks-1"))
+                .contains("empty store, delete disks-1");
+        assertThat(DiskRules.describeAlternativeToWaiting(awaited, other, "disks-1"))
+                .contains("other store", "delete disks-1")
+                .doesNotContain("empty");
+    }
+
+    @Test
     void aDiskHangsOnlyIfItCompletesNoSyncWhileAnotherDiskResponds() {
         HangDetector hang = new HangDetector();
         hang.beginCheck();
