@@ -163,9 +163,8 @@ public final class RatisNode implements CommandLog, AutoCloseable {
         begin(members);
     }
 
-    /** A process with a single peer exits when that peer fails, whereas a local peer stays reachable until it is closed. */
     private boolean isDurable(long index) {
-        return local.isEmpty() || (!failed() && index <= division.flushed());
+        return !failed() && index <= division.flushed();
     }
 
     private void stopListenerTimer() throws IOException {
