@@ -1,6 +1,7 @@
 /** Tests for nodes, background jobs and object locations. */
 import assert from 'node:assert/strict';
-import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { seededBytes } from './bytes.js';
 import { Server } from './server.js';
@@ -58,6 +59,52 @@ visitLong('shows the stripe of an erasure-coded object, and its state after a no
     await where.getByText('Shard of a degraded 2+1 stripe: 0 spare shards').nth(1).waitFor();
   } finally {
     await own.stop();
+  }
+});
+
+visitLong('shows a tile for each disk, a failed disk, and the rebuild after its replacement', async (page) => {
+  const root = mkdtempSync(join(tmpdir(), 'flare-disks-'));
+  const disks = [1, 2, 3, 4].map((number) => join(root, `disk${number}`));
+  for (const disk of disks) {
+    mkdirSync(disk);
+  }
+  const own = await Server.start({
+    FLARE_DATA_PORT: '0',
+    JAVA_TOOL_OPTIONS: `${disks.map((disk, index) => `-Dflare.disks.${index}=${disk}`).join(' ')} -Dflare.repair.rate=1MiB`,
+  });
+  try {
+    page.setDefaultTimeout(120_000);
+    await own.s3('PUT', 'coded');
+    for (let n = 0; n < 20; n++) {
+      await own.s3('PUT', `coded/${n}`, new Uint8Array(seededBytes(2 * MIB)));
+    }
+    await open(page, '', own);
+    const tiles = page.getByRole('region', { name: 'Disks' }).getByRole('listitem');
+    await tiles.filter({ hasText: 'Healthy' }).nth(3).waitFor();
+    await tiles.filter({ hasText: 'Voter' }).nth(2).waitFor();
+    await page.getByText(/available of .* usable, with 2\+2/).waitFor();
+
+    renameSync(disks[3], join(root, 'pulled'));
+    // A file keeps the server from creating a new directory in the disk's place.
+    writeFileSync(disks[3], '');
+    await tiles.filter({ hasText: disks[3] }).getByText('Failed').waitFor();
+    await page.getByText(`${disks[3]} failed at`).first().waitFor();
+
+    rmSync(disks[3]);
+    const rebuild = page.getByRole('region', { name: 'Rebuild' });
+    await rebuild.getByText(/ of 20(\.0)? MiB, .*\/s, about .* left/).waitFor();
+    await rebuild.getByText(/^Finished .*: 20(\.0)? MiB in /).waitFor();
+    await tiles.filter({ hasText: 'Healthy' }).nth(3).waitFor();
+
+    await fetch(`${own.admin}/admin/settings?coding=2%2B1`, { method: 'POST' });
+    await fetch(`${own.admin}/admin/recode/start`, { method: 'POST' });
+    await page
+      .getByRole('region', { name: 'Recode to 2+1' })
+      .getByText(/ of 40(\.0)? MiB/)
+      .waitFor();
+  } finally {
+    await own.stop();
+    rmSync(root, { recursive: true, force: true });
   }
 });
 

@@ -65,7 +65,7 @@ export function hasStripes(status) {
 /** @param {any} node @param {boolean} coded @returns {Concern[]} */
 function ofNode(node, coded) {
   const href = '#/nodes';
-  const name = `Data node ${node.id}`;
+  const name = `Data node ${node.id}${node.directory ? ` (${node.directory})` : ''}`;
   if (node.state === 'lost' && node.copies > 0) {
     return [
       {

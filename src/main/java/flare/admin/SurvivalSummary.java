@@ -48,7 +48,7 @@ final class SurvivalSummary {
         }
         int directories = survival.directories();
         if (directories > overall.disks()) {
-            notes.add("the store survives the loss of any " + directories + (degraded ? " more" : "")
+            notes.add("the store survives the loss of " + directories + (degraded ? " more" : "")
                     + (directories == 1 ? " directory" : " directories"));
         }
         return describe(overall, degraded)

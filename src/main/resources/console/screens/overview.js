@@ -8,6 +8,7 @@ import { line } from '../parts/chart.js';
 import { icon } from '../parts/icon.js';
 import { nodeState } from '../parts/node-state.js';
 import { Part, Poll } from '../parts/part.js';
+import { diskTiles, hasListedDisks, rebuildProgress, recodeProgress } from '../parts/protection.js';
 import { RATES, rates } from '../rates.js';
 
 /** Shows the cluster's health, storage usage, free space and request rates. */
@@ -26,8 +27,10 @@ class Overview extends Part {
       <div class="stack wide">
         ${errorNote(this.status.failure)} ${status ? this.state(status) : html`<div class="card pad">${waiting(2)}</div>`}
         <div class="metrics">${this.storage(status?.space)} ${this.objects()} ${this.survives(status)}</div>
+        ${rebuildProgress(status?.rebuild)} ${recodeProgress(status?.recode)}
+        ${status && hasListedDisks(status) ? diskTiles(status) : nothing}
         ${this.load()}
-        ${status ? this.nodes(status.nodes) : nothing}
+        ${status && !hasListedDisks(status) ? this.nodes(status.nodes) : nothing}
       </div>`;
   }
 
@@ -66,7 +69,7 @@ class Overview extends Part {
       'Stored',
       space.counted ? size(stored) : 'Counting…',
       html`${bar(stored, all, 'Used space')}
-        <p>${size(space.room.freeBytes)} available, ${copies}</p>`,
+        <p>${size(space.room.freeBytes)} available of ${size(space.room.totalBytes)} usable, ${copies}</p>`,
     );
   }
 
@@ -78,8 +81,9 @@ class Overview extends Part {
     if (!status.survives) {
       return nothing;
     }
-    const [failures, causes] = status.survives.summary.split(': ');
-    return this.metric('Survives', failures, causes ? html`<p>${sentence(causes)}</p>` : nothing);
+    const [, failures, normal, causes] = /^(.*?)(?: \((normally .*?)\))?(?:: (.*))?$/.exec(status.survives.summary) ?? [];
+    const details = [normal, causes].filter(Boolean).map((detail) => html`<p>${sentence(detail)}</p>`);
+    return this.metric('Survives', failures, details);
   }
 
   objects() {

@@ -1,0 +1,97 @@
+/** The overview's disk tiles, and the progress of a rebuild or a recode. */
+import { html, nothing } from 'lit';
+import { sharedDisk } from '../disks.js';
+import { date, duration, size } from '../format.js';
+import { badge, bar } from './blocks.js';
+
+/** Returns true if some data node runs on a disk from `flare.disks`. @param {any} status */
+export function hasListedDisks(status) {
+  return status.nodes.some((/** @type {any} */ node) => node.directory);
+}
+
+/** Renders a tile for each data node. @param {any} status the response of /admin/status */
+export function diskTiles(status) {
+  const nodes = status.nodes
+    .filter((/** @type {any} */ node) => node.state !== 'removed')
+    .sort((/** @type {any} */ one, /** @type {any} */ other) => place(one).localeCompare(place(other), 'en', { numeric: true }));
+  return html`<section class="card" aria-label="Disks">
+    <header><h2>Disks</h2><a href="#/nodes">Manage</a></header>
+    <ul class="disks">${nodes.map((/** @type {any} */ node) => tile(node, nodes, status.nodesWithVoters.includes(node.id)))}</ul>
+  </section>`;
+}
+
+/** @param {any} node */
+const machine = (node) => new URL(node.url).hostname;
+
+/** @param {any} node */
+const place = (node) => `${machine(node)} ${node.directory ?? node.id}`;
+
+/** @param {any} node @param {any[]} nodes @param {boolean} voter */
+function tile(node, nodes, voter) {
+  const name = node.directory ?? `Node ${node.id}`;
+  const used = node.totalBytes - node.freeBytes;
+  const shared = sharedDisk(
+    node,
+    nodes.filter((other) => other.readable || other === node),
+  );
+  return html`<li class=${node.readable ? '' : 'failed'}>
+    <h3>${name}</h3>
+    <p>${machine(node)}, node ${node.id}</p>
+    <div>${state(node, nodes)} ${voter ? badge('Voter') : nothing}</div>
+    ${
+      node.readable
+        ? html`${bar(used, node.totalBytes, `Used space of ${name}`)}
+            <p>${shared || `${size(used)} of ${size(node.totalBytes)} used`}</p>`
+        : html`<p>${node.failedAt ? `Since ${date(node.failedAt)}` : nothing}</p>`
+    }
+    <p>${size(node.bytes)} ${node.readable ? 'stored' : 'to rebuild'}</p>
+  </li>`;
+}
+
+/** @param {any} node @param {any[]} nodes */
+function state(node, nodes) {
+  if (!node.readable) {
+    const replaced = nodes.some((other) => other.readable && place(other) === place(node));
+    return replaced ? badge('Replaced', 'warn') : badge('Failed', 'bad');
+  }
+  if (node.state === 'draining') {
+    return badge('Draining', 'warn');
+  }
+  return node.usable ? badge('Healthy', 'good') : badge('Full', 'warn');
+}
+
+/** Renders the progress of the current or a recent rebuild. @param {any} rebuild */
+export function rebuildProgress(rebuild) {
+  if (!rebuild) {
+    return nothing;
+  }
+  const description =
+    rebuild.state === 'finished'
+      ? `Finished ${date(rebuild.finishedAt)}: ${size(rebuild.doneBytes)} in ${duration(rebuild.workedSeconds)}`
+      : progressText(rebuild, 'waiting');
+  return progress('Rebuild', rebuild, description);
+}
+
+/** Renders the progress of a recode that has not ended. @param {any} recode */
+export function recodeProgress(recode) {
+  if (!['counting', 'running', 'waiting'].includes(recode?.state)) {
+    return nothing;
+  }
+  const title = recode.coding === 'off' ? 'Recode to copies' : `Recode to ${recode.coding}`;
+  return progress(title, recode, progressText(recode, recode.waitingFor ? `waiting: ${recode.waitingFor}` : recode.state));
+}
+
+/** @param {any} work @param {string} withoutEstimate the text to show if the remaining time is unknown */
+function progressText(work, withoutEstimate) {
+  const rest = work.secondsLeft === null ? withoutEstimate : `${size(work.bytesPerSecond)}/s, about ${duration(work.secondsLeft)} left`;
+  return `${size(work.doneBytes)} of ${size(work.totalBytes)}, ${rest}`;
+}
+
+/** @param {string} title @param {any} work @param {string} description */
+function progress(title, work, description) {
+  return html`<section class="card metric" aria-label=${title}>
+    <h2>${title}</h2>
+    ${bar(work.doneBytes, work.totalBytes, `${title} progress`)}
+    <p>${description}</p>
+  </section>`;
+}
