@@ -215,7 +215,7 @@ class SurvivalTest {
 
         assertThat(summary(COMPLETE, nodes, voters(0, 0, 0, 0, 0)))
                 .isEqualTo("no disk failure: the metadata is on a single disk; nodes 1, 2, 3, 4, 5, 6 share one disk; "
-                        + "the store survives the loss of any 2 directories");
+                        + "the store survives the loss of 2 directories");
     }
 
     @Test

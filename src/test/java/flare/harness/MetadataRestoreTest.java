@@ -1,6 +1,7 @@
 package flare.harness;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -149,6 +150,39 @@ class MetadataRestoreTest {
             flare.resumeUntilDisksHave(2 * OBJECTS * COPIES);
             flare.assertWhole("kept", 0);
             flare.assertWhole("after", 2);
+        }
+    }
+
+    @Test
+    void restoreFindsShardsThatWereMovedAfterTheBackup() throws Exception {
+        int shards = 3 * OBJECTS;
+        try (Topology topology = new Topology(directory, 1, 5, COPIES)) {
+            Cluster flare = new Cluster(topology.set("flare.coding", "2+1").set("flare.data.packs", false));
+            flare.put("kept", 0);
+            assertThat(Admin.storesParity(flare.api)).isTrue();
+            Path backup = flare.export();
+            Admin.post(flare.api, "/admin/rebalance/cancel");
+            flare.moveAway(1, 2);
+            await().atMost(LIMIT)
+                    .ignoreExceptionsInstanceOf(IOException.class)
+                    .until(() -> Admin.reclaim(flare.api).path("complete").asBoolean() && chunks().size() == shards);
+            flare.api.kill();
+            flare.loseMetadata();
+            flare.restore(backup);
+            assertThatThrownBy(() -> flare.assertWhole("kept", 0))
+                    .as("a stripe that had two shards on the drained nodes")
+                    .isInstanceOf(IOException.class);
+
+            Admin.post(flare.api, "/admin/repair/resume?orphans=true");
+
+            await().atMost(LIMIT).ignoreExceptionsInstanceOf(IOException.class).untilAsserted(() -> {
+                flare.assertWhole("kept", 0);
+                assertThat(Admin.status(flare.api).at("/counts/repairs").asLong(-1))
+                        .isZero();
+                assertThat(chunks()).hasSize(shards);
+            });
+            topology.data(3).kill();
+            flare.assertWhole("kept", 0);
         }
     }
 

@@ -8,6 +8,7 @@ import flare.harness.BucketModel.Version;
 import flare.harness.BucketModel.Versioning;
 import flare.harness.S3Exchange.Response;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -16,6 +17,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;
+import java.util.zip.CRC32C;
 
 /**
  * Applies each request to both a server's bucket and a model, and checks that the response matches the model. All
@@ -28,7 +30,11 @@ final class ModelledBucket {
             List.of("a", "a/b", "a/b/c", "a/c", "a b+c", "b", "b//", "\uffee", "\ud83d\ude00");
 
     /** Sizes around the block size, the chunk size of 64 KiB, and the inline limit. */
-    private static final int[] SIZES = {0, 1, 100, 4_095, 4_096, 4_097, 65_535, 65_536, 65_537, 200_000};
+    static final List<Integer> SIZES = List.of(0, 1, 100, 4_095, 4_096, 4_097, 65_535, 65_536, 65_537, 200_000);
+
+    /** Sizes around the limit for erasure coding and around whole shards, and one that needs two stripes with 2+2. */
+    static final List<Integer> STRIPE_SIZES = List.of(
+            0, 100, 65_537, 262_144, 262_145, 393_216, 393_217, 524_287, 524_288, 700_001, 1_048_576, 8_388_609);
 
     private static final String NOTE = "x-amz-meta-note";
     private static final String ETAG = "etag";
@@ -38,18 +44,30 @@ final class ModelledBucket {
 
     private final S3Exchange server;
     private final String path;
+    private final List<Integer> sizes;
     private final BucketModel model = new BucketModel();
     private final ModelledUploads uploads;
+    private boolean encrypted;
 
-    ModelledBucket(S3Exchange server, String name) throws IOException {
+    ModelledBucket(S3Exchange server, String name, List<Integer> sizes) throws IOException {
+        this.sizes = sizes;
         this.server = server;
         this.path = "/" + name;
-        this.uploads = new ModelledUploads(server, path, model);
+        this.uploads = new ModelledUploads(server, path, model, sizes);
         server.send("PUT", path, NOTHING).is(200);
     }
 
-    static byte[] someBytes(SplittableRandom random) {
-        return new Body(random.nextLong(), SIZES[random.nextInt(SIZES.length)]).bytes();
+    void encryptByDefault() throws IOException {
+        encrypted = true;
+        String document = "<ServerSideEncryptionConfiguration><Rule><ApplyServerSideEncryptionByDefault>"
+                + "<SSEAlgorithm>AES256</SSEAlgorithm></ApplyServerSideEncryptionByDefault></Rule>"
+                + "</ServerSideEncryptionConfiguration>";
+        server.send("PUT", path + "?encryption", document.getBytes(StandardCharsets.UTF_8))
+                .is(200);
+    }
+
+    static byte[] someBytes(SplittableRandom random, List<Integer> sizes) {
+        return new Body(random.nextLong(), sizes.get(random.nextInt(sizes.size()))).bytes();
     }
 
     static String someKey(SplittableRandom random) {
@@ -77,7 +95,7 @@ final class ModelledBucket {
     }
 
     private void put(String key, SplittableRandom random) throws IOException {
-        Content content = Content.of(someBytes(random), "n" + random.nextInt(100));
+        Content content = Content.of(someBytes(random, sizes), "n" + random.nextInt(100));
         Optional<Content> now = model.newest(key);
         List<String> headers = new ArrayList<>(List.of(NOTE, content.note()));
         int wanted = 200;
@@ -144,8 +162,13 @@ final class ModelledBucket {
     }
 
     private void check(String target, Optional<String> version, Content content, boolean headOnly) throws IOException {
-        Response response =
-                server.send(headOnly ? "HEAD" : "GET", target, NOTHING).is(200);
+        Response response = server.send(headOnly ? "HEAD" : "GET", target, NOTHING, "x-amz-checksum-mode", "ENABLED")
+                .is(200);
+        String checksum = response.header("x-amz-checksum-crc32c");
+        // An object that was uploaded in parts may have no checksum.
+        if (!checksum.isEmpty() || !content.etag().contains("-")) {
+            assertThat(checksum).as("checksum of %s", response).isEqualTo(crc32c(content.bytes()));
+        }
         assertThat(response.header("content-length")).isEqualTo("" + content.bytes().length);
         assertThat(response.header(ETAG)).isEqualTo('"' + content.etag() + '"');
         assertThat(response.header(NOTE)).isEqualTo(content.note());
@@ -155,6 +178,15 @@ final class ModelledBucket {
         assertThat(headOnly || Arrays.equals(response.body(), content.bytes()))
                 .as("bytes of %s", response)
                 .isTrue();
+    }
+
+    private static String crc32c(byte[] bytes) {
+        CRC32C crc = new CRC32C();
+        crc.update(bytes);
+        return Base64.getEncoder()
+                .encodeToString(ByteBuffer.allocate(Integer.BYTES)
+                        .putInt((int) crc.getValue())
+                        .array());
     }
 
     private void delete(String key, SplittableRandom random) throws IOException {
@@ -208,7 +240,8 @@ final class ModelledBucket {
         if (noted) {
             headers.addAll(List.of("x-amz-metadata-directive", "REPLACE", NOTE, note));
         }
-        boolean ontoItself = from.equals(to) && version.isEmpty() && !noted;
+        // Default encryption counts as a change, so it allows a copy of an object onto itself.
+        boolean ontoItself = from.equals(to) && version.isEmpty() && !noted && !encrypted;
         Response response = server.send("PUT", target(to), NOTHING, headers.toArray(String[]::new));
         if (ontoItself || source.isEmpty()) {
             response.is(ontoItself || version.isPresent() ? 400 : 404);

@@ -35,9 +35,11 @@ final class ModelledUploads {
     private final S3Exchange server;
     private final String path;
     private final BucketModel model;
+    private final List<Integer> sizes;
     private final List<Upload> open = new ArrayList<>();
 
-    ModelledUploads(S3Exchange server, String path, BucketModel model) {
+    ModelledUploads(S3Exchange server, String path, BucketModel model, List<Integer> sizes) {
+        this.sizes = sizes;
         this.server = server;
         this.path = path;
         this.model = model;
@@ -80,7 +82,7 @@ final class ModelledUploads {
 
     private void put(Upload upload, SplittableRandom random) throws IOException {
         int number = 1 + random.nextInt(MAX_PARTS);
-        byte[] bytes = ModelledBucket.someBytes(random);
+        byte[] bytes = ModelledBucket.someBytes(random, sizes);
         Response response = server.send("PUT", target(upload, number), bytes).is(200);
         assertThat(response.header("etag")).isEqualTo(etag(bytes));
         upload.parts.put(number, new Part(bytes, etag(bytes)));

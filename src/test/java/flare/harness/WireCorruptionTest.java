@@ -24,11 +24,8 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 class WireCorruptionTest {
 
-    private static final int NODES = 3;
     private static final int CHUNK_BYTES = 64 * 1024;
     private static final int OBJECTS = 24;
-    /** About one chunk in three gets a flipped bit. */
-    private static final long FLIP_EVERY = 3 * CHUNK_BYTES + 17;
 
     private static final String SECRET = "0123456789abcdef0123456789abcdef0123456789abcdef";
 
@@ -39,14 +36,21 @@ class WireCorruptionTest {
     private final List<AutoCloseable> started = new ArrayList<>();
     private ObjectClient client;
 
+    record Layout(int nodes, String coding, int minBytes, long flipEvery) {}
+
+    /** About one chunk in three gets a flipped bit. */
+    Layout layout() {
+        return new Layout(3, "off", CHUNK_BYTES, 3 * CHUNK_BYTES + 17);
+    }
+
     @BeforeEach
     void start() throws IOException {
         int port = ServerProcess.Ports.free().data();
         started.add(Flare.start(Settings.load(common("data-nodes") + """
                 flare.roles = [data], flare.data.nodes = %d, flare.data.port = %d
-                """.formatted(NODES, port))));
+                """.formatted(layout().nodes(), port))));
         StringBuilder urls = new StringBuilder();
-        for (int i = 0; i < NODES; i++) {
+        for (int i = 0; i < layout().nodes(); i++) {
             TcpProxy link = new TcpProxy(port + i);
             links.add(link);
             started.add(link);
@@ -55,11 +59,15 @@ class WireCorruptionTest {
         Flare api = Flare.start(Settings.load(common("api") + """
                 flare.roles = [api], flare.data-nodes = [%s], flare.copies = 3, flare.chunk-size = 64KiB
                 flare.inline-limit = 0, flare.repair.interval = 100ms
-                flare.copy-lag-time = 2s, flare.read-stall-timeout = 1s
-                """.formatted(urls)));
+                flare.copy-lag-time = 2s, flare.read-stall-timeout = 1s, flare.coding = "%s"
+                """.formatted(urls, layout().coding())));
         started.add(api);
         client = new ObjectClient(api::objects);
-        Awaitility.await().until(() -> usableNodes(api) == NODES);
+        Awaitility.await().until(() -> usableNodes(api) == layout().nodes());
+        Awaitility.await()
+                .until(() ->
+                        Admin.status(api.admin()).at("/cluster/coding").asText().equals(layout().coding())
+                                && Admin.status(api.admin()).path("obstacles").isEmpty());
     }
 
     private static long usableNodes(Flare api) throws IOException {
@@ -87,7 +95,7 @@ class WireCorruptionTest {
     @Tag("full")
     @Test
     void writeThroughOneBadLinkSucceedsOnOtherCopies() throws IOException {
-        links.get(0).toTarget().flipEvery(FLIP_EVERY);
+        links.get(0).toTarget().flipEvery(layout().flipEvery());
         for (int i = 0; i < OBJECTS; i++) {
             assertThat(client.put("o" + i, body(i).bytes())).isEqualTo(200);
         }
@@ -100,7 +108,7 @@ class WireCorruptionTest {
 
     @Test
     void acknowledgedWritesAreIntactWhenAllLinksAreBad() throws IOException {
-        links.forEach(link -> link.toTarget().flipEvery(FLIP_EVERY));
+        links.forEach(link -> link.toTarget().flipEvery(layout().flipEvery()));
         List<Integer> acknowledged = new ArrayList<>();
         int refused = 0;
         for (int i = 0; i < OBJECTS; i++) {
@@ -127,7 +135,7 @@ class WireCorruptionTest {
     @Test
     void aReadThroughABadLinkFailsOverAndIsNeverWrong() throws IOException {
         fill();
-        links.get(1).fromTarget().flipEvery(FLIP_EVERY);
+        links.get(1).fromTarget().flipEvery(layout().flipEvery());
         for (int round = 0; round < 2; round++) {
             for (int i = 0; i < OBJECTS; i++) {
                 assertThat(isRight(i)).as("o" + i).isTrue();
@@ -139,7 +147,7 @@ class WireCorruptionTest {
     @Test
     void readsAreCorrectOrFailAndCopiesAreKeptWhenAllLinksAreBad() throws IOException {
         fill();
-        links.forEach(link -> link.fromTarget().flipEvery(FLIP_EVERY));
+        links.forEach(link -> link.fromTarget().flipEvery(layout().flipEvery()));
         for (int i = 0; i < OBJECTS; i++) {
             try {
                 assertThat(isRight(i)).as("o" + i).isTrue();
@@ -159,8 +167,8 @@ class WireCorruptionTest {
         }
     }
 
-    private static Body body(int number) {
-        return new Body(number, CHUNK_BYTES + number * 7_919);
+    private Body body(int number) {
+        return new Body(number, layout().minBytes() + number * 7_919);
     }
 
     private boolean isRight(int number) throws IOException {
