@@ -11,6 +11,9 @@ tests:
       - {series: 'flare_session_live{instance="a"}', values: '1x180'}
       - {series: 'flare_node_usable{instance="a", node="1"}', values: '1x180'}
       - {series: 'flare_disk_state{instance="a", uuid="u", state="ok"}', values: '1x180'}
+      # A server on a single disk.
+      - {series: 'flare_survives_disks{instance="a"}', values: '0x180'}
+      - {series: 'flare_survives_normal_disks{instance="a"}', values: '0x180'}
       - {series: 'flare_space_usable_free_bytes{instance="a"}', values: '500x180'}
       - {series: 'flare_space_usable_total_bytes{instance="a"}', values: '1000x180'}
       - {series: 'flare_metadata_disk_short{instance="a"}', values: '0x180'}
@@ -44,6 +47,8 @@ tests:
       - {series: 'flare_session_live{instance="a"}', values: '0x180'}
       - {series: 'flare_node_usable{instance="a", node="1"}', values: '0x180'}
       - {series: 'flare_disk_state{instance="a", uuid="u", state="failed"}', values: '1x180'}
+      - {series: 'flare_survives_disks{instance="a"}', values: '0x180'}
+      - {series: 'flare_survives_normal_disks{instance="a"}', values: '2x180'}
       - {series: 'flare_space_usable_free_bytes{instance="a"}', values: '50x180'}
       - {series: 'flare_space_usable_total_bytes{instance="a"}', values: '1000x180'}
       - {series: 'flare_metadata_disk_short{instance="a"}', values: '1x180'}
@@ -74,6 +79,7 @@ tests:
           - {labels: '{alertname="FlareNoSession"}', value: 1}
           - {labels: '{alertname="FlareNodeUnusable"}', value: 1}
           - {labels: '{alertname="FlareDiskFailed"}', value: 1}
+          - {labels: '{alertname="FlareNoFailureTolerated"}', value: 1}
           - {labels: '{alertname="FlareSpaceShort"}', value: 1}
           - {labels: '{alertname="FlareMetadataDiskShort"}', value: 1}
           - {labels: '{alertname="FlareKeyOnlyInMemory"}', value: 1}

@@ -42,8 +42,16 @@ groups:
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: "The disk of data node {{ $labels.uuid }} on {{ $labels.instance }} is {{ $labels.state }}"
+          summary: "The disk {{ or $labels.path $labels.uuid }} on {{ $labels.instance }} is {{ $labels.state }}"
           command: flare doctor
+      - alert: FlareNoFailureTolerated
+        # Does not fire for a store that never tolerates a failure, such as a server on a single disk.
+        expr: max(flare_survives_disks) == 0 and max(flare_survives_normal_disks) > 0
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: "The store survives no further disk failure"
+          command: flare status
       - alert: FlareSpaceShort
         expr: min(flare_space_usable_free_bytes / flare_space_usable_total_bytes) < 0.1
         for: 10m
