@@ -47,7 +47,8 @@ public final class ClusterStatus implements ProcessStatus {
 
     /**
      * @param localReasons the reasons why other parts of this process, such as its data nodes, are not ready
-     * @param diskWarnings returns the problems of this process's disks that the given nodes do not show
+     * @param diskWarnings returns warnings about this process's disks, except for problems that are already visible in
+     *     the given node statuses
      */
     public ClusterStatus(
             MetadataReader reader,

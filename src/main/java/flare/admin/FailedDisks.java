@@ -68,7 +68,7 @@ final class FailedDisks {
         return Objects.requireNonNullElse(node.directory(), "node " + node.id()) + on(machine(node));
     }
 
-    /** Returns the words that follow a path to name its machine. They are empty on a loopback address. */
+    /** Returns the suffix that names the machine after a disk's path, or an empty string for a loopback address. */
     static String on(Machine machine) {
         return machine.isLoopback() ? "" : " on " + machine.host();
     }

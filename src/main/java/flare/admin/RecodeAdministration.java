@@ -25,7 +25,10 @@ public final class RecodeAdministration {
 
     private static final Logger LOG = LoggerFactory.getLogger(RecodeAdministration.class);
 
-    /** The value in the cursor of {@link WorkerCursor#RECODE_BACKUP} that holds the start number at the last export. */
+    /**
+     * The key under which the cursor of {@link WorkerCursor#RECODE_BACKUP} stores its start number as of the last
+     * export.
+     */
     private static final String EXPORTED = "exported";
 
     private final MetadataReader reader;
@@ -122,8 +125,9 @@ public final class RecodeAdministration {
     }
 
     /**
-     * Prepares to record an export, and must complete before the export is opened. Call the result when the export is
-     * complete. Neither stage fails, because an export must also work while the metadata is read-only.
+     * Returns a callback that records a completed metadata export. Wait for the callback before opening the export, and
+     * call it when the export is complete. Neither this method nor the callback fails, because an export must also work
+     * while the metadata is read-only.
      */
     public CompletionStage<Supplier<CompletionStage<?>>> beforeExport() {
         return reader.read(new Query.GetWorker(WorkerCursor.RECODE_BACKUP))

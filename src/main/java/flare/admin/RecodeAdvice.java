@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Estimates from the stored totals whether a recode would gain space or safety. */
+/** Estimates from the stored totals whether a recode would free space or add parity. */
 final class RecodeAdvice {
 
     private RecodeAdvice() {}

@@ -50,7 +50,8 @@ public final class SettingsAdministration {
      */
     public CompletionStage<Status.Cluster> change(Command.SetClusterSettings change) {
         return readCluster().thenCompose(cluster -> {
-            // The state machine makes the same check, but only from a later feature level than erasure coding.
+            // The state machine makes the same check, but only from feature level 7, and erasure coding exists at level
+            // 6.
             ClusterSettings current = cluster.settings();
             change.copies().ifPresent(copies -> current.coding().requireEnoughCopies(current.wantedCopies(), copies));
             return CommitLimit.submitAdmin(reader.metadata(), change).thenApply(SettingsAdministration::toJson);

@@ -27,7 +27,7 @@ record Survival(Records records, List<Node> nodes, List<Peer> peers) {
      * The facts about the stored data. They follow the recorded locations, including those on unavailable nodes.
      *
      * @param tolerance the number of nodes that the weakest stripe or replicated chunk can lose
-     * @param fullTolerance that number once nothing is missing
+     * @param fullTolerance the value of {@code tolerance} once no copy or shard is missing
      * @param zonesConfirmed true if no stripe and no chunk is concentrated in one zone
      */
     record Records(int tolerance, int fullTolerance, boolean shardsMissing, boolean zonesConfirmed) {}
@@ -161,12 +161,15 @@ record Survival(Records records, List<Node> nodes, List<Peer> peers) {
                 .orElse(List.of());
     }
 
-    /** Returns a voter on the only disk whose loss would end the majority, if another disk has a peer as well. */
+    /**
+     * Finds the disk whose loss would leave the voters without a majority, and returns one of its voters. Returns empty
+     * unless there is exactly one such disk and another disk also has a peer.
+     */
     Optional<Peer> decisiveDisk() {
         return decisive(disks(available(peers)));
     }
 
-    /** Returns a voter on the only machine whose loss would end the majority, if another machine has a peer as well. */
+    /** Like {@link #decisiveDisk}, but for machines. */
     Optional<Peer> decisiveMachine() {
         return decisive(machines());
     }

@@ -27,7 +27,8 @@ final class SurvivalReader {
     private static final Duration SHORT_WAIT = Duration.ofSeconds(1);
 
     /**
-     * The time that it waits otherwise. It is longer than the timeout for a peer that hangs, and shorter than the time
+     * The time that a status request waits if there is no earlier list. It is longer than the timeout for a peer that
+     * hangs, and shorter than the time
      * that the command line waits for the leader's status.
      */
     private static final Duration LONG_WAIT = Duration.ofMillis(2_500);

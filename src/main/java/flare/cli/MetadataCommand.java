@@ -303,7 +303,7 @@ final class MetadataCommand extends CommandGroup {
         return file.equals(STDIO) ? exportToOutput(source, progress) : exportTo(source, Path.of(file), progress);
     }
 
-    /** Works next to the output file, because the system's temporary directory is often too small. */
+    /** Keeps temporary files next to the output file, because the system's temporary directory is often too small. */
     private static BackupReport exportStopped(Path directory, String file, ProgressLine progress, PrintWriter err) {
         Source source = () -> {
             Path parent = file.equals(STDIO)

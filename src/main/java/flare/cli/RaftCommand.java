@@ -107,7 +107,7 @@ final class RaftCommand extends CommandGroup {
     private static void print(RaftPeerStatus[] peers, PrintWriter out) {
         List<String> header =
                 List.of("PEER", "ROLE", "VOTES", "ADDRESS", "TERM", "COMMITTED", "APPLIED", "LAG", "DIRECTORY");
-        // The directory tells the peers of one process apart.
+        // The directory distinguishes the peers of one process.
         int columns = header.size() - (Arrays.stream(peers).anyMatch(peer -> PeerIds.isLocal(peer.id())) ? 0 : 1);
         Text.table(
                 out,

@@ -8,7 +8,7 @@ import java.util.Optional;
  * it and a new coordinator can continue it. A rebuild replaces missing shards and the data of failed nodes.
  *
  * @param leftBytes the remaining bytes, or 0 if the rebuild has finished
- * @param workedMillis the time that the rebuilt bytes took, without the time spent waiting for a node
+ * @param workedMillis the time spent rebuilding, without the time spent waiting for a node
  * @param updatedMillis the wall clock time of the last progress or of the completion
  */
 public record RebuildProgress(long doneBytes, long leftBytes, long workedMillis, long updatedMillis) {

@@ -33,14 +33,14 @@ public record RecodeProgress(WorkerCursor cursor) {
     private static final String SKIPPED = "skipped";
     private static final String OBSTACLE = "obstacle";
 
-    /** The phases of a run. They are stored by position. */
+    /** The phases of a run. They are stored by ordinal. */
     public enum Phase {
         COUNTING,
         REWRITING,
         DONE
     }
 
-    /** The reasons for a run to wait. They are stored by position, so add new constants at the end. */
+    /** The reasons for a run to wait. They are stored by ordinal, so add new constants at the end. */
     public enum Obstacle {
         NONE(""),
         SCHEME_CHANGED("the coding scheme has changed since the start; run 'flare recode start' to use the new scheme"),
@@ -70,7 +70,10 @@ public record RecodeProgress(WorkerCursor cursor) {
                 .with(PARITY, scheme.map(Coding::parity).orElse(0));
     }
 
-    /** Returns the progress of the latest run, which is a new one for the given scheme if the worker has not begun it. */
+    /**
+     * Returns the progress of the latest run. If the worker has not begun that run, returns the initial progress for
+     * the given scheme.
+     */
     public static RecodeProgress of(Query.WorkerState state, Optional<Coding> currentScheme) {
         return state.cursor().number(RUN) == state.started()
                 ? new RecodeProgress(state.cursor())

@@ -32,8 +32,8 @@ public record WorkerCursor(String position, Map<String, Long> numbers) {
     public static final String POLICY_COMPLETED = "walked";
 
     /**
-     * The name of the worker that verifies that no data is concentrated in one zone. While it has a cursor, the state
-     * machine restarts it, and deletes the cursor, whenever data may become concentrated.
+     * The name of the worker that verifies that no data is concentrated in one zone. While the worker has a cursor, any
+     * change that may concentrate data makes the state machine delete the cursor and restart the worker.
      */
     public static final String ZONE_CHECK = "zone-check";
 
@@ -50,7 +50,7 @@ public record WorkerCursor(String position, Map<String, Long> numbers) {
 
     /** The name of a marker whose start number is raised whenever recoding makes older metadata backups incomplete. */
     public static final String RECODE_BACKUP = "recode-backup";
-    /** The name of the cursor that has the ids of the nodes whose disks were replaced as its position. */
+    /** The name of the cursor whose position lists the ids of the nodes whose disks were replaced. */
     public static final String REPLACED_DISKS = "replaced-disks";
 
     /** Explains to operators why a restore paused the reclaim worker. The text is appended to other messages. */

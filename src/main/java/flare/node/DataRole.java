@@ -149,7 +149,10 @@ final class DataRole {
                         .bind(new InetSocketAddress(settings.node().bind(), port), settings.data(), tls.certificate()));
     }
 
-    /** Serves exactly the stores that are in service. Local calls to any other node go to its port, and fail there. */
+    /**
+     * Updates the local data nodes to match the disks that are in service. A call to a node whose disk is out of
+     * service goes to its port, which rejects the call.
+     */
     private synchronized void follow(ManagedDisks managed, List<DiskPort> slots, Wiring wiring) {
         List<DiskState> states = managed.states();
         Map<UUID, LocalDataNode> online = new HashMap<>();

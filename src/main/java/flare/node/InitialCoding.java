@@ -156,7 +156,10 @@ final class InitialCoding {
                 && nodes.map().nodes().size() < MIN_NODES;
     }
 
-    /** Returns true while the peers have fewer disks than this process, and their number has changed recently. */
+    /**
+     * Returns true if the number of known data nodes has changed recently and is still lower than expected. Each peer
+     * is expected to have as many disks as this process.
+     */
     private boolean expectsMoreDisks() {
         int known = nodes.map().nodes().size();
         if (known != lastNodeCount) {

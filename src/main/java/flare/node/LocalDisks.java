@@ -62,7 +62,7 @@ final class LocalDisks {
         return all;
     }
 
-    /** Returns a warning for each listed disk that is not used and is not represented by a member of the cluster. */
+    /** Returns a warning for each unused listed disk whose data node is unknown to the cluster or was removed. */
     List<String> warnings(List<NodeStatus> nodes) {
         List<String> warnings = new ArrayList<>();
         for (DiskState state : listed) {

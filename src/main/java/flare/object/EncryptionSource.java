@@ -11,7 +11,8 @@ import java.util.Optional;
  * @param marker a file that records the key file's creation, so that Flare can detect a lost key file; empty if the key
  *     file is in the data directory
  * @param chunks this process's chunk directories, used to detect that the key file is on the same disk as the data
- * @param disks the disks in {@code flare.disks}. They hold the marker if there is one, and otherwise the key file.
+ * @param disks the disks in {@code flare.disks}. They hold the key file, or only the marker if the key file is
+ *     configured to be elsewhere.
  * @param peers the processes to ask if the key file lacks a key
  */
 public record EncryptionSource(

@@ -15,7 +15,10 @@ public final class SingleVoterRisk {
             "Start two more API processes with flare.raft.join = true, then run 'flare raft add NAME NAME' "
                     + "(docs/cluster.md, Metadata peers), or run the server on three or more disks (docs/disks.md)";
 
-    /** Replaces the risk and the remedy for a server with {@code flare.disks}, which adds voters by itself. */
+    /**
+     * The warning for a server with {@code flare.disks}. Its remedy differs, because such a server adds voters by
+     * itself.
+     */
     public static final String LOCAL_PEER_WARNING =
             "the metadata has a single voter: if its disk fails, the server stops until you recover the metadata. "
                     + "With three or more healthy disks, Flare adds voters by itself (docs/disks.md)";

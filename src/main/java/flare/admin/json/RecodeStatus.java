@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * @param coding the scheme that the recode writes, or off if it writes copies
  * @param totalBytes an estimate until the recode is done
  * @param secondsLeft null unless the recode is running and its rate is known
- * @param waitingFor the reason for the state waiting, otherwise null
+ * @param waitingFor the reason why the recode is waiting, or null in any other state
  * @param skippedBlobs the blobs that could not be rewritten and were left as they are
  * @param skipped the ids of the first skipped blobs, or the names of their objects once the recode is done
  * @param exportNeeded true if data was recoded since the last export of the metadata

@@ -13,8 +13,8 @@ import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 
 /**
- * The port of a directory in {@code flare.disks}. It stays bound while the data node behind it fails or is replaced. A
- * request is authenticated and served by the same node.
+ * The port of a directory in {@code flare.disks}. It stays bound while the data node behind it fails or is replaced.
+ * The node that authenticates a request also serves it, even during a replacement.
  */
 public final class DiskPort {
 

@@ -40,7 +40,10 @@ public final class ClusterSecretCopies {
     private final DiskCopies copies;
     private final ClusterSecret secret;
     private String text;
-    /** The disks that have held the secret since they became healthy. A change on any other disk is not an edit. */
+    /**
+     * The disks that have held the secret since they became healthy. Different content on any other disk is treated as
+     * outdated, and not as an operator's edit.
+     */
     private final Set<Disk> current = new HashSet<>();
 
     private Map<Disk, String> lastSeen = Map.of();

@@ -52,7 +52,10 @@ public record FoundPeer(
         return new FoundPeer(directory, identity.map(Identity::peer), peerRecord, members, damage);
     }
 
-    /** A first start that was interrupted leaves neither, because the identity is written before them. */
+    /**
+     * Returns true if the directory has a log or a state. An interrupted first start has neither, because the identity
+     * is written first.
+     */
     private static boolean hasLogOrState(Path directory) throws IOException {
         if (Files.notExists(directory)) {
             return false;

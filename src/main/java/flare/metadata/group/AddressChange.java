@@ -12,7 +12,8 @@ public final class AddressChange {
     /** Makes one attempt to replace each member's address with the one that {@code transport} resolves. */
     public static void attempt(GroupAdmin admin, RaftTransport transport) throws IOException {
         GroupView view = admin.fetchView();
-        // Ratis ignores a change in which all ids and priorities stay the same. Equal priorities have no other effect.
+        // Ratis ignores a change in which all ids and priorities stay the same, so toggle the priority of all voters.
+        // This does not affect elections, because the priorities stay equal.
         boolean raised = view.requireLeaderInfo().getConf().stream()
                 .flatMap(conf -> conf.getPeersList().stream())
                 .anyMatch(peer -> peer.getPriority() != 0);

@@ -47,7 +47,7 @@ public final class RaftTransport {
         return new RaftTransport(tls, preferred);
     }
 
-    /** Returns the peer with the address at which it is reached. */
+    /** Returns the given peer with the address that this transport uses for it. */
     public RaftPeer resolve(RaftPeer peer) {
         return addresses
                 .apply(peer.getId().toString())

@@ -23,7 +23,8 @@ public final class VoterChanges {
     /**
      * Makes at most one membership change. Call it again soon if it returns false, and periodically otherwise.
      *
-     * <p>The process's members that are in neither set are removed as dead, so {@code running} must include the peers
+     * <p>Members of this process that are in neither {@code running} nor {@code retiring} are removed as dead, so
+     * {@code running} must include the peers
      * that are still starting or joining. A running voter may be removed too, if the plan has no vote for it. The
      * caller must then stop that peer, and may start a new one in its place.
      *
@@ -52,7 +53,7 @@ public final class VoterChanges {
         try {
             admin.compareAndSet(view, change.voters(), change.listeners());
             LOG.info("The Raft voters are now {}, and the listeners are {}", change.voters(), change.listeners());
-            // A group of two voters is about to change again.
+            // Do not move the leader for a change to two voters, because another change follows soon.
             if (change.voters().size() > 2 && !view.voterIds().containsAll(change.voters())) {
                 admin.changeLeader(step.planned());
             }

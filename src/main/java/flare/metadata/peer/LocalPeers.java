@@ -174,7 +174,7 @@ final class LocalPeers implements Peers {
         return appliedIndex.accumulateAndGet(serving.node().appliedIndex(), Math::max);
     }
 
-    /** Returns the share that is free on at least half of the local voters, so that one full disk stops no writes. */
+    /** Returns the median free fraction of the local voters' disks, so that one full disk does not stop writes. */
     @Override
     public double freeShare() {
         List<String> voters = serving.node().members().voterIds();

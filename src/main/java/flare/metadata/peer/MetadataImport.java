@@ -179,7 +179,7 @@ public final class MetadataImport {
         DurableFiles.syncTree(group);
 
         Files.move(group, directory.raft().resolve(identity.group().toString()));
-        // With flare.disks, this shows that the directories on disks that return later are outdated.
+        // Record the origin, so that a server with flare.disks recognizes an old peer as outdated if its disk returns.
         Origin origin = new Origin(report.header().cluster(), restored.epoch(), identity.group());
         new PeerRecord(0, Optional.of(origin)).write(directory.root());
         directory.writeIdentity(identity);

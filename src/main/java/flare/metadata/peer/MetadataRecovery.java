@@ -153,7 +153,10 @@ public final class MetadataRecovery {
         }
     }
 
-    /** Also tries the other peers if damage hides how far a peer really got, or keeps it from getting there. */
+    /**
+     * Exports the most advanced state. Tries several peers if necessary, because a damaged peer's export may end before
+     * or after its reported log position.
+     */
     private OfflineExport.Result exportFurthest(Path work, Instant now) throws IOException {
         Optional<OfflineExport.Result> best = Optional.empty();
         for (StoppedPeer peer : peers) {

@@ -28,7 +28,8 @@ enum Ownership {
             return found.origin().isEmpty() ? OWN : FOREIGN;
         }
         if (found.origin().isEmpty()) {
-            // The first peer records its origin before any other is added. Only a later one can still lack it.
+            // This cluster's first peer records its origin before any local peer is added. A directory without an
+            // origin therefore belongs to this cluster only if it holds one of those later peers.
             return found.id().filter(id -> !PeerIds.isLocal(id)).isPresent() ? FOREIGN : OWN;
         }
         Origin recorded = found.origin().get();

@@ -88,7 +88,7 @@ final class PeerLauncher implements Closeable {
         return settings.peers().isEmpty();
     }
 
-    /** Assigns ports to this process's members, as far as the directories name them. */
+    /** Assigns ports to those members of this process that are recorded in the given directories. */
     void restorePorts(List<FoundPeer> found) throws IOException {
         List<Member> members = found.stream()
                 .flatMap(peer -> peer.members().entrySet().stream())

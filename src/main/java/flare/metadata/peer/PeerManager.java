@@ -40,7 +40,7 @@ final class PeerManager implements Closeable {
     private static final Logger LOG = LoggerFactory.getLogger(PeerManager.class);
     private static final Duration PERIOD = Duration.ofSeconds(1);
     private static final Duration BUSY_PERIOD = Duration.ofMillis(50);
-    /** The number of rounds at the short period after each change. */
+    /** The number of rounds that run at the short interval after each change. */
     private static final int BUSY_ROUNDS = 40;
     /** A settled group is checked this often, because checking it takes a request to every member. */
     private static final Duration SETTLED_PERIOD = Duration.ofSeconds(10);
@@ -86,7 +86,7 @@ final class PeerManager implements Closeable {
         return origin;
     }
 
-    /** Returns true until the planned voters of a new server vote. */
+    /** Returns true while a new server is still adding its planned voters. */
     boolean isForming() {
         return forming;
     }
@@ -143,7 +143,7 @@ final class PeerManager implements Closeable {
         return origin.equals(Optional.of(current));
     }
 
-    /** Shortens the period after a change, and reports each directory of another cluster once. */
+    /** Shortens the interval between rounds after a change, and reports each directory of another cluster once. */
     private void notice(List<SlotState> states, GroupMembers members) {
         Set<String> now = new HashSet<>(members.ids());
         members.voterIds().forEach(id -> now.add("voter " + id));

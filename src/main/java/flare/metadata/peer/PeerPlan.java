@@ -14,7 +14,7 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Decides which local peers to start, keep and give up, given the committed members of the group. Does no I/O. */
+/** Decides which local peers to start, keep and remove, given the committed members of the group. Does no I/O. */
 final class PeerPlan {
 
     private final List<SlotState> slots;
@@ -25,7 +25,8 @@ final class PeerPlan {
     private final double reserve;
 
     /**
-     * @param slots the states from before the members were confirmed, so that a peer that joined since is still joining
+     * @param slots the slot states, read before the members were confirmed. A peer that has joined since then therefore
+     *     counts as joining, and not as removed.
      * @param reserve the fraction of a metadata disk that should stay free
      */
     PeerPlan(List<SlotState> slots, GroupMembers members, String process, Origin origin, double reserve) {
@@ -45,7 +46,7 @@ final class PeerPlan {
     /** Returns the idle slots whose directories the group no longer needs. */
     List<SlotState> obsolete() {
         return filter(slot -> slot.idle()
-                // An unreadable flare.data-dir does not show that it ever held a peer.
+                // An unreadable flare.data-dir may never have held a peer.
                 .filter(found -> slot.disk().isPresent() || found.id().isPresent())
                 .filter(this::isObsolete)
                 .isPresent());
@@ -107,7 +108,7 @@ final class PeerPlan {
                                 || slot.idle().filter(this::isObsolete).isPresent());
     }
 
-    /** Returns the peers that should leave: those beyond the limit, and the one outside the disks. */
+    /** Returns the peers that should leave: those beyond the limit, and the former peer in {@code flare.data-dir}. */
     Set<String> retiring() {
         List<SlotState> onDisks = onDisks();
         Stream<SlotState> surplus = onDisks.stream()

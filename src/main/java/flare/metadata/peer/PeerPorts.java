@@ -70,7 +70,7 @@ final class PeerPorts {
         return Map.copyOf(ports);
     }
 
-    /** Releases the ports of all other peers. */
+    /** Releases the ports of all peers except the given ones. */
     synchronized void retain(Set<String> peers) {
         ports.keySet().retainAll(peers);
     }

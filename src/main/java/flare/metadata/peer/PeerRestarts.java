@@ -7,7 +7,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/** Starts the peers that need no confirmation by the group, because the group may depend on them for its majority. */
+/**
+ * Starts existing peers without waiting for the group's confirmation, because the group may need them for its majority.
+ */
 final class PeerRestarts {
 
     private PeerRestarts() {}
@@ -15,7 +17,7 @@ final class PeerRestarts {
     /**
      * Resumes the intact peers. If there are none, joins the group through the other processes.
      *
-     * @param members the members, if the group has a leader. Other peers are then not started.
+     * @param members the ids of the members, if the group has a leader. If present, only these peers are started.
      * @param needsFailed true to retry peers that have failed. A group with a majority replaces them instead.
      * @return false if no peer is running, and none is likely to start
      */

@@ -99,7 +99,7 @@ final class PeerSlots {
         return problems;
     }
 
-    /** Closes the peers that have failed or whose disks have, and opens a slot for each new disk. */
+    /** Closes each peer that has failed or is on a failed disk, and opens a slot for each new disk. */
     synchronized void update() {
         if (closed) {
             return;

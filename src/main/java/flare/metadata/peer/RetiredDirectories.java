@@ -28,7 +28,10 @@ public final class RetiredDirectories {
 
     private RetiredDirectories() {}
 
-    /** Renames a directory that the group has a copy of. It replaces the previous such directory on the disk. */
+    /**
+     * Renames a directory whose metadata the group still has, and deletes the one that was last renamed this way on the
+     * disk.
+     */
     static void replaceLatest(Path directory) throws IOException {
         Path target = directory.resolveSibling(LATEST);
         DurableFiles.deleteTree(target);

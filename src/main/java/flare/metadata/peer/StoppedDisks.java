@@ -156,7 +156,7 @@ public final class StoppedDisks implements Closeable {
         if (!Files.exists(disk.resolve(META))) {
             return Optional.empty();
         }
-        // The name differs from that of a peer which the server has replaced, so that no cleanup deletes it.
+        // Do not use the name for replaced peers, because the server eventually deletes such a directory.
         Path retired =
                 disk.resolve("meta.retired-before-restore-" + Instant.now().toEpochMilli());
         DurableFiles.rename(disk.resolve(META), retired);

@@ -88,7 +88,7 @@ final class DirectoryWatch implements Closeable {
     }
 
     /**
-     * Throws if entries that are synced now would end up in a deleted file. This keeps a local peer from counting
+     * Throws if entries that are synced now would end up in a deleted file. Otherwise, the peer would still count
      * toward a majority until the next periodic check. A sole voter becomes read-only instead.
      */
     void requireLogFiles() throws IOException {

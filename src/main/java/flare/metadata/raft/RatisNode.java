@@ -282,7 +282,7 @@ public final class RatisNode implements CommandLog, AutoCloseable {
 
     /** Describes lost metadata files and the remedy. No write may be acknowledged while files are lost. */
     public Optional<String> lostFiles() {
-        // One of several local voters acknowledges nothing after a loss, and is about to be replaced.
+        // Do not report lost files of a replaceable local peer. It acknowledges no more entries and is replaced soon.
         return directoryWatch.flatMap(DirectoryWatch::problem).filter(problem -> local.isEmpty() || isSoleVoter());
     }
 

@@ -34,8 +34,8 @@ final class RollbackCheck {
     /**
      * Limits for the startup delay. A peer that is stopped or still starting refuses the connection and causes no delay.
      *
-     * @param first for the request to every peer
-     * @param second for the repeated request to a peer that accepts connections but did not respond in time
+     * @param first the timeout for the request to every peer
+     * @param second the timeout for the repeated request to a peer that accepts connections but did not respond in time
      */
     record Timeouts(Duration first, Duration second) {
         static final Timeouts DEFAULT = new Timeouts(Duration.ofSeconds(3), Duration.ofSeconds(15));

@@ -21,7 +21,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The copies of {@link DiskRecord} in {@code flare.data-dir}, which tell a boot without mounted disks from a first start
+ * The copies of {@link DiskRecord} in {@code flare.data-dir}, which distinguish a boot without mounted disks from a
+ * first start
  * (invariant D2). Each store has its own file, because stores that are started from one working directory share the
  * default data directory. Not thread-safe.
  */
@@ -42,7 +43,10 @@ public final class DataDirRecords {
         this.disks = settings.node().disks();
     }
 
-    /** Keeps a server without {@code flare.disks} from creating a new store in a directory of one that has disks. */
+    /**
+     * Fails the start of a server without {@code flare.disks} if its data directory belongs to a store that has disks.
+     * The server would otherwise create a new store there.
+     */
     public static void rejectStoreWithDisks(Settings settings) {
         DataDirRecords records = new DataDirRecords(settings);
         Path directory = records.directory;

@@ -40,7 +40,10 @@ final class DiskRegistry {
         return DiskRules.findRefusal(path, record, contents);
     }
 
-    /** Like {@link #findRefusal}, but also records the node at the path, so that no clone can be opened as well. */
+    /**
+     * Like {@link #findRefusal}, but also records the node at the path, so that a clone of the disk cannot be opened
+     * too.
+     */
     synchronized Optional<String> claim(Path path, UUID node, Mount mount) {
         Optional<String> refusal = findRefusal(path);
         if (refusal.isEmpty()) {

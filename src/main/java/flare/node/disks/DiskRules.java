@@ -130,7 +130,9 @@ final class DiskRules {
                 + (files.isEmpty() ? "empty the directories completely" : "delete " + files);
     }
 
-    /** Returns another listed path that holds the same node and is recorded as its place. */
+    /**
+     * Detects a cloned disk: returns the node's recorded path if that is another listed path and still holds the node.
+     */
     private static Optional<Path> findOriginal(
             Path path, UUID node, DiskRecord record, Map<Path, DiskContent> contents) {
         return record.findNode(node)

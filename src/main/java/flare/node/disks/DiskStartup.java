@@ -170,7 +170,10 @@ final class DiskStartup {
         return contents;
     }
 
-    /** Opens the directories with or without a node. Leaves out a disk that takes much longer than the others. */
+    /**
+     * Opens the directories that hold a data node if {@code withNode} is true, and otherwise those that hold none.
+     * Leaves out a disk that takes much longer than the others.
+     */
     private void openAll(Map<Path, DiskContent> contents, boolean withNode) {
         List<CompletableFuture<Void>> steps = monitors.stream()
                 .filter(monitor -> {

@@ -90,7 +90,8 @@ public final class CodingMemory {
     /**
      * Returns true if an upload should give its memory to a waiting upload before it starts its next stripe.
      *
-     * <p>A paused copy keeps the reconstruction buffer of its source. Uploads therefore pause only while such buffers
+     * <p>A paused server-side copy keeps the reconstruction buffer of its source. Uploads therefore pause only while
+     * such buffers
      * leave enough memory for the reconstructions of the copies that are running.
      */
     public boolean shouldUploadPause() {

@@ -39,7 +39,7 @@ final class FileKeys {
     private final KeyStorage file;
     private final List<Path> chunks;
     private final Optional<DiskSet> disks;
-    /** The default location on the disks, if the key file is configured to be elsewhere. */
+    /** The unused key files on the disks. Present only if the key file is configured to be elsewhere. */
     private final Optional<DiskCopies> unused;
 
     private final Peers peers;

@@ -40,7 +40,7 @@ public final class KeyFile implements KeyStorage {
      *
      * @param marker a file on the data disk that shows that the key file was created. It lets Flare detect a lost key
      *     file after a restart.
-     * @param disks the disks that hold the marker instead
+     * @param disks if present, the marker is stored on these disks instead of in the data directory
      */
     public KeyFile(Path path, Optional<Path> marker, Optional<DiskSet> disks, SecureRandom random) {
         Path absolute = path.toAbsolutePath();

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/** The durable place of the file keys, which decrypt the cluster's master keys. Implementations are thread-safe. */
+/** Durable storage for the file keys, which decrypt the cluster's master keys. Implementations are thread-safe. */
 public interface KeyStorage {
 
     /**

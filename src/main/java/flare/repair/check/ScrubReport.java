@@ -61,7 +61,7 @@ public record ScrubReport(
     }
 
     private static State state(Query.WorkerState stored, ScrubState state, ScrubPace pace) {
-        // A start clears the pause, so a pause that is set came after the request.
+        // Requesting a pass clears the pause, so a pause that is still set is newer than the last request.
         if (stored.paused()) {
             return State.PAUSED;
         } else if (stored.started() > state.lastStart()) {

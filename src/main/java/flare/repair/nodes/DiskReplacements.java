@@ -77,7 +77,8 @@ public final class DiskReplacements {
     private boolean isReplaced(NodeInfo node, List<Query.NodeUsage> members, int alreadyReplaced) {
         Optional<NodeInfo> successor = members.stream()
                 .map(Query.NodeUsage::node)
-                // A disk that was moved to another machine is still named by the disk that took its former place.
+                // If a disk was moved to another machine, the disk in its former place still reports its node as
+                // replaced.
                 .filter(other -> Machine.of(other.url()).equals(Machine.of(node.url())))
                 .filter(other -> views.apply(other.id())
                         .filter(view ->

@@ -125,7 +125,8 @@ public final class RecodeConditions {
     /** Returns true if healthy nodes hold enough copies or shards to read the whole blob. */
     boolean isRecoverable(BlobId blob) {
         Set<NodeId> lost = lostNodesWithCopies();
-        // A dead node is marked LOST only after a delay, and by then the old blob could have been deleted.
+        // Require healthy nodes, because a dead node is marked LOST only after a delay. By then, the old blob could
+        // have been deleted.
         Set<NodeId> healthy = nodes.get().stream()
                 .filter(view -> view.health() == NodeView.Health.HEALTHY)
                 .map(view -> view.node().id())

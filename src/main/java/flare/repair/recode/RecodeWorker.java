@@ -43,10 +43,13 @@ public final class RecodeWorker implements Worker {
     /** The number of pages that one step scans while it finds nothing to do. */
     private static final int PAGES_PER_STEP = 16;
 
-    /** Small blobs share a step up to this fraction of the bytes that the rate allows per second. */
+    /** Limits a batch of small blobs to the bytes that the rate allows per second, divided by this number. */
     private static final int STEPS_PER_SECOND = 4;
 
-    /** A slower stream could time out on the data nodes. A lower rate limit lengthens the pauses between steps. */
+    /**
+     * The minimum rate of a rewrite, because a slower stream could time out on the data nodes. A lower rate limit only
+     * lengthens the pauses between steps.
+     */
     private static final int MIN_BYTES_PER_SECOND = 1024 * 1024;
 
     /** Writes a successor for a blob. The package {@code object} implements this with the read and write paths. */
@@ -123,7 +126,7 @@ public final class RecodeWorker implements Worker {
         if (progress.phase() == Phase.DONE) {
             return new Step.Idle(settings.interval());
         }
-        // The operator agreed to one scheme. Following a change, such as to coding=off, could fill the disks.
+        // The operator agreed to one scheme. Adopting another one, such as coding=off, could fill the disks.
         if (!progress.scheme().equals(cluster.coding().scheme())) {
             return waitFor(Obstacle.SCHEME_CHANGED);
         }
