@@ -143,7 +143,7 @@ public final class RecodeAdministration {
                 reader.metadata().status().term());
         return CommitLimit.submit(reader.metadata(), reader.timeout(), save).exceptionally(failure -> {
             LOG.warn(
-                    "Cannot record the metadata export, so the status will keep asking for one: {}",
+                    "Cannot record the metadata export, so the status will keep asking for a new export: {}",
                     FlareException.unwrap(failure).getMessage());
             return new Command.Done();
         });

@@ -33,7 +33,7 @@ final class RecodeAdvice {
         freedBytes += largeBytes * (cluster.wantedCopies() - factor);
         List<String> gains = new ArrayList<>();
         if (freedBytes >= CodingPolicy.SMALL_BLOB_BYTES) {
-            gains.add("free about " + new ByteSize((long) freedBytes).format() + " or more");
+            gains.add("free at least " + new ByteSize((long) freedBytes).format());
         }
         if (weakerBytes > 0) {
             gains.add("let " + new ByteSize(weakerBytes).format() + " survive more disk failures");

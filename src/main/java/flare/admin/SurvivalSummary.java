@@ -78,9 +78,8 @@ final class SurvivalSummary {
                 .or(() -> survival.decisiveDisk()
                         .map(voter -> "the disk of " + voter.directory() + FailedDisks.on(voter.machine())));
         if (decisive.isPresent()) {
-            return Optional.of(
-                    decisive.get() + " holds the majority of the metadata's votes, so after its loss you must"
-                            + " recover the metadata (docs/backup.md)");
+            return Optional.of(decisive.get() + " holds a majority of the metadata voters, so after its loss you must"
+                    + " recover the metadata (docs/backup.md)");
         }
         if (survival.metadata().disks() > 0) {
             return Optional.empty();

@@ -69,7 +69,7 @@ final class RaftCommand extends CommandGroup {
             description = {
                 "Remove peers permanently, transferring leadership first if necessary.",
                 STOPS,
-                "A process with flare.disks manages its own peers. If its machine is gone for good, pass the process's name (the part of the ids before the ~) to remove all of them."
+                "A process with flare.disks manages its own peers. If its machine is permanently gone, pass the process's name (the part of the ids before the ~) to remove all of them."
             })
     void remove(
             @Mixin AdminConnection server,

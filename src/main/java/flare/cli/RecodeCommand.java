@@ -17,7 +17,7 @@ import picocli.CommandLine.Option;
         footerHeading = "%nExamples:%n",
         footer = {
             "  flare settings set coding=4+2    Choose the scheme",
-            "  flare recode start --wait        Recode everything that has another scheme",
+            "  flare recode start --wait        Recode everything that has a different scheme",
             "  flare metadata export FILE       Make a new backup afterward"
         })
 final class RecodeCommand extends CommandGroup {

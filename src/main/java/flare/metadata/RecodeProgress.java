@@ -44,7 +44,8 @@ public record RecodeProgress(WorkerCursor cursor) {
     public enum Obstacle {
         NONE(""),
         SCHEME_CHANGED("the coding scheme has changed since the start; run 'flare recode start' to use the new scheme"),
-        RESTORED("the metadata was restored, so no space can be freed; see 'flare repair status'"),
+        RESTORED(
+                "deletion is paused after a metadata restore, so recoding would free no space; see 'flare repair status'"),
         REPAIR_PAUSED("repair is paused; run 'flare repair resume' to continue"),
         REPAIR("repair has work, which comes first"),
         NODES("too few data nodes are usable to write all shards or copies; see 'flare node list'"),

@@ -47,7 +47,7 @@ public final class ServerCommand implements Callable<Integer> {
     @Parameters(
             paramLabel = "DIR",
             arity = "0..*",
-            description = "One directory holds all data (flare.data-dir). Several directories are one disk each"
+            description = "One directory holds all data (flare.data-dir). With several directories, each is one disk"
                     + " (flare.disks), and the server survives the loss of disks. {1...6} is expanded.")
     private List<String> directories = List.of();
 

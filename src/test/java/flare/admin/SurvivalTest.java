@@ -228,7 +228,7 @@ class SurvivalTest {
                         List.of(voters(0).get(0), listener)))
                 .startsWith("no disk failure: the disk of /mnt/disk1/meta on host-0 holds the majority");
         assertThat(summary(COMPLETE, nodes(8), voters(0, 1, 4, 5, 6)))
-                .startsWith("2 disks: the machine host-1 holds the majority of the metadata's votes");
+                .startsWith("2 disks: the machine host-1 holds a majority of the metadata voters");
     }
 
     @Test

@@ -41,7 +41,7 @@ class RecodeEndToEndTest {
             assertSpace(server, 3.0 * size);
 
             run(server, "settings", "set", "coding=4+2");
-            assertThat(run(server, "status")).contains("'flare recode start' would free about");
+            assertThat(run(server, "status")).contains("'flare recode start' would free at least");
             recodeUnderLoad(server, "4+2");
             assertSpace(server, 1.5 * size);
 

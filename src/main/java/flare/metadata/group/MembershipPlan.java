@@ -165,7 +165,7 @@ record MembershipPlan(List<List<String>> steps, List<String> listeners) {
         if (isAutomatic(peer, members)) {
             throw conflict("Cannot change " + peer.id() + " by hand: the process " + peer.process()
                     + " runs with flare.disks, and replaces its peers and assigns their votes by itself. If its machine is"
-                    + " gone for good, make sure that the process is stopped, and remove all its peers with 'flare raft remove "
+                    + " permanently gone, make sure that the process is stopped, and remove all its peers with 'flare raft remove "
                     + peer.process() + "'");
         }
     }

@@ -111,7 +111,8 @@ record DiskContent(
     /** Returns the reason why a directory without an identity file must not be formatted. */
     private static Optional<String> findObstacle(Path directory, List<String> names, boolean hasChunks) {
         if (hasChunks && StoreFiles.findMissingDirectory(directory).isEmpty()) {
-            return Optional.of("the directory has chunks but no identity file. Restore that file. " + REPLACE);
+            return Optional.of(
+                    "the directory has chunks but no identity file. Restore that file, or empty the directory to replace the disk, which discards its chunks");
         }
         return names.stream()
                 .filter(name -> !StoreFiles.NAMES.contains(name)
