@@ -39,8 +39,10 @@ public record FoundPeer(
             peerRecord = PeerRecord.read(directory);
             identity = MetaDirectory.readIdentity(directory);
             if (identity.isPresent()) {
-                LogFiles.recordedPeers(MetaDirectory.current(directory, identity.get()))
+                Path current = MetaDirectory.current(directory, identity.get());
+                LogFiles.recordedPeers(current)
                         .forEach(peer -> members.put(peer.getId().toString(), peer.getAddress()));
+                damage = LogFiles.configurationLoss(current, identity.get());
             } else if (hasLogOrState(directory)) {
                 damage = Optional.of(directory.resolve(MetaDirectory.IDENTITY) + " is missing");
             }

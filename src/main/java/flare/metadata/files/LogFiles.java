@@ -1,6 +1,7 @@
 package flare.metadata.files;
 
 import flare.io.DurableFiles;
+import flare.metadata.PeerIds;
 import flare.metadata.files.MetaDirectory.Identity;
 import flare.metadata.state.ReplicatedState.Position;
 import java.io.IOException;
@@ -80,6 +81,18 @@ public final class LogFiles {
                 .flatMap(conf -> Stream.concat(conf.getPeersList().stream(), conf.getListenersList().stream()))
                 .map(ProtoUtils::toRaftPeer)
                 .toList();
+    }
+
+    /**
+     * Describes the loss of the stored configuration, if a snapshot has replaced the log that could restore it. Ratis
+     * would then fall back to the initial members, so the founder of a group would elect itself as the sole voter. A
+     * peer that joined as a local peer falls back to being a listener, which is safe.
+     */
+    static Optional<String> configurationLoss(Path directory, Identity peer) throws IOException {
+        boolean lost = !PeerIds.isLocal(peer.peer())
+                && recordedPeers(directory).isEmpty()
+                && !Snapshots.newestFirst(directory.resolveSibling("sm")).isEmpty();
+        return lost ? Optional.of(directory.resolve(CONFIGURATION) + " is missing or damaged") : Optional.empty();
     }
 
     /** Creates the Ratis files of a single-peer group whose log starts after the snapshot. No vote is recorded. */

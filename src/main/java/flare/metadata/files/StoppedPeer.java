@@ -62,7 +62,7 @@ public record StoppedPeer(
         long snapshotIndex = last.index();
         LogEntryProto members = LogFiles.configurationEntry(current).orElse(LogEntryProto.getDefaultInstance());
         Optional<String> damage = Files.exists(current.resolve("raft-meta"))
-                ? Optional.empty()
+                ? LogFiles.configurationLoss(current, identity)
                 : Optional.of(current.resolve("raft-meta") + " is missing");
         try {
             for (Segment segment : LogReader.segments(current)) {

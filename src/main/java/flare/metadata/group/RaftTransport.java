@@ -2,6 +2,7 @@ package flare.metadata.group;
 
 import java.io.IOException;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.LongPredicate;
 import javax.net.ssl.X509ExtendedKeyManager;
@@ -65,13 +66,17 @@ public final class RaftTransport {
         return parameters;
     }
 
-    /** @param isDurable tests whether the peer may acknowledge the log up to an index */
-    public Parameters parameters(RaftPeerId own, LongPredicate isDurable) {
+    /**
+     * @param isDurable tests whether the peer may acknowledge the log up to an index
+     * @param abstains tests whether the peer must not respond to a request for its vote
+     */
+    public Parameters parameters(RaftPeerId own, LongPredicate isDurable, BooleanSupplier abstains) {
         Parameters parameters = parameters();
         GrpcConfigKeys.Server.setServicesCustomizer(
                 parameters,
-                (server, services) ->
-                        server.intercept(new PeerIdInterceptor(own)).intercept(new DurableReplies(isDurable)));
+                (server, services) -> server.intercept(new PeerIdInterceptor(own))
+                        .intercept(new DurableReplies(isDurable))
+                        .intercept(new ListenerVotes(abstains)));
         return parameters;
     }
 

@@ -124,7 +124,7 @@ public final class RatisNode implements CommandLog, AutoCloseable {
                                 .map(replicated.transport()::resolve)
                                 .toList()))
                 .setProperties(properties)
-                .setParameters(replicated.transport().parameters(own, this::isDurable))
+                .setParameters(replicated.transport().parameters(own, this::isDurable, this::abstains))
                 // RECOVER formats the directory only if it is new. The default option would always format it.
                 .setOption(RaftStorage.StartupOption.RECOVER)
                 .setStateMachine(stateMachine)
@@ -157,6 +157,9 @@ public final class RatisNode implements CommandLog, AutoCloseable {
         server.getServerRpc().addRaftPeers(moved);
         server.start();
         stopListenerTimer();
+        if (local.isPresent()) {
+            InterruptedChange.resumeVoting(division.get());
+        }
         OpenPeerFiles files = new OpenPeerFiles(directory, membership.identity());
         directoryWatch = Optional.of(new DirectoryWatch(directory, files, division, stateMachine, failure));
         directoryWatch.get().start();
@@ -165,6 +168,10 @@ public final class RatisNode implements CommandLog, AutoCloseable {
 
     private boolean isDurable(long index) {
         return !failed() && index <= division.flushed();
+    }
+
+    private boolean abstains() {
+        return local.isPresent() && division.info().isListener();
     }
 
     private void stopListenerTimer() throws IOException {

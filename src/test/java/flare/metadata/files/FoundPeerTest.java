@@ -2,7 +2,9 @@ package flare.metadata.files;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import flare.metadata.files.MetaDirectory.Identity;
 import flare.metadata.files.PeerRecord.Origin;
+import flare.metadata.state.ReplicatedState.Position;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -28,6 +30,26 @@ class FoundPeerTest {
         assertThat(FoundPeer.in(root).isUnused()).isTrue();
         Files.createFile(current.resolve("log_inprogress_0"));
         assertThat(FoundPeer.in(root).damage().orElseThrow()).contains("identity is missing");
+    }
+
+    @Test
+    void aFounderThatHasLostItsConfigurationIsDamaged() throws IOException {
+        Identity founder = new Identity("api-1", new UUID(1, 2));
+        Path current = Files.createDirectories(MetaDirectory.current(root, founder));
+        try (MetaDirectory directory = MetaDirectory.open(root)) {
+            directory.writeIdentity(founder);
+        }
+        assertThat(FoundPeer.in(root).damage()).as("before the first election").isEmpty();
+        Files.createDirectories(current.resolveSibling("sm").resolve("snapshot.1_7"));
+        LogFiles.begin(current, new Position(1, 7), founder, "127.0.0.1:1");
+        assertThat(FoundPeer.in(root).damage()).isEmpty();
+
+        Files.writeString(current.resolve("raft-meta.conf"), "garbage");
+        assertThat(FoundPeer.in(root).damage().orElseThrow()).contains("raft-meta.conf is missing or damaged");
+        Files.delete(current.resolve("raft-meta.conf"));
+        assertThat(FoundPeer.in(root).damage().orElseThrow()).contains("raft-meta.conf is missing or damaged");
+        assertThat(StoppedPeer.read(root).orElseThrow().damage())
+                .isEqualTo(FoundPeer.in(root).damage());
     }
 
     @Test

@@ -1,0 +1,92 @@
+package flare.metadata.peer;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import flare.metadata.files.FoundPeer;
+import flare.metadata.files.StoppedPeer;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
+import org.apache.ratis.proto.RaftProtos.RaftPeerProto;
+import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
+import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Starts peers with the configurations that a crash leaves while a sole voter promotes the first listener. */
+@Tag("full")
+class InterruptedChangeTest {
+
+    private static final int VOTER = 0;
+    private static final int LISTENER = 1;
+
+    @TempDir
+    Path root;
+
+    private DiskProcess process;
+
+    @BeforeEach
+    void writeAndStop() throws Exception {
+        process = new DiskProcess(root, 2, "port = 0");
+        process.start();
+        process.put("key", 1);
+        process.stop();
+    }
+
+    @AfterEach
+    void stop() throws IOException {
+        process.close();
+    }
+
+    @Test
+    void electsALeaderIfTheListenerHasNotLearnedOfItsPromotion() throws Exception {
+        storeConfiguration(VOTER, List.of(peer(VOTER)));
+
+        assertCompletesTheChange();
+    }
+
+    @Test
+    void electsALeaderIfTheNewVoterHasOnlyTheJointConfiguration() throws Exception {
+        storeConfiguration(VOTER, List.of());
+        storeConfiguration(LISTENER, List.of(peer(VOTER)));
+
+        assertCompletesTheChange();
+    }
+
+    private void assertCompletesTheChange() throws Exception {
+        process.start();
+        process.put("later", 2);
+        assertThat(process.read("key")).isEqualTo(1);
+        assertThat(process.votingDisks()).containsExactly(VOTER, LISTENER);
+    }
+
+    /** Stores a configuration in which both peers vote. It is a joint configuration unless {@code old} is empty. */
+    private void storeConfiguration(int disk, List<RaftPeerProto> old) throws IOException {
+        StoppedPeer leader = StoppedPeer.read(process.meta(VOTER)).orElseThrow();
+        LogEntryProto entry = LogEntryProto.newBuilder()
+                .setTerm(leader.last().term())
+                .setIndex(leader.last().index())
+                .setConfigurationEntry(RaftConfigurationProto.newBuilder()
+                        .addPeers(peer(VOTER))
+                        .addPeers(peer(LISTENER))
+                        .addAllOldPeers(old))
+                .build();
+        Path file = Path.of("raft", leader.identity().group().toString(), "current", "raft-meta.conf");
+        Files.write(process.meta(disk).resolve(file), entry.toByteArray());
+    }
+
+    private RaftPeerProto peer(int disk) {
+        String id = process.peerOn(disk).orElseThrow();
+        return RaftPeerProto.newBuilder()
+                .setId(ByteString.copyFromUtf8(id))
+                .setAddress(FoundPeer.in(process.meta(VOTER)).members().get(id))
+                .setStartupRole(RaftPeerRole.FOLLOWER)
+                .build();
+    }
+}
