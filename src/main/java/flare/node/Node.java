@@ -15,6 +15,7 @@ import flare.metadata.ClusterSettings;
 import flare.node.disks.DataDirRecords;
 import flare.node.disks.DiskState;
 import flare.node.disks.ManagedDisks;
+import flare.rocksdb.BackgroundThreads;
 import flare.rocksdb.RocksLibrary;
 import flare.telemetry.Metrics;
 import java.io.IOException;
@@ -185,6 +186,7 @@ public final class Node implements AutoCloseable {
         ScratchStore.parent(settings).ifPresent(parents::add);
         try {
             RocksLibrary.preload(parents);
+            BackgroundThreads.provideFor(settings.node().disks().size());
         } catch (IOException e) {
             throw StartFailedException.misconfigured(
                     "Cannot load the RocksDB library: " + e.getMessage() + ". Set -Djava.io.tmpdir to a writable "

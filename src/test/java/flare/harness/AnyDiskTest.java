@@ -38,6 +38,7 @@ class AnyDiskTest {
 
     private static final int DISKS = 6;
     private static final int PAIRS = Integer.getInteger("storm.pairs", 15);
+    private static final int WRITE_CYCLES = 2;
     private static final Duration LIMIT = Duration.ofMinutes(2);
 
     private final List<SwappableDisk> disks = new ArrayList<>();
@@ -159,6 +160,11 @@ class AnyDiskTest {
             if (stopped) {
                 server.start().awaitReady();
             }
+            for (int disk = 0; disk < pair.size(); disk++) {
+                if (losses.get(disk) != Loss.WIPED) {
+                    awaitNoPeerOn(pair.get(disk));
+                }
+            }
         });
         underLoad(false, () -> {
             for (SwappableDisk disk : pair) {
@@ -186,7 +192,9 @@ class AnyDiskTest {
             load.start(random.nextLong());
             awaitWrites(load);
             event.happen();
-            awaitWrites(load);
+            for (int cycle = 0; cycle < WRITE_CYCLES; cycle++) {
+                awaitWrites(load);
+            }
         }
         if (!restarts) {
             loadsWithoutRestart.add(load);
@@ -204,6 +212,17 @@ class AnyDiskTest {
         eventually(() -> assertThat(load.unwrittenSince(now))
                 .as("kinds of objects that could not be written")
                 .isEmpty());
+    }
+
+    /** Waits until the server has reacted to a loss, because the reaction must not stop the writes either. */
+    private void awaitNoPeerOn(SwappableDisk disk) {
+        eventually(() -> {
+            List<JsonNode> directories = Admin.get(server, "/admin/raft").findValues("directory");
+            assertThat(directories)
+                    .isNotEmpty()
+                    .allMatch(JsonNode::isTextual)
+                    .noneMatch(directory -> Path.of(directory.asText()).startsWith(disk.directory()));
+        });
     }
 
     /** Waits until the status describes the disks that are mounted now, and says that two of them may fail. */

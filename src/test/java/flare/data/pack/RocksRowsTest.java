@@ -2,10 +2,15 @@ package flare.data.pack;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
+import flare.rocksdb.BackgroundThreads;
+import java.io.FileInputStream;
 import java.io.IOException;
+import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -13,6 +18,10 @@ import java.util.Map;
 import java.util.Random;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -34,6 +43,61 @@ class RocksRowsTest {
         List<String> found = new ArrayList<>();
         rows.scan(from, to, (key, value) -> found.add(Arrays.toString(key) + Arrays.toString(value)));
         return found;
+    }
+
+    @Test
+    void flushThatHangsDoesNotBlockTheIndexOfAnotherDisk() throws Exception {
+        Path hangingDirectory = directory.resolve("hanging");
+        SortedMap<byte[], byte @Nullable []> batch = new TreeMap<>(IndexRows.ORDER);
+        batch.put(key(1), key(2));
+        ExecutorService threads = Executors.newCachedThreadPool();
+        try (IndexRows healthy = source().open();
+                IndexRows hanging = RocksRows.in(hangingDirectory, directory.resolve("native"))
+                        .open()) {
+            BackgroundThreads.provideFor(2);
+            // The next table file is one of these named pipes. A write to it blocks once the pipe's buffer is full.
+            List<String> command = new ArrayList<>(List.of("mkfifo"));
+            for (int number = 1; number <= 20; number++) {
+                command.add(
+                        hangingDirectory.resolve("%06d.sst".formatted(number)).toString());
+            }
+            assertThat(new ProcessBuilder(command).start().waitFor()).isZero();
+            List<RandomAccessFile> pipes = new ArrayList<>();
+            try {
+                for (String pipe : command.subList(1, command.size())) {
+                    pipes.add(new RandomAccessFile(pipe, "rw"));
+                }
+                healthy.write(batch);
+                byte[] large = new byte[512 * 1024];
+                new Random(1).nextBytes(large);
+                batch.put(key(1), large);
+                hanging.write(batch);
+                Future<?> blocked = threads.submit(() -> flush(hanging));
+                await().atMost(Duration.ofMinutes(1)).until(() -> hasData(pipes));
+
+                threads.submit(() -> flush(healthy)).get(1, TimeUnit.MINUTES);
+                assertThat(blocked).isNotDone();
+            } finally {
+                for (RandomAccessFile pipe : pipes) {
+                    pipe.close();
+                }
+                threads.shutdown();
+            }
+        }
+    }
+
+    private static boolean flush(IndexRows rows) throws IOException {
+        rows.flush();
+        return true;
+    }
+
+    private static boolean hasData(List<RandomAccessFile> pipes) throws IOException {
+        for (RandomAccessFile pipe : pipes) {
+            if (new FileInputStream(pipe.getFD()).available() > 0) {
+                return true;
+            }
+        }
+        return false;
     }
 
     @Test
