@@ -48,7 +48,7 @@ public record RecodeProgress(WorkerCursor cursor) {
                 "deletion is paused after a metadata restore, so recoding would free no space; see 'flare repair status'"),
         REPAIR_PAUSED("repair is paused; run 'flare repair resume' to continue"),
         REPAIR("repair has work, which comes first"),
-        NODES("too few data nodes are usable to write all shards or copies; see 'flare node list'"),
+        NODES("too few data nodes or zones are usable to write all shards or copies; see 'flare node list'"),
         SPACE("too few data nodes have free space; add disks or delete data"),
         RETRY("a rewrite failed and will be retried; 'flare status' shows the error");
 

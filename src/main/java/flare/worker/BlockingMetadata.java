@@ -45,6 +45,11 @@ public final class BlockingMetadata {
         return metadata.status().appliedIndex();
     }
 
+    /** Returns the latest Raft term that this process knows. */
+    public long term() {
+        return metadata.status().term();
+    }
+
     public <T> T await(CompletionStage<T> stage) {
         return await(stage, timeout);
     }

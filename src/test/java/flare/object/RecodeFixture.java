@@ -69,6 +69,7 @@ abstract class RecodeFixture {
     final Set<NodeId> unhealthy = new HashSet<>();
     DiskSpace space = new DiskSpace(1L << 39, 1L << 40, 0, 0, "");
     List<Referent> referents = List.of();
+    int maxBytesPerSecond = Integer.MAX_VALUE;
     long repaired;
     long nowNanos;
     RecodeWorker worker = newWorker();
@@ -100,7 +101,10 @@ abstract class RecodeFixture {
         return new RecodeWorker(
                 metadata,
                 new RecodeWorker.Services(
-                        rewriter::rewrite, conditions, (chunks, limit) -> CompletableFuture.completedStage(referents)),
+                        (blob, size, cluster, rate, term) ->
+                                rewriter.rewrite(blob, size, cluster, Math.min(rate, maxBytesPerSecond), term),
+                        conditions,
+                        (chunks, limit) -> CompletableFuture.completedStage(referents)),
                 World.SETTINGS,
                 () -> nowNanos,
                 flare.metadata.delegate.term());

@@ -221,21 +221,21 @@ class RecodeTest extends RecodeFixture {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void doesNotSwitchToASuccessorThatHasBeenLostSince(boolean markedLost) {
+    void doesNotSwitchToASuccessorThatHasLostAShardSince(boolean markedLost) {
         byte[] bytes = put("key", LARGE);
         UploadRef upload = createUpload("late");
         copyPart(upload, 1, "key", new ByteRange(0, LARGE));
         BlobId old = slices().get(0).blob();
         recodeTo(new Coding(2, 1));
         complete(upload);
-        for (ChunkRecord shard : metadata.read(
-                        new Query.ListChunks(slices().get(0).blob(), 0, 3))
-                .subList(0, 2)) {
-            if (markedLost) {
-                metadata.submit(new Command.SetNodeState(shard.nodes().get(0), NodeState.LOST));
-            } else {
-                unhealthy.add(shard.nodes().get(0));
-            }
+        NodeId holder = metadata.read(new Query.ListChunks(slices().get(0).blob(), 0, 1))
+                .get(0)
+                .nodes()
+                .get(0);
+        if (markedLost) {
+            metadata.submit(new Command.SetNodeState(holder, NodeState.LOST));
+        } else {
+            unhealthy.add(holder);
         }
 
         start();
@@ -338,6 +338,76 @@ class RecodeTest extends RecodeFixture {
 
         assertThat(rewrites()).isZero();
         assertThat(progress().obstacle()).isEqualTo(Obstacle.RETRY);
+    }
+
+    @Test
+    void cancelAbortsARunningRewrite() {
+        startSlowRewrite(() -> control(Command.WorkerAction.PAUSE));
+        worker.step();
+        assertAborted("canceled");
+    }
+
+    @Test
+    void leaderChangeAbortsARunningRewrite() {
+        startSlowRewrite(flare.metadata.delegate::elect);
+        assertThatThrownBy(worker::step).hasMessageContaining("term");
+        assertAborted("leader has changed");
+    }
+
+    @Test
+    void timeoutAbortsARunningRewrite() {
+        startSlowRewrite(() -> nowNanos += Duration.ofHours(1).toNanos());
+        worker.step();
+        assertAborted("did not finish");
+    }
+
+    @Test
+    void outageAbortsARunningRewrite() {
+        startSlowRewrite(() -> unhealthy.add(new NodeId(1)));
+        worker.step();
+        assertAborted("Too few data nodes or zones");
+    }
+
+    /** Makes the next step start a rewrite that would take ten minutes, and runs the action during that rewrite. */
+    private void startSlowRewrite(Runnable action) {
+        put("key", LARGE);
+        flare.withCoding(SCHEME);
+        start();
+        maxBytesPerSecond = 1000;
+        flare.metadata.beforeEachCall = call -> {
+            if (call instanceof Query.GetWorker && flare.metadata.openPins.get() > 0) {
+                flare.metadata.beforeEachCall = later -> {};
+                action.run();
+            }
+        };
+    }
+
+    private void assertAborted(String reason) {
+        assertThat(worker.stats().note()).contains(reason);
+        Awaitility.await().until(() -> flare.metadata.openPins.get() == 0);
+        assertThat(rewrites()).isZero();
+    }
+
+    @Test
+    void writesCopiesToOneZoneOnlyIfThereIsNoOtherZone() {
+        flare.withCoding(SCHEME);
+        put("key", LARGE);
+        turnCodingOff();
+        for (int node = 1; node <= 6; node++) {
+            moveToZone(node, node < 6 ? "a" : "b");
+        }
+        start();
+
+        flare.unusable.add(new NodeId(6));
+        assertWaits(Obstacle.NODES);
+
+        moveToZone(6, "a");
+        finish();
+        assertThat(rewrites()).isOne();
+    }
+
+    private void moveToZone(int node, String zone) {
+        metadata.submit(new Command.PlaceNode(new NodeId(node), Optional.of(zone), Optional.empty()));
     }
 
     @Test

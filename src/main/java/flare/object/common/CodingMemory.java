@@ -7,9 +7,11 @@ import java.util.Optional;
 
 /**
  * The share of the heap budget for the parity buffers of uploads and the reconstruction buffers of downloads (invariant
- * E11 in ARCHITECTURE.md). If both wait for memory, each gets half of the share. Reconstructions never depend on an
- * upload to release memory, because that upload may be a server-side copy that is waiting for the reconstruction.
- * Thread-safe.
+ * E11 in ARCHITECTURE.md). If both wait for memory, each gets half of the share. Uploads cannot reserve the whole
+ * share, because an upload may be a server-side copy that is waiting for a reconstruction.
+ *
+ * <p>A new copy of degraded data keeps its first reconstruction buffer while it waits for parity memory. Many such
+ * copies can therefore stall the running ones until the new copies time out in the {@link CodingQueue}. Thread-safe.
  */
 public final class CodingMemory {
 

@@ -25,7 +25,8 @@ public final class CodingQueue {
     /** Shorter than the socket timeouts of the AWS SDKs, so that clients get an error that they retry. */
     static final Duration NEW_TIMEOUT = Duration.ofSeconds(25);
 
-    static final Duration BEGUN_TIMEOUT = Duration.ofMinutes(2);
+    /** Shorter than the default of {@code http.idle-timeout}, which would close the connection without an error. */
+    static final Duration BEGUN_TIMEOUT = Duration.ofMinutes(1);
 
     /** Other users of the heap budget do not report when they release memory, so the queue also polls. */
     private static final Duration POLL_INTERVAL = Duration.ofMillis(20);

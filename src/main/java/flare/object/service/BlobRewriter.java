@@ -19,6 +19,7 @@ import flare.object.write.WritePath;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.stream.KillSwitches;
@@ -49,14 +50,16 @@ public final class BlobRewriter {
     /**
      * Rewrites the blob in the layout that the settings prescribe. Fails with DATA_DAMAGED if the blob cannot be read,
      * with UNAVAILABLE if the complete layout cannot be written, and with the errors of {@link Command.AddSuccessor}.
+     * Canceling the future aborts the transfer.
      *
      * @param bytesPerSecond the maximum rate at which the blob is read
      */
-    public CompletionStage<Command.Done> rewrite(
+    public CompletableFuture<Command.Done> rewrite(
             BlobId blob, long size, ClusterSettings cluster, int bytesPerSecond, long term) {
         Optional<Coding> scheme = cluster.coding().schemeFor(size);
         int rate = Math.min(bytesPerSecond, MAX_BYTES_PER_SECOND);
-        return Failures.converting(recordedCrc(blob, size)
+        SharedKillSwitch cancellation = KillSwitches.shared("rewrite");
+        CompletionStage<Command.Done> result = Failures.converting(recordedCrc(blob, size)
                 .thenCompose(crc -> reads.withStoredBytes(
                         blob,
                         size,
@@ -64,12 +67,20 @@ public final class BlobRewriter {
                                 size,
                                 cluster,
                                 bytes.throttle(rate, Duration.ofSeconds(1), ByteString::size)
-                                        .via(shutdown.flow()),
+                                        .via(shutdown.flow())
+                                        .via(cancellation.flow()),
                                 successor -> {
                                     requireScheme(successor, scheme);
                                     requireCrc(blob, crc, successor);
                                     return new Command.AddSuccessor(blob, successor, term);
                                 }))));
+        CompletionStage<Command.Done> cancelable = result.toCompletableFuture();
+        cancelable.whenComplete((done, failure) -> {
+            if (failure instanceof CancellationException) {
+                cancellation.abort(new FlareException(Fault.SLOW_DOWN, "The rewrite of blob " + blob + " was aborted"));
+            }
+        });
+        return cancelable.toCompletableFuture();
     }
 
     /** Aborts running and future rewrites, so that they do not use data nodes that are shutting down. */

@@ -12,7 +12,6 @@ import flare.model.NodeId;
 import flare.model.NodeState;
 import flare.model.layout.ChunkRecord;
 import flare.model.layout.Coding;
-import flare.model.layout.Stripe;
 import flare.repair.heal.HealWorker;
 import flare.worker.BlockingMetadata;
 import java.util.List;
@@ -71,17 +70,21 @@ public final class RecodeConditions {
         if (isRepairBusy()) {
             return Obstacle.REPAIR;
         }
-        List<NodeView> usable = nodes.get().stream().filter(NodeView::usable).toList();
-        if (!canWrite(cluster, usable)) {
+        if (!hasEnoughNodes(cluster)) {
             return Obstacle.NODES;
         }
         long nodeBytes =
                 batch.bytes() / cluster.coding().scheme().map(Coding::data).orElse(1);
         double freeShare = batch.needsMoreSpace(cluster) ? FREE_SHARE_WHEN_GROWING : FREE_SHARE;
-        List<NodeView> withSpace = usable.stream()
+        List<NodeView> withSpace = nodes.get().stream()
+                .filter(NodeView::usable)
                 .filter(node -> hasSpace(node.space(), nodeBytes, freeShare))
                 .toList();
         return canWrite(cluster, withSpace) ? Obstacle.NONE : Obstacle.SPACE;
+    }
+
+    boolean hasEnoughNodes(ClusterSettings cluster) {
+        return canWrite(cluster, nodes.get().stream().filter(NodeView::usable).toList());
     }
 
     private boolean isRepairBusy() {
@@ -108,12 +111,23 @@ public final class RecodeConditions {
                 .collect(Collectors.toSet());
     }
 
-    private static boolean canWrite(ClusterSettings cluster, List<NodeView> targets) {
+    private boolean canWrite(ClusterSettings cluster, List<NodeView> targets) {
         List<String> zones = targets.stream().map(view -> view.node().zone()).toList();
         return cluster.coding()
                 .scheme()
                 .map(scheme -> cluster.coding().slots(scheme, zones) >= scheme.width())
-                .orElse(targets.size() >= cluster.wantedCopies());
+                .orElseGet(() -> targets.size() >= cluster.wantedCopies()
+                        && Set.copyOf(zones).size() >= zonesForCopies(cluster));
+    }
+
+    /** The copies of a chunk must not all be in one zone, unless the active nodes have no other zone. */
+    private long zonesForCopies(ClusterSettings cluster) {
+        long activeZones = nodes.get().stream()
+                .filter(view -> view.node().state() == NodeState.ACTIVE)
+                .map(view -> view.node().zone())
+                .distinct()
+                .count();
+        return Math.min(2, Math.min(activeZones, cluster.wantedCopies()));
     }
 
     /** Counts the trash as free, because a node empties it when space is low. */
@@ -122,8 +136,8 @@ public final class RecodeConditions {
         return space.totalBytes() <= 0 || available >= bytes + freeShare * space.totalBytes();
     }
 
-    /** Returns true if healthy nodes hold enough copies or shards to read the whole blob. */
-    boolean isRecoverable(BlobId blob) {
+    /** Returns true if healthy nodes hold all copies or shards of the blob. */
+    boolean isComplete(BlobId blob, ClusterSettings cluster) {
         Set<NodeId> lost = lostNodesWithCopies();
         // Require healthy nodes, because a dead node is marked LOST only after a delay. By then, the old blob could
         // have been deleted.
@@ -132,18 +146,15 @@ public final class RecodeConditions {
                 .map(view -> view.node().id())
                 .filter(node -> !lost.contains(node))
                 .collect(Collectors.toSet());
-        Predicate<ChunkRecord> exists = chunk -> chunk.nodes().stream().anyMatch(healthy::contains);
+        Predicate<ChunkRecord> isStored =
+                chunk -> chunk.nodes().stream().filter(healthy::contains).count()
+                        >= (chunk.shard().isPresent() ? 1 : cluster.wantedCopies());
         int from = 0;
         while (true) {
             List<ChunkRecord> page = metadata.read(new Query.ListChunks(blob, from, settings.batch()));
-            boolean recoverable = page.stream()
-                            .filter(chunk -> chunk.shard().isEmpty())
-                            .allMatch(exists)
-                    && Stripe.allOf(page).stream()
-                            .allMatch(stripe ->
-                                    stripe.shards().stream().filter(exists).count() >= stripe.dataShards());
-            if (!recoverable || page.size() < settings.batch()) {
-                return recoverable;
+            boolean complete = page.stream().allMatch(isStored);
+            if (!complete || page.size() < settings.batch()) {
+                return complete;
             }
             from = page.get(page.size() - 1).id().ordinal() + 1;
         }

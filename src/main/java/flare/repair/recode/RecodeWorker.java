@@ -11,6 +11,7 @@ import flare.metadata.Referent;
 import flare.metadata.WorkerCursor;
 import flare.model.BlobId;
 import flare.model.ChunkId;
+import flare.model.Durations;
 import flare.model.Fault;
 import flare.model.FlareException;
 import flare.model.layout.CodingPolicy;
@@ -19,6 +20,7 @@ import flare.worker.BlockingMetadata;
 import flare.worker.Worker;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -28,7 +30,9 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
@@ -52,9 +56,13 @@ public final class RecodeWorker implements Worker {
      */
     private static final int MIN_BYTES_PER_SECOND = 1024 * 1024;
 
+    /** How often the worker checks whether the running rewrites must be aborted. */
+    private static final long ABORT_CHECK_MILLIS = 200;
+
     /** Writes a successor for a blob. The package {@code object} implements this with the read and write paths. */
     public interface Rewriter {
-        CompletionStage<Command.Done> rewrite(
+        /** Canceling the future aborts the rewrite. */
+        CompletableFuture<Command.Done> rewrite(
                 BlobId blob, long size, ClusterSettings cluster, int bytesPerSecond, long term);
     }
 
@@ -185,7 +193,7 @@ public final class RecodeWorker implements Worker {
         if (bytes > 0) {
             CrashPoint.SUCCESSOR_RECORDED.reached();
         }
-        failures.putAll(damagedSuccessors(batch));
+        failures.putAll(damagedSuccessors(batch, cluster));
         replace(batch.slices().stream()
                 .filter(slice -> !failures.containsKey(slice.latest()))
                 .toList());
@@ -212,35 +220,79 @@ public final class RecodeWorker implements Worker {
     private Map<BlobId, FlareException> rewrite(RecodeBatch batch, ClusterSettings cluster, double spaceFactor) {
         int bytesPerSecond =
                 (int) Math.max(MIN_BYTES_PER_SECOND, settings.rate().bytes() / spaceFactor);
-        Map<BlobId, CompletionStage<Command.Done>> running = new LinkedHashMap<>();
-        for (Query.ScannedSlice slice : batch.rewrites()) {
-            running.put(
-                    slice.latest(),
-                    services.rewriter().rewrite(slice.latest(), slice.size(), cluster, bytesPerSecond, term));
-        }
-        Duration limit = settings.pullTimeout().plusSeconds(batch.bytes() / MIN_BYTES_PER_SECOND);
+        // A rewrite at the minimum rate must not time out, so the limit allows for half of that rate.
+        Duration limit = settings.pullTimeout().plusSeconds(2 * batch.bytes() / MIN_BYTES_PER_SECOND);
+        Map<BlobId, CompletableFuture<Command.Done>> running = new LinkedHashMap<>();
         Map<BlobId, FlareException> failures = new HashMap<>();
-        running.forEach((blob, result) -> {
-            try {
-                metadata.await(result, limit);
-            } catch (FlareException e) {
-                failures.put(blob, e);
+        try {
+            for (Query.ScannedSlice slice : batch.rewrites()) {
+                running.put(
+                        slice.latest(),
+                        services.rewriter().rewrite(slice.latest(), slice.size(), cluster, bytesPerSecond, term));
             }
-        });
+            Optional<FlareException> abort = awaitRewrites(running.values(), cluster, limit);
+            running.forEach((blob, result) -> {
+                if (!result.isDone()) {
+                    failures.put(blob, abort.orElseThrow());
+                    return;
+                }
+                try {
+                    metadata.await(result);
+                } catch (FlareException e) {
+                    failures.put(blob, e);
+                }
+            });
+        } finally {
+            running.values().forEach(result -> result.cancel(false));
+        }
         return failures;
     }
 
-    /** Checks the successors of earlier steps. A version must not switch from an intact blob to a lost one. */
-    private Map<BlobId, FlareException> damagedSuccessors(RecodeBatch batch) {
+    /** Waits until all rewrites have ended, or returns the reason to abort those that are still running. */
+    private Optional<FlareException> awaitRewrites(
+            Collection<CompletableFuture<Command.Done>> running, ClusterSettings cluster, Duration limit) {
+        long startNanos = nanoTime.getAsLong();
+        CompletableFuture<Boolean> ended = CompletableFuture.allOf(running.toArray(CompletableFuture<?>[]::new))
+                .handle((done, failure) -> true);
+        while (!metadata.await(ended.copy().completeOnTimeout(false, ABORT_CHECK_MILLIS, TimeUnit.MILLISECONDS))) {
+            Optional<String> reason = reasonToAbort(cluster);
+            if (reason.isPresent()) {
+                // The blobs are not the cause, and SLOW_DOWN does not count toward skipping them.
+                return reason.map(text -> new FlareException(Fault.SLOW_DOWN, text));
+            }
+            if (nanoTime.getAsLong() - startNanos > limit.toNanos()) {
+                return Optional.of(new FlareException(
+                        Fault.UNAVAILABLE, "The rewrite did not finish within " + Durations.format(limit)));
+            }
+        }
+        return Optional.empty();
+    }
+
+    private Optional<String> reasonToAbort(ClusterSettings cluster) {
+        Query.WorkerState state = metadata.read(new Query.GetWorker(name()));
+        if (state.paused() || state.started() != progress.run()) {
+            return Optional.of("Recoding was canceled or started again");
+        }
+        if (metadata.term() > term) {
+            return Optional.of("The leader has changed");
+        }
+        return services.conditions().hasEnoughNodes(cluster)
+                ? Optional.empty()
+                : Optional.of("Too few data nodes or zones are usable");
+    }
+
+    /** Checks the successors of earlier steps. A version must not switch to a blob that lacks copies or shards. */
+    private Map<BlobId, FlareException> damagedSuccessors(RecodeBatch batch, ClusterSettings cluster) {
         Set<BlobId> earlier =
                 batch.slices().stream().map(Query.ScannedSlice::latest).collect(Collectors.toCollection(HashSet::new));
         batch.rewrites().forEach(slice -> earlier.remove(slice.latest()));
         return earlier.stream()
-                .filter(blob -> !services.conditions().isRecoverable(blob))
+                .filter(blob -> !services.conditions().isComplete(blob, cluster))
                 .collect(Collectors.toMap(
                         blob -> blob,
                         blob -> new FlareException(
-                                Fault.DATA_DAMAGED, "Blob " + blob + " has too few copies or shards")));
+                                Fault.DATA_DAMAGED,
+                                "Blob " + blob + " does not have all of its copies or shards on healthy data nodes")));
     }
 
     private void replace(List<Query.ScannedSlice> slices) {

@@ -4,6 +4,7 @@ import static flare.object.ObjectFixture.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.typesafe.config.ConfigFactory;
 import flare.memory.MemoryBudget;
 import flare.memory.MemoryBudget.Reservation;
 import flare.model.ByteSize;
@@ -64,6 +65,12 @@ class CodingQueueTest {
         nanos.set(CodingQueue.BEGUN_TIMEOUT.toNanos());
         assertThatThrownBy(() -> await(begun)).hasMessageContaining("did not become available");
         Awaitility.await().until(() -> !queue.hasWaiters());
+    }
+
+    @Test
+    void transfersTimeOutBeforeTheirIdleConnectionsAreClosed() {
+        assertThat(CodingQueue.BEGUN_TIMEOUT)
+                .isLessThan(ConfigFactory.defaultReference().getDuration("flare.http.idle-timeout"));
     }
 
     @Test
