@@ -53,6 +53,9 @@ public record WorkerCursor(String position, Map<String, Long> numbers) {
     /** The name of the cursor whose position lists the ids of the nodes whose disks were replaced. */
     public static final String REPLACED_DISKS = "replaced-disks";
 
+    /** The name of the cursor that lists the nodes in {@link #REPLACED_DISKS} that were DRAINING before. */
+    public static final String REPLACED_DRAINING = "replaced-draining";
+
     /** Explains to operators why a restore paused the reclaim worker. The text is appended to other messages. */
     public static final String RESTORED =
             "nothing is deleted from disks because the metadata was restored from a backup. Verify that "

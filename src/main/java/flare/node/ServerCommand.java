@@ -63,6 +63,16 @@ public final class ServerCommand implements Callable<Integer> {
         };
     }
 
+    /** A single directory is meant to hold all data, which it would not if disks are configured elsewhere. */
+    static void rejectConflictWithDisks(List<String> directories, Settings settings) {
+        if (DiskList.expand(directories).size() == 1 && !settings.node().disks().isEmpty()) {
+            throw new InvalidSettingException("Cannot keep all data in " + directories.get(0)
+                    + ", because flare.disks (FLARE_DISKS) lists "
+                    + settings.node().disks()
+                    + ". Remove that setting, or run 'flare server' without a directory to use the disks.");
+        }
+    }
+
     @Override
     public Integer call() throws InterruptedException {
         PrintWriter out = spec.commandLine().getOut();
@@ -72,6 +82,7 @@ public final class ServerCommand implements Callable<Integer> {
             List<String> warnings = SettingsFile.check();
             String overrides = overrides(directories);
             Settings settings = Settings.load(overrides);
+            rejectConflictWithDisks(directories, settings);
             Logging.configure(settings.log());
             warnings.forEach(LOG::warn);
             ShutdownStack shutdown = new ShutdownStack();

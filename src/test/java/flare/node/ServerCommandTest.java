@@ -1,8 +1,10 @@
 package flare.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.typesafe.config.ConfigFactory;
+import flare.config.Settings;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -27,6 +29,17 @@ class ServerCommandTest {
         assertThat(ServerCommand.overrides(List.of())).isEmpty();
         assertThat(ServerCommand.overrides(List.of("/my data/"))).isEqualTo("flare.data-dir = \"/my data\"");
         assertThat(ServerCommand.overrides(List.of("/d{1...2}"))).isEqualTo("flare.disks = [\"/d1\", \"/d2\"]");
+    }
+
+    @Test
+    void oneDirectoryConflictsWithConfiguredDisks() {
+        Settings withDisks = Settings.load(ServerCommand.overrides(List.of("/d{1...2}")));
+        ServerCommand.rejectConflictWithDisks(List.of(), withDisks);
+        ServerCommand.rejectConflictWithDisks(List.of("/d{1...2}"), withDisks);
+        ServerCommand.rejectConflictWithDisks(List.of("/srv"), Settings.load(""));
+
+        assertThatThrownBy(() -> ServerCommand.rejectConflictWithDisks(List.of("/srv"), withDisks))
+                .hasMessageContainingAll("/srv", "FLARE_DISKS", "/d1");
     }
 
     @Test

@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -31,7 +32,7 @@ import org.slf4j.LoggerFactory;
 public final class KeyCopies implements KeyStorage {
 
     private static final Logger LOG = LoggerFactory.getLogger(KeyCopies.class);
-    private static final String DAMAGED = ".damaged";
+    private static final String DAMAGED = ".damaged-";
 
     private final DiskCopies copies;
     private final Path original;
@@ -132,7 +133,15 @@ public final class KeyCopies implements KeyStorage {
             }
         });
         if (originalKeys.isEmpty()) {
-            originalKeys = Optional.of(readOriginal());
+            KeyText text = readOriginal();
+            originalKeys = Optional.of(text);
+            if (!text.keys().isEmpty() && storedIn(found).isEmpty()) {
+                LOG.warn(
+                        "The disks have no encryption key, so the keys in {} are copied to them. If that file belongs to"
+                                + " another store, set FLARE_DATA_DIR to a separate directory and replace the key"
+                                + " (docs/encryption.md).",
+                        original);
+            }
         }
         return found;
     }
@@ -187,7 +196,9 @@ public final class KeyCopies implements KeyStorage {
                     storedIn(found), List.of(), List.copyOf(found.failures().values()));
         }
         // A damaged line may be the last trace of a key, so the file is replaced only after it has been saved.
-        found.failures().putAll(copies.write(DAMAGED, found.damaged()));
+        found.damaged()
+                .forEach((disk, bytes) ->
+                        found.failures().putAll(copies.write(damagedSuffix(bytes), Map.of(disk, bytes))));
         Map<Disk, byte[]> updates = new LinkedHashMap<>();
         found.texts().forEach((disk, text) -> {
             boolean complete = text.damage().isEmpty() && text.keys().keySet().containsAll(wanted);
@@ -213,6 +224,11 @@ public final class KeyCopies implements KeyStorage {
         return publish(stored, complete, List.copyOf(found.failures().values()));
     }
 
+    /** Derives the suffix from the content, so that a retry reuses the saved file and other damage does not. */
+    private static String damagedSuffix(byte[] content) {
+        return DAMAGED + UUID.nameUUIDFromBytes(content).toString().substring(0, 8);
+    }
+
     private static Set<String> storedIn(Found found) {
         Set<String> stored = new LinkedHashSet<>();
         found.texts().values().forEach(text -> stored.addAll(text.keys().keySet()));
@@ -228,8 +244,8 @@ public final class KeyCopies implements KeyStorage {
     private static void logUpdate(Path file, KeyText before) {
         before.damage()
                 .ifPresentOrElse(
-                        damage ->
-                                LOG.warn("Replaced a damaged key file and saved it as {}{}: {}", file, DAMAGED, damage),
+                        damage -> LOG.warn(
+                                "Replaced a damaged key file and saved it as {}{}*: {}", file, DAMAGED, damage),
                         () -> LOG.info("Stored the encryption keys in {}", file));
     }
 

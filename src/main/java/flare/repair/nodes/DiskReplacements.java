@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
  * becomes LOST at once, and is removed when no copy is recorded for it. The limit of one third does not apply, because
  * it guards against network failures, and the node's own process has seen that the disk is gone.
  *
- * <p>If the old disk is put back before its node is removed, the node becomes ACTIVE again (invariant D3). The replaced
+ * <p>If the old disk is put back before its node is removed, the node becomes ACTIVE again, or DRAINING if it was draining (invariant D3). The replaced
  * nodes are stored in {@link WorkerCursor#REPLACED_DISKS}, so that they are not mistaken for nodes that an operator
  * has marked LOST.
  */
@@ -56,22 +56,36 @@ public final class DiskReplacements {
         List<Query.NodeUsage> members = metadata.read(new Query.ListNodes()).stream()
                 .filter(usage -> usage.node().state() != NodeState.REMOVED)
                 .toList();
-        Set<NodeId> stored = metadata.read(new Query.GetWorker(WorkerCursor.REPLACED_DISKS))
-                .cursor()
-                .nodes();
+        Set<NodeId> stored = nodesIn(WorkerCursor.REPLACED_DISKS);
+        Set<NodeId> storedDraining = nodesIn(WorkerCursor.REPLACED_DRAINING);
+        Set<NodeId> draining = new HashSet<>();
         Set<NodeId> replaced = new HashSet<>();
         for (Query.NodeUsage usage : members) {
             NodeInfo node = usage.node();
-            if (stored.contains(node.id()) ? !reactivateIfBack(node) : isReplaced(node, members, replaced.size())) {
+            boolean wasDraining = node.state() == NodeState.DRAINING || storedDraining.contains(node.id());
+            if (stored.contains(node.id())
+                    ? !reactivateIfBack(node, wasDraining)
+                    : isReplaced(node, members, replaced.size())) {
                 replaced.add(node.id());
+                if (wasDraining) {
+                    draining.add(node.id());
+                }
             }
         }
-        // Save the cursor first, so that a new leader never finds a LOST node without knowing the reason.
+        // Save the cursors first, so that a new leader never finds a LOST node without knowing the reason.
+        if (!draining.equals(storedDraining)) {
+            metadata.submit(
+                    new Command.SaveCursor(WorkerCursor.REPLACED_DRAINING, WorkerCursor.ofNodes(draining), term));
+        }
         if (!replaced.equals(stored)) {
             metadata.submit(new Command.SaveCursor(WorkerCursor.REPLACED_DISKS, WorkerCursor.ofNodes(replaced), term));
         }
         members.stream().filter(usage -> replaced.contains(usage.node().id())).forEach(this::retire);
         return replaced;
+    }
+
+    private Set<NodeId> nodesIn(String cursor) {
+        return metadata.read(new Query.GetWorker(cursor)).cursor().nodes();
     }
 
     private boolean isReplaced(NodeInfo node, List<Query.NodeUsage> members, int alreadyReplaced) {
@@ -98,14 +112,15 @@ public final class DiskReplacements {
         return views.apply(node.id()).filter(NodeView::isUnresponsive).isPresent();
     }
 
-    private boolean reactivateIfBack(NodeInfo node) {
+    private boolean reactivateIfBack(NodeInfo node, boolean wasDraining) {
         boolean back = trusted.test(node.id())
                 && views.apply(node.id())
                         .filter(view -> view.health() == NodeView.Health.HEALTHY)
                         .isPresent();
         if (back && node.state() == NodeState.LOST) {
-            metadata.submit(new Command.SetNodeState(node.id(), NodeState.ACTIVE));
-            LOG.info("The replaced disk of node {} is back, so the node is ACTIVE again", node.id());
+            NodeState state = wasDraining ? NodeState.DRAINING : NodeState.ACTIVE;
+            metadata.submit(new Command.SetNodeState(node.id(), state));
+            LOG.info("The replaced disk of node {} is back, so the node is {} again", node.id(), state);
         }
         return back;
     }

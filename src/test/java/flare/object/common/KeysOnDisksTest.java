@@ -21,6 +21,7 @@ import java.nio.file.Path;
 import java.time.Clock;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -160,7 +161,14 @@ class KeysOnDisksTest {
             assertThat(keys(disk)).endsWith(good);
         }
         assertThat(keys(3)).containsExactly(good);
-        assertThat(copy(0).resolveSibling("encryption-key.damaged")).hasContent(good.substring(0, 40));
+
+        Files.writeString(copy(0), good.substring(0, 20));
+        ring.checkFile();
+        try (Stream<Path> files = Files.list(disks.directories().get(0))) {
+            assertThat(files.filter(file -> file.toString().contains("encryption-key.damaged-")))
+                    .map(Files::readString)
+                    .containsExactlyInAnyOrder(good.substring(0, 40), good.substring(0, 20));
+        }
     }
 
     @Test

@@ -51,6 +51,20 @@ class DiskReplacementsTest {
     }
 
     @Test
+    void aDrainingDiskThatIsPutBackKeepsDraining() {
+        world.put("key", 1, 3, 1, 2);
+        world.blockingMetadata.submit(new Command.SetNodeState(new NodeId(1), NodeState.DRAINING));
+        replace(1);
+        step();
+        step();
+        assertThat(state(1)).isEqualTo(NodeState.LOST);
+
+        show(1, true, List.of());
+        step();
+        assertThat(state(1)).isEqualTo(NodeState.DRAINING);
+    }
+
+    @Test
     void leavesANodeThatRespondsOrHasMovedToAnotherMachine() {
         replace(1);
         show(1, true, List.of());
