@@ -216,6 +216,11 @@ final class MetadataCommand extends CommandGroup {
                                     + "that become unreferenced are deleted after 'flare repair resume "
                                     + "--orphans'.")
                     boolean lowerCounts,
+            @Option(
+                            names = "--replace",
+                            description = "Import even though the disks hold metadata. The writes made after the"
+                                    + " backup are lost. Not allowed with --dir.")
+                    boolean replace,
             @Parameters(index = "0", paramLabel = "FILE", description = "Backup file.") Path file,
             @Parameters(
                             index = "1..*",
@@ -232,6 +237,9 @@ final class MetadataCommand extends CommandGroup {
             throw new ParameterException(
                     command.commandLine(), "Pass either --dir with the data directory, or the server's disks.");
         }
+        if (replace && dataDir != null) {
+            throw new ParameterException(command.commandLine(), "--replace requires the server's disks, not --dir.");
+        }
         if (lowerCounts && !repair) {
             throw new ParameterException(command.commandLine(), "--lower-counts requires --repair.");
         }
@@ -240,6 +248,14 @@ final class MetadataCommand extends CommandGroup {
         StoppedDisks.Replaced result;
         try (InputStream in = Files.newInputStream(file);
                 StoppedDisks stopped = StoppedDisks.lock(disks)) {
+            List<Path> used = stopped.usedPeerDirectories();
+            if (!replace && !used.isEmpty()) {
+                throw new CommandFailedException(
+                        ExitCode.FAILURE,
+                        "Nothing was imported: the disks hold metadata in " + used + ", which may be newer than the"
+                                + " backup. Start the server, or try 'flare metadata recover'. To replace that metadata"
+                                + " and lose the writes made after the backup, add --replace.");
+            }
             result = dataDir == null
                     ? stopped.restore(in, peer, repairs)
                     : new StoppedDisks.Replaced(

@@ -97,6 +97,8 @@ final class RecoverCommand implements Runnable {
     }
 
     private static void printNextSteps(PrintWriter out) {
+        out.println("warning   Wipe the lost disks or keep them disconnected. If the server starts with only those");
+        out.println("          disks, it uses the old metadata, and the writes that it then accepts are lost.");
         out.println("next      Start the server as usual. 'flare fsck --disks' then lists the damaged objects.");
         out.println(
                 "          Then run 'flare repair resume --orphans'. Until then, nothing is deleted from the disks.");

@@ -35,6 +35,24 @@ public final class DurableFiles {
     }
 
     /**
+     * Creates a directory that only its owner can access, if the file system has permissions. An existing directory is
+     * not changed, and missing parents get the default permissions. The caller must sync the parent if necessary.
+     */
+    public static Path createPrivateDirectory(Path directory) throws IOException {
+        if (Files.isDirectory(directory)) {
+            return directory;
+        }
+        Path parent = directory.getParent();
+        if (parent != null && !Files.isDirectory(parent)) {
+            Files.createDirectories(parent);
+        }
+        return directory.getFileSystem().supportedFileAttributeViews().contains("posix")
+                ? Files.createDirectories(
+                        directory, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")))
+                : Files.createDirectories(directory);
+    }
+
+    /**
      * Throws if the file is a symbolic link whose target is missing. The target may be on a disk that is not mounted,
      * so the caller must not create a new file in its place.
      */

@@ -107,15 +107,17 @@ class RecoverDisksTest {
             put(server, "before", SMALL);
             assertThat(server.command("metadata", "export", first).status()).isZero();
         }
-        assertThat(metadata("import", first, pattern())).as(output).isZero();
+        assertThat(metadata("import", "--replace", first, pattern())).as(output).isZero();
         assertThat(metadata("export", "--dir", withPeers().get(0).toString(), second))
                 .as(output)
                 .isZero();
-        assertThat(metadata("import", second, pattern())).as(output).isZero();
+        assertThat(metadata("import", "--replace", second, pattern()))
+                .as(output)
+                .isZero();
         assertThat(output).contains("epoch 2");
         Files.move(withPeers().get(0).resolve("meta"), root.resolve("old-meta"));
 
-        assertThat(metadata("import", first, pattern())).as(output).isZero();
+        assertThat(metadata("import", "--replace", first, pattern())).as(output).isZero();
         assertThat(output).contains("epoch 1");
         try (EmbeddedServer server = start()) {
             awaitMembers(server, 3, 0);

@@ -34,6 +34,7 @@ public final class MetaDirectory implements AutoCloseable {
             "with flare.raft.join = true, a new name in flare.raft.peer, and flare.raft.peers listing live peers";
 
     public static final String IDENTITY = "identity";
+    private static final String EXPECTED_INDEX = "expected-index";
     private static final String FORMAT = "flare-meta 1";
 
     private final Path root;
@@ -48,6 +49,8 @@ public final class MetaDirectory implements AutoCloseable {
     /** Creates the directory if necessary and locks it. Throws {@link IOException} if it is in use. */
     public static MetaDirectory open(Path root) throws IOException {
         Path absolute = root.toAbsolutePath().normalize();
+        // The metadata contains the secret keys of all users.
+        DurableFiles.createPrivateDirectory(absolute);
         Files.createDirectories(absolute.resolve("raft"));
         Files.createDirectories(absolute.resolve("state"));
         LockFile lock = LockFile.tryAcquire(absolute.resolve("lock"))
@@ -259,7 +262,13 @@ public final class MetaDirectory implements AutoCloseable {
 
     /** Throws {@link IOException} if the log ends before the index stored by {@link #recordExpectedIndex}. */
     public void requireExpectedIndex(long last) throws IOException {
-        Path file = expectedIndexFile();
+        checkExpectedIndex(root, last);
+        forgetExpectedIndex();
+    }
+
+    /** Like {@link #requireExpectedIndex}, but does not lock or change the directory. */
+    public static void checkExpectedIndex(Path root, long last) throws IOException {
+        Path file = root.resolve(EXPECTED_INDEX);
         if (!Files.exists(file)) {
             return;
         }
@@ -271,7 +280,6 @@ public final class MetaDirectory implements AutoCloseable {
                             + " import a backup ('flare metadata import'). To accept the loss of the newer writes, delete "
                             + file);
         }
-        forgetExpectedIndex();
     }
 
     public void forgetExpectedIndex() throws IOException {
@@ -279,7 +287,7 @@ public final class MetaDirectory implements AutoCloseable {
     }
 
     private Path expectedIndexFile() {
-        return root.resolve("expected-index");
+        return root.resolve(EXPECTED_INDEX);
     }
 
     /** Returns the number of voters in the Ratis files, or empty if unknown (as before the first start). */

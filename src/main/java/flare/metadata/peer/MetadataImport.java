@@ -227,17 +227,23 @@ public final class MetadataImport {
     }
 
     private void rejectOtherClusters(BackupHeader header) throws IOException {
-        List<Path> nodes = nodeDirectories.stream()
-                .map(node -> node.resolve("identity"))
-                .filter(Files::isRegularFile)
-                .toList();
-        for (Path node : nodes) {
-            Matcher cluster = CLUSTER.matcher(Files.readString(node, StandardCharsets.ISO_8859_1));
-            if (cluster.find() && !cluster.group(1).equals(header.cluster().toString())) {
-                throw new IOException("The backup is from cluster " + header.cluster() + ", but " + node.getParent()
-                        + " holds data of cluster " + cluster.group(1) + ". Use a backup of that cluster.");
+        for (Path node : nodeDirectories) {
+            Optional<String> cluster = clusterOfDataNode(node);
+            if (cluster.isPresent() && !cluster.get().equals(header.cluster().toString())) {
+                throw new IOException("The backup is from cluster " + header.cluster() + ", but " + node
+                        + " holds data of cluster " + cluster.get() + ". Use a backup of that cluster.");
             }
         }
+    }
+
+    /** Returns the cluster id of the data node in the directory, or empty if there is none. */
+    static Optional<String> clusterOfDataNode(Path directory) throws IOException {
+        Path identity = directory.resolve("identity");
+        if (!Files.isRegularFile(identity)) {
+            return Optional.empty();
+        }
+        Matcher cluster = CLUSTER.matcher(Files.readString(identity, StandardCharsets.ISO_8859_1));
+        return cluster.find() ? Optional.of(cluster.group(1)) : Optional.empty();
     }
 
     private Restored restore(Path directory, BackupHeader header, Path group) throws IOException {

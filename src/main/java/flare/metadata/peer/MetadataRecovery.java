@@ -3,6 +3,9 @@ package flare.metadata.peer;
 import flare.io.IoReason;
 import flare.metadata.FsckRepair;
 import flare.metadata.PeerIds;
+import flare.metadata.files.FoundPeer;
+import flare.metadata.files.MetaDirectory;
+import flare.metadata.files.PeerRecord.Origin;
 import flare.metadata.files.StoppedPeer;
 import flare.rocksdb.RocksLibrary;
 import java.io.IOException;
@@ -12,9 +15,11 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.UUID;
 
 /**
@@ -41,14 +46,14 @@ public final class MetadataRecovery {
         this.peers = peers;
     }
 
-    /** Reads the peers on the disks without changing them. */
-    public static MetadataRecovery inspect(StoppedDisks disks) {
+    /** Reads the peers on the disks without changing them. Throws if the disks belong to several clusters. */
+    public static MetadataRecovery inspect(StoppedDisks disks) throws IOException {
         List<StoppedPeer> found = new ArrayList<>();
-        for (Path disk : disks.disks()) {
+        for (FoundPeer own : ownDirectories(disks)) {
             try {
-                StoppedPeer.read(disk.resolve(StoppedDisks.META)).ifPresent(found::add);
+                StoppedPeer.read(own.directory()).ifPresent(peer -> found.add(withStartupDamage(peer, own)));
             } catch (IOException e) {
-                disks.warn("Cannot read the peer in " + disk + ": " + IoReason.of(e));
+                disks.warn("Cannot read the peer in " + own.directory() + ": " + IoReason.of(e));
             }
         }
         // Every restore starts a new group at a higher index than any before it.
@@ -61,6 +66,56 @@ public final class MetadataRecovery {
                         .filter(peer -> group.equals(Optional.of(peer.identity().group())))
                         .sorted(Comparator.comparing(StoppedPeer::last, StoppedPeer.LOG_ORDER.reversed()))
                         .toList());
+    }
+
+    /** Returns the metadata directories, except for those that belong to a different cluster than the data nodes. */
+    private static List<FoundPeer> ownDirectories(StoppedDisks disks) throws IOException {
+        Map<Path, String> clusters = new TreeMap<>();
+        for (Path disk : disks.disks()) {
+            try {
+                MetadataImport.clusterOfDataNode(disk).ifPresent(cluster -> clusters.put(disk, cluster));
+            } catch (IOException e) {
+                disks.warn("Cannot read the data node's identity in " + disk + ": " + IoReason.of(e));
+            }
+        }
+        List<FoundPeer> found = disks.disks().stream()
+                .map(disk -> FoundPeer.in(disk.resolve(StoppedDisks.META)))
+                .toList();
+        if (clusters.isEmpty()) {
+            found.forEach(peer -> peer.origin()
+                    .ifPresent(origin ->
+                            clusters.put(peer.directory(), origin.cluster().toString())));
+        }
+        if (Set.copyOf(clusters.values()).size() > 1) {
+            throw new IOException("The directories belong to different clusters: " + clusters
+                    + ". Run the command again without those that do not belong to this server.");
+        }
+        Optional<Origin> ownOrigin = found.stream()
+                .flatMap(peer -> peer.origin().stream())
+                .filter(origin -> clusters.containsValue(origin.cluster().toString()))
+                .findFirst();
+        List<FoundPeer> own = new ArrayList<>();
+        for (FoundPeer peer : found) {
+            if (peer.origin()
+                    .map(origin -> clusters.containsValue(origin.cluster().toString()))
+                    .orElseGet(() -> Ownership.of(peer, ownOrigin) == Ownership.OWN)) {
+                own.add(peer);
+            } else {
+                disks.warn(peer.directory() + " is ignored because it is not recorded as a peer of this cluster");
+            }
+        }
+        return own;
+    }
+
+    /** Adds the damage outside the log that also keeps a server from starting the peer. */
+    private static StoppedPeer withStartupDamage(StoppedPeer peer, FoundPeer found) {
+        Optional<String> damage = peer.damage().or(found::damage);
+        try {
+            MetaDirectory.checkExpectedIndex(peer.root(), peer.last().index());
+        } catch (IOException e) {
+            damage = damage.or(() -> Optional.of(IoReason.of(e)));
+        }
+        return new StoppedPeer(peer.root(), peer.identity(), peer.last(), peer.voters(), peer.address(), damage);
     }
 
     public List<Survivor> survivors() {
@@ -108,8 +163,9 @@ public final class MetadataRecovery {
                 .toList();
         if (isMajority(intact)) {
             throw new IOException("A majority of the voters " + voters() + " is still on these disks, so no recovery is"
-                    + " needed. Start the server. If it reports that a peer is damaged, rename that peer's meta/"
-                    + " directory to meta.damaged and run this command again.");
+                    + " needed. Start the server. If it reports that a peer is damaged and does not serve requests,"
+                    + " keep that peer, because it may have the last writes. Export each peer with 'flare metadata"
+                    + " export --dir', and import the backup with the highest term and log entry.");
         }
         List<String> remote = voters().stream()
                 .filter(id -> !PeerIds.processOf(id).equals(process()) && !lost.contains(PeerIds.processOf(id)))

@@ -42,6 +42,15 @@ public final class OfflineExport {
         }
     }
 
+    /** A running server has locked the directory. */
+    static final class InUseException extends IOException {
+        private static final long serialVersionUID = 1L;
+
+        InUseException(Path directory) {
+            super(directory + " is in use by a running server. Stop the server first.");
+        }
+    }
+
     private OfflineExport() {}
 
     /**
@@ -85,9 +94,7 @@ public final class OfflineExport {
         if (!Files.exists(file) || Files.getFileStore(file).isReadOnly()) {
             return () -> {};
         }
-        return LockFile.tryAcquire(file)
-                .orElseThrow(
-                        () -> new IOException(directory + " is in use by a running server. Stop the server first."));
+        return LockFile.tryAcquire(file).orElseThrow(() -> new InUseException(directory));
     }
 
     /** Starts from the live state. Falls back to the snapshots if that is damaged or does not connect to the log. */

@@ -3,10 +3,12 @@ package flare.metadata.peer;
 import flare.io.DurableFiles;
 import flare.io.IoReason;
 import flare.metadata.FsckRepair;
+import flare.metadata.files.FoundPeer;
 import flare.metadata.files.MetaDirectory;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -47,7 +49,7 @@ public final class StoppedDisks implements Closeable {
 
     private StoppedDisks() {}
 
-    /** Skips the directories that are missing. Throws if a server is using any of them. */
+    /** Skips the directories that are missing or failing. Throws if a server is using any of them. */
     public static StoppedDisks lock(List<Path> directories) throws IOException {
         StoppedDisks stopped = new StoppedDisks();
         try {
@@ -56,9 +58,7 @@ public final class StoppedDisks implements Closeable {
                     .distinct()
                     .toList()) {
                 if (Files.isDirectory(disk) && Files.isReadable(disk)) {
-                    stopped.locks.add(OfflineExport.lock(disk));
-                    stopped.locks.add(OfflineExport.lock(disk.resolve(META)));
-                    stopped.disks.add(disk);
+                    stopped.add(disk);
                 } else {
                     stopped.warn(disk + " is missing or unreadable");
                 }
@@ -68,6 +68,27 @@ public final class StoppedDisks implements Closeable {
             stopped.close();
             throw e;
         }
+    }
+
+    private void add(Path disk) throws IOException {
+        try {
+            locks.add(OfflineExport.lock(disk));
+            locks.add(OfflineExport.lock(disk.resolve(META)));
+            disks.add(disk);
+        } catch (OfflineExport.InUseException | AccessDeniedException e) {
+            // Denied access is not a disk failure: a server may be running as another user.
+            throw e;
+        } catch (IOException e) {
+            warn("Cannot lock " + disk + ", so this disk and any peer on it are ignored: " + IoReason.of(e));
+        }
+    }
+
+    /** Returns the metadata directories that a restore would retire, except for unused ones. */
+    public List<Path> usedPeerDirectories() {
+        return disks.stream()
+                .map(disk -> disk.resolve(META))
+                .filter(directory -> !FoundPeer.in(directory).isUnused())
+                .toList();
     }
 
     /** Restores a backup as the server's only peer. See {@link MetadataImport#run} for the parameters. */
@@ -137,7 +158,7 @@ public final class StoppedDisks implements Closeable {
         Path work = disk.resolve(WORK);
         DurableFiles.deleteTree(work);
         locks.add(0, () -> DurableFiles.deleteTree(work));
-        return Files.createDirectory(work);
+        return DurableFiles.createPrivateDirectory(work);
     }
 
     List<Path> disks() {

@@ -104,7 +104,15 @@ class MetadataRecoveryTest {
         assertThat(contents(disk("b"))).isEqualTo(before);
         assertThat(children(root)).containsExactly("a", "b", "backup.tar", "c");
 
-        assertThat(flare("import", backup, disk("a"), disk("b"), disk("missing"), "--peer", "b@127.0.0.1:1"))
+        assertThat(flare(
+                        "import",
+                        "--replace",
+                        backup,
+                        disk("a"),
+                        disk("b"),
+                        disk("missing"),
+                        "--peer",
+                        "b@127.0.0.1:1"))
                 .as(output)
                 .isZero();
         assertThat(output).contains("missing is missing or unreadable");
