@@ -96,6 +96,14 @@ public final class Store implements AutoCloseable {
     /** The store is flushed after this many entries, because crash recovery replays only a few thousand per second. */
     static final int MAX_ENTRIES_IN_MEMORY = 10_000;
 
+    /**
+     * Each column family that is written to takes a whole arena block from the write buffer. A small buffer needs small
+     * blocks, or a few entries would fill it and cause a flush.
+     */
+    private static final int MIN_ARENA_BLOCKS = 64;
+
+    private static final long MAX_ARENA_BLOCK_BYTES = 1 << 20;
+
     private static final String DELETES_IN_MEMORY = "rocksdb.num-deletes-active-mem-table";
 
     private final List<AbstractNativeReference> owned = new ArrayList<>();
@@ -120,8 +128,8 @@ public final class Store implements AutoCloseable {
         Cache cache = memory.shared.isPresent()
                 ? memory.shared.get().get(memory.blockCacheBytes)
                 : own(new LRUCache(memory.blockCacheBytes));
-        ColumnFamilyOptions plain = familyOptions(cache, false);
-        queueOptions = familyOptions(cache, true);
+        ColumnFamilyOptions plain = familyOptions(cache, memory, false);
+        queueOptions = familyOptions(cache, memory, true);
         options = own(new DBOptions()
                 .setCreateIfMissing(true)
                 .setCreateMissingColumnFamilies(true)
@@ -168,13 +176,14 @@ public final class Store implements AutoCloseable {
         }
     }
 
-    private ColumnFamilyOptions familyOptions(Cache cache, boolean queue) {
+    private ColumnFamilyOptions familyOptions(Cache cache, Memory memory, boolean queue) {
         BlockBasedTableConfig table = new BlockBasedTableConfig()
                 .setBlockCache(cache)
                 .setChecksumType(ChecksumType.kXXH3)
                 .setFilterPolicy(own(new BloomFilter(FILTER_BITS_PER_KEY)));
         Options all = own(new Options());
         all.setTableFormatConfig(table).setCompressionType(CompressionType.LZ4_COMPRESSION);
+        all.setArenaBlockSize(Math.min(MAX_ARENA_BLOCK_BYTES, memory.writeBufferBytes / MIN_ARENA_BLOCKS));
         if (queue) {
             all.setTablePropertiesCollectorFactory(
                     List.of(own(TablePropertiesCollectorFactory.NewCompactOnDeletionCollectorFactory(

@@ -8,12 +8,16 @@ import flare.metadata.codec.Envelope;
 import flare.metadata.peer.SinglePeerTest;
 import flare.metadata.state.ReplicatedState.Position;
 import flare.metadata.state.RocksState;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import java.util.UUID;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.rocksdb.WriteBatchWithIndex;
 
 /** Tests the limit on the number of entries that must be replayed after a crash. */
 class StoreFlushTest {
@@ -34,6 +38,35 @@ class StoreFlushTest {
                     .pollInterval(Duration.ofMillis(200))
                     .ignoreExceptions()
                     .untilAsserted(() -> assertThat(appliedOnDisk(live)).isEqualTo(Store.MAX_ENTRIES_IN_MEMORY));
+        }
+    }
+
+    @Test
+    void smallWriteBufferIsNotFlushedAfterEveryFewEntries() throws Exception {
+        try (Store store = Store.open(directory, new Store.Memory(8 << 20, 8 << 20))) {
+            long before = writeAndFlush(store, 1);
+            long after = writeAndFlush(store, 20);
+            assertThat(after - before).as("new files").isLessThan(2L * Family.values().length);
+        }
+    }
+
+    /** Writes entries with a row in every column family, and returns the number of the newest table file. */
+    private long writeAndFlush(Store store, int entries) throws Exception {
+        for (int entry = 0; entry < entries; entry++) {
+            try (WriteBatchWithIndex batch = new WriteBatchWithIndex()) {
+                for (Family family : Family.values()) {
+                    batch.put(store.writeHandle(family), new byte[] {(byte) entry}, new byte[4096]);
+                }
+                store.write(batch, Set.of());
+            }
+        }
+        store.flush();
+        try (Stream<Path> files = Files.list(directory)) {
+            return files.map(file -> file.getFileName().toString())
+                    .filter(name -> name.endsWith(".sst"))
+                    .mapToLong(name -> Long.parseLong(name.replace(".sst", "")))
+                    .max()
+                    .orElseThrow();
         }
     }
 
