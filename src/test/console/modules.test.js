@@ -87,6 +87,6 @@ test('generates the same client configurations as the CLI', { skip: process.env.
   const options = ['--endpoint', server.endpoint, '--region', server.region, '--access-key', server.accessKey, '--bucket', server.bucket];
   for (const [client, { text }] of Object.entries(CLIENTS)) {
     const { stdout } = await promisify(execFile)(flare, ['client-config', client, '--no-virtual-host', ...options]);
-    assert.equal(text(server), stdout.replace(/^# SECRET-KEY stands for.*\n/, ''));
+    assert.equal(text(server), stdout.replace(/^# Replace SECRET-KEY with.*\n/, ''));
   }
 });

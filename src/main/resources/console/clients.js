@@ -35,7 +35,7 @@ aws_access_key_id = ${server.accessKey}
 aws_secret_access_key = ${server.secretKey}
 
 # then: aws --profile flare s3 ls s3://${server.bucket}
-# (before version 2.13 also: --endpoint-url ${server.endpoint})
+# (before version 2.13, add --endpoint-url ${server.endpoint})
 `,
   },
   rclone: {
@@ -99,7 +99,7 @@ s3 = boto3.client(
   },
   s3fs: {
     name: 's3fs',
-    text: (server) => `# into ~/.passwd-s3fs, which only its owner may read (chmod 600)
+    text: (server) => `# into ~/.passwd-s3fs, and make that file private (chmod 600)
 ${server.accessKey}:${server.secretKey}
 
 # then: s3fs ${server.bucket} MOUNTPOINT -o passwd_file=$HOME/.passwd-s3fs -o url=${server.endpoint} -o endpoint=${server.region} -o use_path_request_style
