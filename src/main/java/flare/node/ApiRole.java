@@ -26,6 +26,8 @@ import flare.memory.MemoryBudget;
 import flare.metadata.ClusterSettings;
 import flare.metadata.ClusterState;
 import flare.metadata.Metadata;
+import flare.metadata.Query;
+import flare.node.disks.ManagedDisks;
 import flare.object.EncryptionKeys;
 import flare.object.EncryptionSource;
 import flare.object.common.ObjectEnvironment;
@@ -118,7 +120,8 @@ final class ApiRole {
             ApiProcess admin,
             Doctor doctor,
             Supplier<ClusterSettings> settings,
-            BooleanSupplier level) {
+            BooleanSupplier level,
+            boolean createdCluster) {
 
         /** Waits until writes are possible. On timeout it only warns, because data nodes may start later. */
         void awaitReady() {
@@ -228,7 +231,19 @@ final class ApiRole {
                 admin,
                 doctor,
                 nodes::clusterSettings,
-                opened::hasInitialLevel);
+                opened::hasInitialLevel,
+                opened.createdCluster());
+    }
+
+    /** Logs the numbers of the nodes whose disks are no longer listed, which only the metadata knows. */
+    void warnOfUnlisted(ManagedDisks listed) {
+        var unused = opened.metadata().read(new Query.ListNodes()).whenComplete((nodes, failure) -> {
+            if (failure != null) {
+                LOG.debug("Cannot look up the nodes of unlisted disks", failure);
+                return;
+            }
+            nodes.forEach(usage -> listed.describeUnlisted(usage.node()).ifPresent(LOG::warn));
+        });
     }
 
     private Repair repair(DataRole local, DataNodeClients clients, KnownNodes nodes, BlobRewriter rewriter) {

@@ -31,6 +31,7 @@ final class Banner {
         }
         // Prefer the public URL, because a certificate is valid for the public name and not for the bind address.
         node.objectPort()
+                .filter(url -> node.createdCluster())
                 .map(url -> settings.http().publicUrl().orElse(url))
                 .ifPresent(url -> out.print(example(settings.s3(), url)));
         out.flush();

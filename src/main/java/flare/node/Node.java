@@ -49,6 +49,7 @@ public final class Node implements AutoCloseable {
     private final DataRole data;
     private final Supplier<Optional<ClusterSettings>> clusterSettings;
     private final RequiredFilesCheck requiredFiles;
+    private final boolean createdCluster;
 
     private Node(
             ShutdownStack shutdown,
@@ -56,13 +57,15 @@ public final class Node implements AutoCloseable {
             URI adminPort,
             DataRole data,
             Supplier<Optional<ClusterSettings>> clusterSettings,
-            RequiredFilesCheck requiredFiles) {
+            RequiredFilesCheck requiredFiles,
+            boolean createdCluster) {
         this.shutdown = shutdown;
         this.objectPort = objectPort;
         this.adminPort = adminPort;
         this.data = data;
         this.clusterSettings = clusterSettings;
         this.requiredFiles = requiredFiles;
+        this.createdCluster = createdCluster;
     }
 
     /**
@@ -123,7 +126,7 @@ public final class Node implements AutoCloseable {
                     .with(files);
             URI adminPort = admin.open(process, doctor, data.disks(), Optional.empty());
             shutdown.add("readiness", admin::stopping);
-            return new Node(shutdown, Optional.empty(), adminPort, data, Optional::empty, files);
+            return new Node(shutdown, Optional.empty(), adminPort, data, Optional::empty, files, false);
         }
         ApiRole api = new ApiRole(system, settings, disks, metrics, tls, shutdown);
         AtomicBoolean warming = new AtomicBoolean();
@@ -142,13 +145,15 @@ public final class Node implements AutoCloseable {
         shutdown.add("readiness", admin::stopping);
         started.awaitReady();
         started.warn();
+        listed.ifPresent(api::warnOfUnlisted);
         return new Node(
                 shutdown,
                 Optional.of(objectUrl(settings, started.objectPort())),
                 adminPort,
                 data,
                 () -> Optional.of(started.settings().get()),
-                files);
+                files,
+                started.createdCluster());
     }
 
     private static Optional<ManagedDisks> openDirectories(Settings settings, ShutdownStack shutdown) {
@@ -219,6 +224,11 @@ public final class Node implements AutoCloseable {
 
     RequiredFilesCheck requiredFiles() {
         return requiredFiles;
+    }
+
+    /** Returns true if this start created the cluster. */
+    boolean createdCluster() {
+        return createdCluster;
     }
 
     List<URI> dataPorts() {

@@ -83,7 +83,7 @@ public final class ServerCommand implements Callable<Integer> {
             String overrides = overrides(directories);
             Settings settings = Settings.load(overrides);
             rejectConflictWithDisks(directories, settings);
-            Logging.configure(settings.log());
+            Logging.configure(settings.log(), !settings.node().disks().isEmpty());
             warnings.forEach(LOG::warn);
             ShutdownStack shutdown = new ShutdownStack();
             CountDownLatch stopped = new CountDownLatch(1);

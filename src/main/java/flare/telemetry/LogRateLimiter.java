@@ -11,7 +11,7 @@ import org.slf4j.Marker;
 
 /**
  * Suppresses repeated log messages from libraries, so that each appears at most once per period. Messages that differ
- * only in numbers count as the same. Ratis, for example, warns several times per second while a peer is down. Flare's
+ * only in numbers or in the suffix of a local peer count as the same. Ratis, for example, warns several times per second while a peer is down. Flare's
  * own messages are limited only if they are marked {@link LogMarkers#REPEATING}.
  */
 final class LogRateLimiter extends Filter<ILoggingEvent> {
@@ -40,7 +40,7 @@ final class LogRateLimiter extends Filter<ILoggingEvent> {
         if (Logging.isOwn(event.getLoggerName()) && !repeating) {
             return FilterReply.NEUTRAL;
         }
-        String message = event.getFormattedMessage().replaceAll("[0-9]+", "");
+        String message = event.getFormattedMessage().replaceAll("~[0-9a-f]{8}|[0-9]+", "");
         String kind = event.getLevel()
                 + event.getLoggerName()
                 + message.substring(0, Math.min(KIND_LENGTH, message.length()));

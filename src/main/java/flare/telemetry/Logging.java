@@ -35,14 +35,18 @@ public final class Logging {
         return logger.equals("flare") || logger.startsWith("flare.");
     }
 
-    /** Replaces the JVM's logging configuration. Does nothing if the logging backend is not Logback. */
-    public static void configure(LogSettings settings) {
+    /**
+     * Replaces the JVM's logging configuration. Does nothing if the logging backend is not Logback.
+     *
+     * @param hasDisks true if the server has {@code flare.disks}, so that it expects disks and Raft peers to fail
+     */
+    public static void configure(LogSettings settings, boolean hasDisks) {
         if (LoggerFactory.getILoggerFactory() instanceof LoggerContext context) {
-            configure(context, settings, "System.err");
+            configure(context, settings, hasDisks, "System.err");
         }
     }
 
-    static void configure(LoggerContext context, LogSettings settings, String target) {
+    static void configure(LoggerContext context, LogSettings settings, boolean hasDisks, String target) {
         context.reset();
         bridgeJavaUtilLogging(context);
         Level level = Level.valueOf(settings.level().name());
@@ -53,6 +57,9 @@ public final class Logging {
         log.addFilter(new WithoutUnlogged());
         if (settings.level() != LogSettings.Level.DEBUG) {
             log.addFilter(new LocalPeerNoise());
+            if (hasDisks) {
+                log.addFilter(new DiskFailureNoise());
+            }
             log.addFilter(new LogRateLimiter(REPEAT_AFTER));
         }
         context.getLogger(Logger.ROOT_LOGGER_NAME).addAppender(log);

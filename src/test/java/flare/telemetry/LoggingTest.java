@@ -52,6 +52,40 @@ class LoggingTest {
     }
 
     @Test
+    void dropsTheConsequencesOfADiskFailureOnlyOnAServerWithDisks() {
+        String appender = "org.apache.ratis.grpc.server.GrpcLogAppender";
+        String refused = "-AppendLogResponseHandler: Failed appendEntries: UNAVAILABLE: Connection refused";
+        Consumer<LoggerContext> talk = context -> {
+            context.getLogger(appender).warn("a~3ab07443@group-0B->a" + refused);
+            context.getLogger("org.apache.ratis.server.raftlog.RaftLog").error("a: Failed to write log entry (t:4)");
+            context.getLogger("org.apache.ratis.util.ExitUtils")
+                    .error(
+                            "Terminating",
+                            new IllegalStateException("a-SegmentedRaftLog is expected to be opened but it is CLOSED"));
+            context.getLogger(appender).warn("a@group-0B->ab~d136b153" + refused);
+            context.getLogger("org.apache.ratis.util.ExitUtils").error("Ending", new IllegalStateException("a bug"));
+        };
+        LogSettings settings = new LogSettings(LogSettings.Format.JSON, LogSettings.Level.INFO);
+
+        assertThat(logged(new LoggerContext(), settings, false, talk)).hasSize(5);
+        assertThat(logged(new LoggerContext(), settings, true, talk))
+                .satisfiesExactly(
+                        line -> assertThat(line).contains("->ab~d136b153"),
+                        line -> assertThat(line).contains("a bug"));
+    }
+
+    @Test
+    void logsAPauseOnceForAllLocalPeers() {
+        List<String> lines = logged(LogSettings.Format.TEXT, LogSettings.Level.INFO, context -> {
+            for (String peer : List.of("api-1", "api-1~3ab07443", "api-1~d136b153")) {
+                context.getLogger("org.apache.ratis.util.JvmPauseMonitor").warn("{}: Detected pause", peer);
+            }
+        });
+
+        assertThat(lines).hasSize(1);
+    }
+
+    @Test
     void keepsLibrariesQuietUnlessDebugging() {
         Consumer<LoggerContext> talk = context -> {
             context.getLogger("org.apache.ratis.server").info("chatter");
@@ -173,12 +207,17 @@ class LoggingTest {
     /** Uses a separate logging context, so that the test JVM's logging is not changed. */
     private static List<String> logged(
             LoggerContext context, LogSettings.Format format, LogSettings.Level level, Consumer<LoggerContext> talk) {
+        return logged(context, new LogSettings(format, level), false, talk);
+    }
+
+    private static List<String> logged(
+            LoggerContext context, LogSettings settings, boolean hasDisks, Consumer<LoggerContext> talk) {
         PrintStream before = System.err;
         ByteArrayOutputStream captured = new ByteArrayOutputStream();
         System.setErr(new PrintStream(captured, true, StandardCharsets.UTF_8));
         try {
             context.setMDCAdapter(MDC.getMDCAdapter());
-            Logging.configure(context, new LogSettings(format, level), "System.err");
+            Logging.configure(context, settings, hasDisks, "System.err");
             talk.accept(context);
             context.stop();
         } finally {

@@ -1,6 +1,7 @@
 package flare.metadata.group;
 
 import flare.metadata.PeerIds;
+import flare.model.FlareException;
 import java.io.Closeable;
 import java.io.IOException;
 import java.time.Duration;
@@ -53,6 +54,7 @@ public final class MembershipWatch implements Closeable {
     private volatile boolean joining;
     private boolean addressRecorded;
     private int silent;
+    private String lastProblem = "";
 
     public MembershipWatch(Own own, GroupAdmin group, Events events, boolean joining) {
         this.own = own;
@@ -78,12 +80,20 @@ public final class MembershipWatch implements Closeable {
             }
             addressRecorded = addressRecorded || group.moveIfAlone(own.peer);
             silent = own.hasLeader.getAsBoolean() ? 0 : silent + 1;
+            if (silent == 0) {
+                lastProblem = "";
+            }
             if (silent >= SILENT_PERIODS) {
                 silent = 0;
                 checkMembership();
             }
         } catch (IOException | RuntimeException e) {
-            LOG.warn("Cannot check the Raft group's membership, retrying: {}", e.toString());
+            String problem = e instanceof FlareException ? String.valueOf(e.getMessage()) : e.toString();
+            // Closing the peer makes a running check fail.
+            if (!timer.isShutdown() && !problem.equals(lastProblem)) {
+                LOG.warn("Cannot check the Raft group's membership, retrying: {}", problem);
+            }
+            lastProblem = problem;
         }
     }
 
@@ -126,7 +136,9 @@ public final class MembershipWatch implements Closeable {
             try {
                 removed = !own.isMember.getAsBoolean() || wasRemoved();
             } catch (IOException | RuntimeException e) {
-                LOG.warn("Cannot determine whether this peer was removed from the Raft group: {}", e.toString());
+                if (!timer.isShutdown()) {
+                    LOG.warn("Cannot determine whether this peer was removed from the Raft group: {}", e.toString());
+                }
                 removed = false;
             }
             if (removed) {

@@ -40,6 +40,7 @@ import org.apache.ratis.util.LifeCycle;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /**
  * Adapts the replicated state to the Ratis state machine interface.
@@ -91,6 +92,11 @@ final class MetadataStateMachine extends BaseStateMachine {
 
         /** Called when the state can no longer be trusted. */
         void failed(Throwable cause);
+
+        /** Returns true if the process replaces a failed peer, and then logs the cause that {@link #failed} received. */
+        default boolean isReplaceable() {
+            return false;
+        }
     }
 
     private static final Logger LOG = LoggerFactory.getLogger(MetadataStateMachine.class);
@@ -359,7 +365,10 @@ final class MetadataStateMachine extends BaseStateMachine {
 
     private IllegalStateException fail(Throwable cause) {
         failed = true;
-        LOG.error("The metadata state machine failed at log index {}. Stopping this Raft peer.", appliedIndex, cause);
+        boolean diskFailure = host.isReplaceable() && cause instanceof IOException;
+        LOG.atLevel(diskFailure ? Level.DEBUG : Level.ERROR)
+                .setCause(cause)
+                .log("The metadata state machine failed at log index {}. Stopping this Raft peer.", appliedIndex);
         failWaiting();
         host.failed(cause);
         return new IllegalStateException("The metadata state machine has failed", cause);

@@ -488,6 +488,11 @@ public final class RatisNode implements CommandLog, AutoCloseable {
         }
 
         @Override
+        public boolean isReplaceable() {
+            return failure.isReplaceable();
+        }
+
+        @Override
         public void failed(Throwable cause) {
             failure.report(cause);
         }

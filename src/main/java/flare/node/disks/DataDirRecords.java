@@ -22,9 +22,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The copies of {@link DiskRecord} in {@code flare.data-dir}, which distinguish a boot without mounted disks from a
- * first start
- * (invariant D2). Each store has its own file, because stores that are started from one working directory share the
- * default data directory. Not thread-safe.
+ * first start (invariant D2). Each store has its own file, because existing stores that are started from one working
+ * directory share the default data directory. Not thread-safe.
  */
 public final class DataDirRecords {
 
@@ -58,11 +57,51 @@ public final class DataDirRecords {
         }
         List<Path> files = records.list(NAME);
         if (!files.isEmpty() && settings.node().isApi() && !Files.exists(directory.resolve("meta"))) {
-            throw StartFailedException.misconfigured(
-                    "flare.data-dir = " + directory + " belongs to a store with the disks listed in " + files.get(0)
-                            + ". List these disks, as in 'flare server DIR1 DIR2 DIR3'. To start a separate store,"
-                            + " run 'flare server OTHER_DIR'.",
-                    null);
+            throw records.belongsToOtherDisks("no disks are listed", files);
+        }
+    }
+
+    /**
+     * Fails the first start on new disks if {@code flare.data-dir} has a record of other disks, because the list is
+     * then probably mistyped.
+     */
+    void rejectSecondStore() {
+        List<Path> files = list(NAME);
+        if (!files.isEmpty()) {
+            throw belongsToOtherDisks("none of the listed directories (" + join(disks) + ") belongs to it", files);
+        }
+    }
+
+    private StartFailedException belongsToOtherDisks(String problem, List<Path> files) {
+        String recorded = files.stream().map(DataDirRecords::describeDisks).collect(Collectors.joining(", or "));
+        return StartFailedException.misconfigured(
+                "flare.data-dir = " + directory + " belongs to a store with disks, but " + problem
+                        + ". To start that store, list its disks after 'flare server' or in flare.disks: " + recorded
+                        + ". To start a second store, set FLARE_DATA_DIR to another directory. To give up the store and"
+                        + " start over, empty its disks and delete " + join(files) + ".",
+                null);
+    }
+
+    private static String describeDisks(Path file) {
+        return tryRead(file)
+                .map(record -> join(record.entries().stream()
+                        .filter(entry -> entry.node().isPresent())
+                        .map(DiskRecord.Entry::path)
+                        .sorted()
+                        .toList()))
+                .orElse("unknown, because " + file + " is damaged or cannot be read");
+    }
+
+    static String join(List<Path> paths) {
+        return paths.stream().map(Path::toString).collect(Collectors.joining(" "));
+    }
+
+    private static Optional<DiskRecord> tryRead(Path file) {
+        try {
+            return DiskRecord.read(file);
+        } catch (IOException e) {
+            LOG.debug("Cannot read {}: {}", file, IoReason.of(e));
+            return Optional.empty();
         }
     }
 
@@ -77,13 +116,7 @@ public final class DataDirRecords {
     Found read() {
         Found found = new Found(new ArrayList<>(), new ArrayList<>());
         for (Path file : list(NAME)) {
-            Optional<DiskRecord> record;
-            try {
-                record = DiskRecord.read(file);
-            } catch (IOException e) {
-                LOG.debug("Cannot read {}: {}", file, IoReason.of(e));
-                record = Optional.empty();
-            }
+            Optional<DiskRecord> record = tryRead(file);
             if (record.isEmpty()) {
                 found.unreadable.add(file);
             }
@@ -134,7 +167,7 @@ public final class DataDirRecords {
             throw StartFailedException.misconfigured(
                     "flare.data-dir = " + directory + " already holds a store. To keep using it, also list its data"
                             + " directories: "
-                            + unlisted.stream().map(Path::toString).collect(Collectors.joining(" ")) + "." + separate,
+                            + join(unlisted) + "." + separate,
                     null);
         }
         boolean standalone =

@@ -39,6 +39,7 @@ record DiskContent(
 
     static final String REPLACE = "To replace the disk, empty the directory or mount an empty disk there";
 
+    private static final String MINIO = ".minio.sys";
     private static final int MAX_NAMES = 10_000;
     private static final int MAX_IDENTITY_BYTES = 4096;
     private static final Pattern OWN =
@@ -114,6 +115,11 @@ record DiskContent(
             return Optional.of(
                     "the directory has chunks but no identity file. Restore that file, or empty the directory to replace the disk, which discards its chunks");
         }
+        if (names.contains(MINIO)) {
+            return Optional.of("the directory contains '" + MINIO + "', so it holds MinIO's data, which Flare cannot"
+                    + " read. Keep it, list an empty directory instead, and copy the objects as described in"
+                    + " docs/from-minio.md");
+        }
         return names.stream()
                 .filter(name -> !StoreFiles.NAMES.contains(name)
                         && !OWN.matcher(name).matches()
@@ -123,8 +129,8 @@ record DiskContent(
     }
 
     static String describeForeign(String name) {
-        return "the directory contains '" + name + "', which does not belong to this disk's data node. Empty the"
-                + " directory, or list an empty subdirectory instead";
+        return "the directory contains '" + name + "', which does not belong to this disk's data node. List an"
+                + " empty directory instead, or move the content elsewhere";
     }
 
     private static List<String> list(Path directory) throws IOException {
@@ -145,6 +151,11 @@ record DiskContent(
     static String fileKey(Path directory) throws IOException {
         Object key = Files.readAttributes(directory, BasicFileAttributes.class).fileKey();
         return String.valueOf(key == null ? directory.toRealPath() : key);
+    }
+
+    /** Returns true if the directory is known not to exist. */
+    boolean isMissing() {
+        return fileKey.isEmpty() && problem.isEmpty();
     }
 
     Optional<UUID> node() {

@@ -60,6 +60,33 @@ final class DiskRules {
         return ranked.stream().findFirst();
     }
 
+    /**
+     * Throws {@link StartFailedException} if a new path does not exist while a recorded disk is not listed. One is then
+     * probably a misspelling of the other, and the new directory would be created on the wrong file system.
+     */
+    static void rejectMistypedPath(DiskRecord record, Map<Path, DiskContent> contents) {
+        List<Path> unlisted = record.entries().stream()
+                .filter(entry -> entry.node().isPresent() && !contents.containsKey(entry.path()))
+                .filter(entry -> contents.values().stream()
+                        .noneMatch(content -> content.node().equals(entry.node())))
+                .map(DiskRecord.Entry::path)
+                .toList();
+        List<Path> missing = contents.entrySet().stream()
+                .filter(disk -> disk.getValue().isMissing())
+                .map(Map.Entry::getKey)
+                .filter(path ->
+                        record.find(path).flatMap(DiskRecord.Entry::node).isEmpty())
+                .toList();
+        if (!unlisted.isEmpty() && !missing.isEmpty()) {
+            throw StartFailedException.misconfigured(
+                    "The list of disks may be mistyped. Listed, but new and nonexistent: "
+                            + DataDirRecords.join(missing) + ". Part of the store, but not listed: "
+                            + DataDirRecords.join(unlisted)
+                            + ". Correct the list. If the change is intended, create each new directory and start again.",
+                    null);
+        }
+    }
+
     private static boolean belongsTo(DiskRecord record, DiskContent content) {
         return content.identity().isPresent()
                 && (content.cluster().equals(record.cluster())

@@ -10,6 +10,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
@@ -37,6 +38,7 @@ final class DiskStartup {
     private final Runnable allowFormatting;
     private final Duration timeout;
     private final Map<Path, CompletableFuture<DiskContent>> examinations = new HashMap<>();
+    private final Map<UUID, Path> unlisted = new HashMap<>();
     private long logAtNanos = System.nanoTime();
 
     DiskStartup(
@@ -55,7 +57,8 @@ final class DiskStartup {
         this.timeout = settings.data().diskCheckTimeout();
     }
 
-    void run() {
+    /** Returns the data nodes whose disks were taken off the list since the last start, with their paths. */
+    Map<UUID, Path> run() {
         Map<Path, DiskContent> contents = examineAll();
         while (!tryStart(contents)) {
             // Disks are mounted one after another, so continue only when nothing has changed for a moment.
@@ -72,6 +75,7 @@ final class DiskStartup {
                         "Starting without the disk {}: {}.",
                         monitor.path(),
                         monitor.state().reason()));
+        return Map.copyOf(unlisted);
     }
 
     private boolean tryStart(Map<Path, DiskContent> contents) {
@@ -86,6 +90,7 @@ final class DiskStartup {
             return true;
         }
         DiskRecord record = chosen.get();
+        DiskRules.rejectMistypedPath(record, contents);
         registry.update(current -> current.set().equals(record.set()) ? current : record);
         openAll(contents, true);
         if (monitors.stream().noneMatch(DiskMonitor::isOnline)) {
@@ -104,6 +109,10 @@ final class DiskStartup {
             throw new StartFailedException("Cannot tell whether the listed disks are new, because " + unreadable.get(0)
                     + " is damaged or cannot be read. Mount the disks of the existing store. To start a new, empty"
                     + " store instead, delete that file or set FLARE_DATA_DIR to another directory.");
+        }
+        if (unreadable.isEmpty()
+                && contents.values().stream().allMatch(content -> content.node().isEmpty())) {
+            dataDir.rejectSecondStore();
         }
         registry.update(current -> record);
         contents.keySet()
@@ -200,10 +209,10 @@ final class DiskStartup {
         for (DiskRecord.Entry entry : registry.record().entries()) {
             if (entry.node().isPresent() && !listed.contains(entry.path())) {
                 LOG.warn(
-                        "The disk {} with data node {} is no longer listed in flare.disks. List it again if it still"
-                                + " holds data. Otherwise run 'flare node lost ID' and 'flare node remove ID'.",
-                        entry.path(),
-                        entry.node().get());
+                        "The disk {} is no longer listed in flare.disks. List it again, unless you have removed its"
+                                + " data node or the disk is gone. 'flare node list' shows the node's number and state.",
+                        entry.path());
+                unlisted.put(entry.node().get(), entry.path());
             }
         }
         registry.update(record -> record.retainNodes(listed));

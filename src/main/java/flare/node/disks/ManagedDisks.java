@@ -2,10 +2,13 @@ package flare.node.disks;
 
 import flare.config.Settings;
 import flare.io.DiskSet;
+import flare.model.NodeInfo;
+import flare.model.NodeState;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -31,6 +34,7 @@ public final class ManagedDisks implements DiskSet, AutoCloseable {
     private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
     private final ScheduledExecutorService watchdog = newThread("disk-watchdog");
     private final ScheduledExecutorService dataDirThread = newThread("disk-record");
+    private volatile Map<UUID, Path> unlisted = Map.of();
     private volatile boolean formatting;
     private volatile boolean started;
 
@@ -60,7 +64,7 @@ public final class ManagedDisks implements DiskSet, AutoCloseable {
 
     /** Opens the disks and starts to check them. Waits until one disk is present, or the thread is interrupted. */
     public ManagedDisks start() {
-        new DiskStartup(settings, monitors, registry, dataDir, dataDirThread, () -> formatting = true).run();
+        unlisted = new DiskStartup(settings, monitors, registry, dataDir, dataDirThread, () -> formatting = true).run();
         started = true;
         awaitRecordStored();
         monitors.forEach(DiskMonitor::schedule);
@@ -92,6 +96,15 @@ public final class ManagedDisks implements DiskSet, AutoCloseable {
                 LOG.error("Cannot apply a change of the disks", e);
             }
         }
+    }
+
+    /** Returns the remedy if this start was the first without the node's disk, and the node is still in use. */
+    public Optional<String> describeUnlisted(NodeInfo node) {
+        return Optional.ofNullable(unlisted.get(node.uuid()))
+                .filter(path -> node.state() != NodeState.REMOVED)
+                .map(path -> ("Node %1$s is on the disk %2$s, which is no longer listed. If the disk is gone, run"
+                                + " 'flare node lost %1$s', and 'flare node remove %1$s' once its data is rebuilt.")
+                        .formatted(node.id(), path));
     }
 
     public Optional<UUID> cluster() {

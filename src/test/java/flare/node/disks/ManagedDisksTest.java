@@ -6,7 +6,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import flare.config.Settings;
 import flare.io.DiskSet;
 import flare.io.DurableFiles;
+import flare.model.NodeId;
+import flare.model.NodeInfo;
+import flare.model.NodeState;
 import java.io.IOException;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -118,14 +122,20 @@ class ManagedDisksTest {
     void recognizesSwappedAddedAndRemovedDisks() throws Exception {
         ManagedDisks disks = start("a", "b", "c");
         List<UUID> nodes = List.of(node(disks, 0), node(disks, 1));
+        NodeInfo left =
+                new NodeInfo(new NodeId(3), node(disks, 2), URI.create("http://c:1"), "", 1, 1, NodeState.ACTIVE);
         stop();
         Files.move(path("a"), path("swap"));
         Files.move(path("b"), path("a"));
         Files.move(path("swap"), path("b"));
         Map<Path, String> unlisted = snapshot("c");
 
+        assertThatThrownBy(() -> start("a", "b", "d")).hasMessageContaining("may be mistyped");
+        Files.createDirectory(path("d"));
         disks = start("a", "b", "d");
 
+        assertThat(disks.describeUnlisted(left).orElseThrow())
+                .contains(path("c").toString(), "'flare node lost 3'");
         assertThat(disks.healthy()).hasSize(3);
         assertThat(List.of(node(disks, 1), node(disks, 0))).isEqualTo(nodes);
         assertThat(List.of(replaces(disks, 0), replaces(disks, 1), replaces(disks, 2)))
@@ -136,7 +146,9 @@ class ManagedDisksTest {
     @Test
     void leavesForeignAndDamagedDisksUntouched() throws Exception {
         start("a", "b", "c", "d");
+        moreSettings = "flare.data-dir = \"" + path("other-data-dir") + "\"";
         start("x", "y");
+        moreSettings = "";
         stop();
         DurableFiles.deleteTree(path("b"));
         Files.move(path("x"), path("b"));
@@ -218,8 +230,7 @@ class ManagedDisksTest {
         assertThatThrownBy(() -> start("a", "b")).hasMessageContaining("in use by another Flare process");
         for (String directory : List.of("a", "data-dir")) {
             Settings plain = Settings.load("flare.data-dir = \"" + path(directory) + "\"");
-            assertThatThrownBy(() -> DataDirRecords.rejectStoreWithDisks(plain))
-                    .hasMessageContaining("flare server DIR1");
+            assertThatThrownBy(() -> DataDirRecords.rejectStoreWithDisks(plain)).hasMessageContaining("'flare server");
         }
     }
 
