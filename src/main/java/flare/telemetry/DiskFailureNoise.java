@@ -31,13 +31,14 @@ final class DiskFailureNoise extends Filter<ILoggingEvent> {
             // A peer has stopped.
             new Rule(GRPC, "CANCELLED: client cancelled|is already CLOSED"),
             new Rule(GRPC, SAME_PROCESS + "-AppendLogResponseHandler: Failed appendEntries.*Connection refused"),
+            new Rule(RATIS, "is not in \\[STARTING, RUNNING]: current state is CLOS"),
             // The leadership has moved to another disk.
             new Rule(RATIS, "received NOT_LEADER reply|Failed to recognize \\S+ as leader"),
             // The log cannot be written. Ratis also passes this error to the state machine, which stops the peer.
             new Rule(RATIS, "Failed to write log entry|SegmentedRaftLogWorker: shutdown timeout"),
             new Rule(
                     RATIS,
-                    "(appendEntries\\*? failed|Failed APPEND_ENTRIES).*(Log already failed|was deleted or moved"
+                    "(appendEntries\\*? failed|Failed appendEntries|Failed APPEND_ENTRIES).*(Log already failed|was deleted or moved"
                             + "|was replaced|Input/output error|Read-only file system)"),
             // The leader's thread ends because the log is closed. The process does not exit, whatever Ratis says.
             new Rule(RATIS + "util.ExitUtils", "SegmentedRaftLog is expected to be opened but it is CLOSED"),

@@ -62,12 +62,13 @@ class LoggingTest {
                     .error(
                             "Terminating",
                             new IllegalStateException("a-SegmentedRaftLog is expected to be opened but it is CLOSED"));
+            context.getLogger(appender).error("a is not in [STARTING, RUNNING]: current state is CLOSING");
             context.getLogger(appender).warn("a@group-0B->ab~d136b153" + refused);
             context.getLogger("org.apache.ratis.util.ExitUtils").error("Ending", new IllegalStateException("a bug"));
         };
         LogSettings settings = new LogSettings(LogSettings.Format.JSON, LogSettings.Level.INFO);
 
-        assertThat(logged(new LoggerContext(), settings, false, talk)).hasSize(5);
+        assertThat(logged(new LoggerContext(), settings, false, talk)).hasSize(6);
         assertThat(logged(new LoggerContext(), settings, true, talk))
                 .satisfiesExactly(
                         line -> assertThat(line).contains("->ab~d136b153"),

@@ -65,7 +65,7 @@ public interface ReplicatedState extends AutoCloseable {
 
         @Override
         public String toString() {
-            return "entry " + index + " of term " + term;
+            return index < 0 ? "the start of the log (no entries)" : "entry " + index + " of term " + term;
         }
     }
 }
