@@ -8,6 +8,7 @@ import { CLIENTS } from '../../main/resources/console/clients.js';
 import { checksumOf, crc32c } from '../../main/resources/console/crc32c.js';
 import { Eta } from '../../main/resources/console/eta.js';
 import { duration, lastPart, size } from '../../main/resources/console/format.js';
+import { concerns, repair } from '../../main/resources/console/health.js';
 import { decodeWords, encodeWords } from '../../main/resources/console/metadata.js';
 import { partBytes } from '../../main/resources/console/multipart.js';
 import { permissionsOf, withPermissions } from '../../main/resources/console/policies.js';
@@ -89,4 +90,16 @@ test('generates the same client configurations as the CLI', { skip: process.env.
     const { stdout } = await promisify(execFile)(flare, ['client-config', client, '--no-virtual-host', ...options]);
     assert.equal(text(server), stdout.replace(/^# Replace SECRET-KEY with.*\n/, ''));
   }
+});
+
+test('says first that data cannot be rebuilt, and promises no healing', () => {
+  const alarm = 'some data cannot be rebuilt, because too many disks have failed';
+  const heal = { name: 'heal', state: 'idle', secondsLeft: 333, alarm };
+  const status = { obstacles: [], warnings: [], nodes: [{ id: 1, state: 'lost', copies: 31 }], counts: { repairs: 93 }, workers: [heal] };
+  assert.deepEqual(
+    concerns(status).map((concern) => concern.description),
+    [alarm, 'It held 31 chunks. If you can, bring its disk back with its data.'],
+  );
+  assert.match(repair(status), /flare fsck --disks/);
+  assert.equal(repair({ ...status, workers: [{ ...heal, alarm: null }] }), '93 chunks have too few copies. Healing is waiting.');
 });

@@ -12,6 +12,7 @@ export const WORKERS = /** @type {Record<string, string>} */ ({
   scrub: 'Scrubbing',
   lifecycle: 'Applying lifecycle rules',
   policy: 'Applying the configured number of copies',
+  recode: 'Recoding objects',
   'auto-coding': 'Choosing the erasure coding scheme',
   space: 'Calculating space usage',
   upgrade: 'Finishing an upgrade',
@@ -31,13 +32,17 @@ export const WORKERS = /** @type {Record<string, string>} */ ({
 export function concerns(status) {
   /** @type {Concern[]} */
   const found = [];
+  const lost = dataLoss(status);
+  if (lost) {
+    found.push({ kind: 'bad', title: 'Some objects are damaged', description: lost });
+  }
   for (const description of new Set([status.problem, ...status.obstacles].filter(Boolean))) {
     found.push({ kind: 'bad', title: 'This server is not fully operational', description });
   }
   for (const node of status.nodes) {
-    found.push(...ofNode(node, hasStripes(status)));
+    found.push(...ofNode(node, hasStripes(status), lost !== ''));
   }
-  for (const worker of status.workers.filter((/** @type {any} */ each) => each.alarm)) {
+  for (const worker of status.workers.filter((/** @type {any} */ each) => each.alarm && each.alarm !== lost)) {
     found.push({ kind: 'bad', title: WORKERS[worker.name] ?? worker.name, description: worker.alarm, href: '#/work' });
   }
   for (const description of status.warnings) {
@@ -62,16 +67,33 @@ export function hasStripes(status) {
   return status.stripes?.parityBytes > 0;
 }
 
-/** @param {any} node @param {boolean} coded @returns {Concern[]} */
-function ofNode(node, coded) {
+/** @param {any} status */
+const healWorker = (status) => status.workers.find((/** @type {any} */ worker) => worker.name === 'heal');
+
+/** Returns the alarm about data that cannot be rebuilt, or an empty string. @param {any} status @returns {string} */
+export function dataLoss(status) {
+  const alarm = healWorker(status)?.alarm ?? '';
+  return alarm.startsWith('some data cannot be rebuilt') ? alarm : '';
+}
+
+/** Returns true if the heal worker is not working, so that its recent rate predicts nothing. @param {any} heal */
+export function healsNothing(heal) {
+  return ['idle', 'failing'].includes(heal?.state);
+}
+
+/** @param {any} node @param {boolean} coded @param {boolean} damaged @returns {Concern[]} */
+function ofNode(node, coded, damaged) {
   const href = '#/nodes';
   const name = `Data node ${node.id}${node.directory ? ` (${node.directory})` : ''}`;
   if (node.state === 'lost' && node.copies > 0) {
+    const outlook = damaged
+      ? 'If you can, bring its disk back with its data.'
+      : `They are rebuilt from ${coded ? 'shards and copies' : 'copies'} on other nodes.`;
     return [
       {
         kind: 'bad',
         title: `${name} is lost`,
-        description: `It held ${count(node.copies, 'chunk')}. They are rebuilt from ${coded ? 'shards and copies' : 'copies'} on other nodes.`,
+        description: `It held ${count(node.copies, 'chunk')}. ${outlook}`,
         href,
       },
     ];
@@ -84,16 +106,20 @@ function ofNode(node, coded) {
 
 /** Describes the healing progress. Returns an empty string if no copies are missing. @param {any} status */
 export function repair(status) {
+  if (dataLoss(status)) {
+    return "Run 'flare fsck --disks' to list the damaged objects.";
+  }
   const lacking = status.counts?.repairs ?? 0;
   if (lacking === 0) {
     return '';
   }
-  const heal = status.workers.find((/** @type {any} */ worker) => worker.name === 'heal');
+  const heal = healWorker(status);
   const left = heal?.secondsLeft === null || heal === undefined ? '' : `, about ${duration(heal.secondsLeft)} left`;
+  const healing = healsNothing(heal) ? 'Healing is waiting.' : `Healing is in progress${left}.`;
   const shards = status.stripes?.missingShards ?? 0;
   if (hasStripes(status)) {
     const missing = shards > 0 ? `, including ${count(shards, 'missing shard')}` : '';
-    return `${count(lacking, 'chunk')} must be rebuilt${missing}. Healing is in progress${left}.`;
+    return `${count(lacking, 'chunk')} must be rebuilt${missing}. ${healing}`;
   }
-  return `${count(lacking, 'chunk')} ${lacking === 1 ? 'has' : 'have'} too few copies. Healing is in progress${left}.`;
+  return `${count(lacking, 'chunk')} ${lacking === 1 ? 'has' : 'have'} too few copies. ${healing}`;
 }

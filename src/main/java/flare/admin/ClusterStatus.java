@@ -6,8 +6,10 @@ import flare.admin.json.NodeStatus;
 import flare.admin.json.RecodeStatus;
 import flare.admin.json.Status;
 import flare.admin.json.StripeStatus;
+import flare.admin.json.WorkerStatus;
 import flare.metadata.ClusterState;
 import flare.metadata.Command;
+import flare.metadata.FeatureLevel;
 import flare.metadata.Metadata;
 import flare.metadata.PeerIds;
 import flare.metadata.Query;
@@ -44,11 +46,13 @@ public final class ClusterStatus implements ProcessStatus {
     private final Supplier<Optional<CertificateStatus>> certificate;
     private final Supplier<List<String>> localReasons;
     private final Function<List<NodeStatus>, List<String>> diskWarnings;
+    private final boolean listedDisks;
 
     /**
      * @param localReasons the reasons why other parts of this process, such as its data nodes, are not ready
      * @param diskWarnings returns warnings about this process's disks, except for problems that are already visible in
      *     the given node statuses
+     * @param listedDisks true if this process has {@code flare.disks}
      */
     public ClusterStatus(
             MetadataReader reader,
@@ -57,7 +61,8 @@ public final class ClusterStatus implements ProcessStatus {
             KeyAdministration keys,
             Supplier<Optional<CertificateStatus>> certificate,
             Supplier<List<String>> localReasons,
-            Function<List<NodeStatus>, List<String>> diskWarnings) {
+            Function<List<NodeStatus>, List<String>> diskWarnings,
+            boolean listedDisks) {
         this.metadata = reader.metadata();
         this.reader = reader;
         this.dataNodes = dataNodes;
@@ -67,6 +72,7 @@ public final class ClusterStatus implements ProcessStatus {
         this.certificate = certificate;
         this.localReasons = localReasons;
         this.diskWarnings = diskWarnings;
+        this.listedDisks = listedDisks;
     }
 
     @Override
@@ -135,6 +141,8 @@ public final class ClusterStatus implements ProcessStatus {
         boolean coded = !stored.stripes().bytesByScheme().isEmpty()
                 || cluster.flatMap(state -> state.settings().coding().scheme()).isPresent();
         int copies = cluster.map(state -> state.settings().wantedCopies()).orElse(1);
+        List<WorkerStatus> workers = work.workers();
+        int level = cluster.map(ClusterState::featureLevel).orElse(FeatureLevel.SUPPORTED);
         return new Status(
                 BuildInfo.version(),
                 cluster.map(SettingsAdministration::toJson).orElse(null),
@@ -153,14 +161,19 @@ public final class ClusterStatus implements ProcessStatus {
                 SurvivalSummary.toJson(stored.survival(), new FailedDisks(nodes, clock).describe()),
                 stripes(stored.stripes()),
                 stored.recode(),
-                RebuildReport.of(stored.rebuild(), nodes, stored.stripes().missingShards(), clock.instant())
+                RebuildReport.of(
+                                stored.rebuild(),
+                                nodes,
+                                stored.stripes().missingShards(),
+                                workers.stream().anyMatch(WorkerStatus::healsNothing),
+                                clock.instant())
                         .orElse(null),
                 SurvivalReader.nodesWithVoters(stored.survival(), nodes),
-                work.workers(),
+                workers,
                 certificate.get().orElse(null),
                 cluster.isPresent() ? null : NOT_INITIALIZED,
                 notReadyReasons(clusterProblem(cluster)),
-                warnings(copies, coded, nodes, stored.recode()));
+                warnings(copies, coded, level, nodes, stored.recode()));
     }
 
     private static StripeStatus stripes(Query.StripeCounts counts) {
@@ -172,7 +185,7 @@ public final class ClusterStatus implements ProcessStatus {
     }
 
     /** Returns warnings about risks of data loss and about partial outages. */
-    private List<String> warnings(int copies, boolean coded, List<NodeStatus> nodes, RecodeStatus recode) {
+    private List<String> warnings(int copies, boolean coded, int level, List<NodeStatus> nodes, RecodeStatus recode) {
         List<URI> urls = nodes.stream()
                 .filter(node -> !node.wasRemoved())
                 .map(node -> URI.create(node.url()))
@@ -181,11 +194,11 @@ public final class ClusterStatus implements ProcessStatus {
         Optional<String> singleVoter = voters.size() == 1 && voters.stream().allMatch(PeerIds::isLocal)
                 ? Optional.of(SingleVoterRisk.LOCAL_PEER_WARNING)
                 : SingleVoterRisk.risk(voters.size(), copies, coded, urls)
-                        .map(risk -> risk + ". " + SingleVoterRisk.REMEDY);
+                        .map(risk -> risk + ". " + SingleVoterRisk.remedy(listedDisks, level));
         Optional<String> shortage = metadata.shortage()
                 .map(reason -> "this process rejects new data, but still serves reads and deletes: " + reason);
         Optional<String> diskLoss = DiskLossRisk.warning(copies, coded, nodes);
-        Stream<String> export = recode.exportNeeded() ? Stream.of(RecodeStatus.EXPORT_NEEDED) : Stream.empty();
+        Stream<String> export = recode.exportNeeded() ? Stream.of(recode.exportWarning()) : Stream.empty();
         return Stream.of(
                         singleVoter.stream(),
                         export,

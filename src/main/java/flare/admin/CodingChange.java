@@ -38,8 +38,7 @@ public record CodingChange(Optional<CodingChoice> choice, Optional<FailureDomain
         if (cluster.featureLevel() < FeatureLevel.ERASURE_CODING) {
             throw conflict("Erasure coding needs feature level " + FeatureLevel.ERASURE_CODING
                     + ", but the cluster is at level "
-                    + cluster.featureLevel() + ". Upgrade all processes, then finish the upgrade with "
-                    + "'flare settings set feature-level=" + FeatureLevel.ERASURE_CODING + "'");
+                    + cluster.featureLevel() + ". " + FeatureLevel.HOW_TO_RAISE);
         }
         CodingPolicy current = cluster.settings().coding();
         List<NodeStatus> members = nodes.stream()

@@ -44,7 +44,7 @@ final class FailedDisks {
                         notes.add("the machine " + machine.host() + " " + event(failed));
                     } else {
                         failed.forEach(node -> notes.add(name(node) + " " + event(List.of(node))
-                                + (isReplaced(node, own) ? ", and a new disk replaces it" : "")));
+                                + (isReplaced(node, own) ? " and has been replaced" : "")));
                     }
                 });
         return notes.size() <= MAX_NOTES

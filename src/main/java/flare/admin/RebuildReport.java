@@ -18,11 +18,19 @@ final class RebuildReport {
 
     private RebuildReport() {}
 
-    /** Returns empty if there is nothing to rebuild and no rebuild has finished recently. */
+    /**
+     * Returns empty if there is nothing to rebuild and no rebuild has finished recently.
+     *
+     * @param stalled true if the heal worker is known not to be working
+     */
     static Optional<RebuildStatus> of(
-            Optional<RebuildProgress> stored, List<NodeStatus> nodes, long missingShards, Instant now) {
+            Optional<RebuildProgress> stored,
+            List<NodeStatus> nodes,
+            long missingShards,
+            boolean stalled,
+            Instant now) {
         Optional<RebuildProgress> unfinished = stored.filter(progress -> !progress.isFinished());
-        if (unfinished.isPresent() && isWithin(MAX_PAUSE, unfinished.get(), now)) {
+        if (!stalled && unfinished.isPresent() && isWithin(MAX_PAUSE, unfinished.get(), now)) {
             return unfinished.map(RebuildReport::running);
         }
         long left = leftBytes(nodes, missingShards);
@@ -31,7 +39,7 @@ final class RebuildReport {
             long worked = unfinished.map(RebuildReport::workedSeconds).orElse(0L);
             return Optional.of(new RebuildStatus(RebuildStatus.WAITING, done, done + left, 0, worked, null, null));
         }
-        return stored.filter(progress -> isWithin(SHOW_FINISHED_FOR, progress, now))
+        return stored.filter(progress -> progress.isFinished() && isWithin(SHOW_FINISHED_FOR, progress, now))
                 .map(RebuildReport::finished);
     }
 

@@ -46,8 +46,7 @@ public final class RecodeAdministration {
                         Fault.CONFLICT,
                         "Recoding needs feature level " + FeatureLevel.RECODING + ", but the cluster is at level "
                                 + level
-                                + ". Upgrade all processes, then finish the upgrade with 'flare settings set feature-level="
-                                + FeatureLevel.RECODING + "'");
+                                + ". " + FeatureLevel.HOW_TO_RAISE);
             }
             return control(Command.WorkerAction.START);
         });

@@ -140,6 +140,14 @@ record Survival(Records records, List<Node> nodes, List<Peer> peers) {
                 .allMatch(group -> group.stream().map(Node::zone).distinct().count() == 1);
     }
 
+    /** Returns true if all available data nodes and voters are known to be on the same file system. */
+    boolean isOnOneVolume() {
+        Set<String> volumes = Stream.<Member>concat(available(nodes).stream(), available(voters()).stream())
+                .map(Member::volume)
+                .collect(Collectors.toSet());
+        return volumes.size() == 1 && !volumes.contains("");
+    }
+
     List<Node> holders() {
         return nodes.stream().filter(Node::holdsData).toList();
     }

@@ -35,7 +35,19 @@ final class SurvivalSummary {
     private static String describe(Survival survival, Tolerance overall, Tolerance normal, List<String> failedDisks) {
         boolean degraded = !survival.unavailableHolders().isEmpty()
                 || survival.voters().stream().anyMatch(voter -> !voter.available());
-        List<String> notes = new ArrayList<>(failedDisks);
+        List<String> notes = new ArrayList<>();
+        if (survival.data().isPresent() && survival.spareNodes() < 0) {
+            notes.add("some objects may be unreadable ('flare fsck --disks' lists them)");
+        }
+        notes.addAll(failedDisks);
+        int directories = survival.directories();
+        String spareDirectories =
+                directories + (degraded ? " more" : "") + (directories == 1 ? " directory" : " directories");
+        if (directories > 0 && survival.isOnOneVolume()) {
+            notes.add(0, "all directories are on one file system");
+            missingNote(survival).ifPresent(notes::add);
+            return "the loss of " + spareDirectories + ", but no disk failure: " + String.join("; ", notes);
+        }
         metadataNote(survival).ifPresent(notes::add);
         Optional<Tolerance> data = survival.data();
         if (data.isEmpty()) {
@@ -46,10 +58,8 @@ final class SurvivalSummary {
             }
             notes.addAll(dataNotes(survival));
         }
-        int directories = survival.directories();
         if (directories > overall.disks()) {
-            notes.add("the store survives the loss of " + directories + (degraded ? " more" : "")
-                    + (directories == 1 ? " directory" : " directories"));
+            notes.add("the store survives the loss of " + spareDirectories);
         }
         return describe(overall, degraded)
                 + (normal.equals(overall) ? "" : " (normally " + describe(normal, false) + ")")
@@ -97,16 +107,21 @@ final class SurvivalSummary {
                         : "too many of the metadata's voters share a disk");
     }
 
-    private static List<String> dataNotes(Survival survival) {
-        List<String> notes = new ArrayList<>();
+    private static Optional<String> missingNote(Survival survival) {
         Survival.Records records = survival.records();
-        if (survival.spareNodes() < 0) {
-            notes.add("some objects may be unreadable");
-        } else if (records.tolerance() == 0) {
-            notes.add("some data may have no spare copy or shard");
-        } else if (records.tolerance() < records.fullTolerance() || records.shardsMissing()) {
-            notes.add("some copies or shards are missing");
+        if (survival.data().isEmpty() || survival.spareNodes() < 0) {
+            return Optional.empty();
         }
+        if (records.tolerance() == 0) {
+            return Optional.of("some data may have no spare copy or shard");
+        }
+        return records.tolerance() < records.fullTolerance() || records.shardsMissing()
+                ? Optional.of("some copies or shards are missing")
+                : Optional.empty();
+    }
+
+    private static List<String> dataNotes(Survival survival) {
+        List<String> notes = new ArrayList<>(missingNote(survival).stream().toList());
         List<Node> shared = survival.largestSharedDisk();
         if (shared.size() > 1) {
             boolean known = shared.stream().noneMatch(node -> node.volume().isEmpty());

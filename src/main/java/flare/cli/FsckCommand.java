@@ -132,8 +132,8 @@ final class FsckCommand implements Callable<Integer> {
     }
 
     private static void printFound(DiskComparison result, PrintWriter out) {
-        result.first().forEach(out::println);
         result.damaged().forEach(damaged -> out.println("damaged: " + name(damaged)));
+        result.first().forEach(out::println);
         result.notAsked().forEach(reason -> out.println("incomplete: " + reason));
     }
 
@@ -141,7 +141,7 @@ final class FsckCommand implements Callable<Integer> {
         printFound(result, out);
         out.println("Checked " + Text.count(result.chunks(), "chunk") + ": " + Text.count(result.copies(), "copy")
                 + " recorded, " + Text.count(result.onDisks(), "copy") + " found on disk");
-        out.println("Missing copies: " + result.missing() + ", lost chunks: " + result.lost()
+        out.println("Missing copies: " + result.missing() + ", lost stripes or chunks: " + result.lost()
                 + (result.doubtful() > 0 ? ", possibly lost: " + result.doubtful() : ""));
         if (!result.notAsked().isEmpty()) {
             out.println("The check is incomplete: copies on nodes that could not be checked are not counted as "

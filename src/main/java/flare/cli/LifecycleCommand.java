@@ -47,7 +47,8 @@ final class LifecycleCommand extends CommandGroup {
         out.println("lifecycle "
                 + switch (status.state()) {
                     case "paused" -> "PAUSED until 'flare lifecycle resume'";
-                    case "restored" -> "PAUSED since the restore, until 'flare repair resume --orphans'";
+                    case "restored" ->
+                        "PAUSED since the metadata was restored or recovered, until 'flare repair resume --orphans'";
                     case "waiting" -> "waiting for midnight, " + status.midnight();
                     default -> "expiring";
                 });

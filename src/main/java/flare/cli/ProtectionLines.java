@@ -13,7 +13,7 @@ final class ProtectionLines {
 
     private ProtectionLines() {}
 
-    static void print(Status status, PrintWriter out) {
+    static void print(Status status, List<WorkerStatus> leaderWorkers, PrintWriter out) {
         Status.Cluster cluster = status.cluster();
         StripeStatus stripes = status.stripes();
         boolean coded = cluster != null && stripes != null && (stripes.bytes() > 0 || !"off".equals(cluster.coding()));
@@ -24,7 +24,7 @@ final class ProtectionLines {
             out.println("survives  " + status.survives().summary());
         }
         if (status.rebuild() != null) {
-            out.println("rebuild   " + rebuild(status.rebuild(), status.workers()));
+            out.println("rebuild   " + rebuild(status.rebuild(), leaderWorkers));
         }
     }
 
@@ -48,15 +48,21 @@ final class ProtectionLines {
         }
         String progress = Text.bytes(rebuild.doneBytes()) + " of " + Text.bytes(rebuild.totalBytes());
         Long secondsLeft = rebuild.secondsLeft();
-        if (secondsLeft != null) {
+        if (secondsLeft != null && workers.stream().noneMatch(WorkerStatus::healsNothing)) {
             return progress + ", " + rate + ", ends in " + Text.duration(secondsLeft);
         }
-        return progress + ", waiting"
+        return progress
                 + workers.stream()
-                        .filter(worker ->
-                                worker.name().equals("heal") && !worker.note().isEmpty())
-                        .map(heal -> ": " + heal.note())
+                        .filter(WorkerStatus::heals)
                         .findFirst()
-                        .orElse("");
+                        .map(ProtectionLines::waiting)
+                        .orElse(", waiting");
+    }
+
+    private static String waiting(WorkerStatus heal) {
+        if (heal.alarm() != null) {
+            return ", stopped: see the PROBLEM above";
+        }
+        return heal.note().isEmpty() ? ", waiting" : ", waiting: " + heal.note();
     }
 }

@@ -31,6 +31,9 @@ final class ReclaimCommand implements Callable<Integer> {
     private static void print(ReclaimResult result, PrintWriter out) {
         out.println("Deleted " + Text.count(result.copiesDeleted(), "copy") + " of deleted objects and "
                 + Text.count(result.orphansDeleted(), "orphan"));
+        if (result.trashBytes() > 0) {
+            out.println("Freed " + Text.bytes(result.trashBytes()) + " by emptying the trash");
+        }
         result.left().forEach(reason -> out.println("Not reclaimed: " + reason));
     }
 }

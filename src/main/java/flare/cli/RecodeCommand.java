@@ -47,12 +47,11 @@ final class RecodeCommand extends CommandGroup {
             server.post(PATH + "/start", RecodeStatus.class, (status, out) -> {
                 out.println(
                         "Recoding to " + target(status) + " has started. 'flare recode status' shows the progress.");
-                out.println("Note: " + RecodeStatus.EXPORT_NEEDED + ".");
+                out.println("Note: " + status.exportWarning() + ".");
             });
             return 0;
         }
         server.sendQuietly("POST", PATH + "/start");
-        server.printText(out -> out.println("Note: " + RecodeStatus.EXPORT_NEEDED + "."));
         new ProgressPoller(server, spec.commandLine().getErr())
                 .until(
                         PATH,
@@ -91,7 +90,7 @@ final class RecodeCommand extends CommandGroup {
             out.println(status.advice() + ".");
         }
         if (status.exportNeeded()) {
-            out.println("Warning: " + RecodeStatus.EXPORT_NEEDED + ".");
+            out.println("Warning: " + status.exportWarning() + ".");
         }
     }
 

@@ -54,7 +54,8 @@ final class StatusCommand implements Callable<Integer> {
     public Integer call() {
         byte[] response = server.fetch("/admin/status");
         Work work = work(server.read(response, Status.class));
-        Status status = server.show(response, work.fields(), Status.class, this::print);
+        Status status =
+                server.show(response, work.fields(), Status.class, (shown, out) -> print(shown, work.workers, out));
         work.unknown.ifPresent(why -> {
             server.printText(out -> {
                 out.println();
@@ -75,7 +76,12 @@ final class StatusCommand implements Callable<Integer> {
         return obstacles.isEmpty() && status.problem() != null ? List.of(status.problem()) : obstacles;
     }
 
-    private void print(Status status, PrintWriter out) {
+    /** @param leaderWorkers the workers of the leader, which may be another process than the one that sent the status */
+    private void print(Status status, List<WorkerStatus> leaderWorkers, PrintWriter out) {
+        // An alarm of the heal worker means that data is lost or stays unprotected, so it comes first.
+        leaderWorkers.stream()
+                .filter(worker -> worker.heals() && worker.alarm() != null)
+                .forEach(heal -> out.println("PROBLEM   " + heal.alarm()));
         problems(status).forEach(problem -> out.println("PROBLEM   " + problem));
         if (status.warnings() != null) {
             status.warnings().forEach(warning -> out.println("WARNING   " + warning));
@@ -104,7 +110,7 @@ final class StatusCommand implements Callable<Integer> {
         if (status.space() != null) {
             out.println("space     " + SpaceCommand.line(status.space()));
         }
-        ProtectionLines.print(status, out);
+        ProtectionLines.print(status, leaderWorkers, out);
         Optional.ofNullable(status.recode())
                 .flatMap(RecodeCommand::summary)
                 .ifPresent(line -> out.println("recode    " + line));
@@ -171,11 +177,26 @@ final class StatusCommand implements Callable<Integer> {
                         .map(worker -> List.of(
                                 worker.name(),
                                 worker.state(),
-                                Long.toString(worker.done()),
-                                worker.left() < 0 ? "?" : Long.toString(worker.left()),
-                                String.format(Locale.ROOT, "%.1f", worker.perSecond()),
-                                worker.secondsLeft() == null ? "" : Text.duration(worker.secondsLeft()),
+                                amount(worker, worker.done()),
+                                worker.left() < 0 ? "?" : amount(worker, worker.left()),
+                                rate(worker),
+                                worker.secondsLeft() == null || worker.healsNothing()
+                                        ? ""
+                                        : Text.duration(worker.secondsLeft()),
                                 worker.alarm() == null ? worker.note() : "ALARM: " + worker.alarm()))
                         .toList());
+    }
+
+    private static String amount(WorkerStatus worker, long amount) {
+        return countsBytes(worker) ? Text.bytes(amount) : Long.toString(amount);
+    }
+
+    private static String rate(WorkerStatus worker) {
+        double rate = worker.healsNothing() ? 0 : worker.perSecond();
+        return countsBytes(worker) ? Text.bytes(Math.round(rate)) : String.format(Locale.ROOT, "%.1f", rate);
+    }
+
+    private static boolean countsBytes(WorkerStatus worker) {
+        return worker.name().equals("recode");
     }
 }

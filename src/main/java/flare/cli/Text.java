@@ -14,6 +14,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 
 /** Formatting of command output. */
 final class Text {
@@ -43,22 +44,29 @@ final class Text {
     }
 
     static void nodes(PrintWriter out, List<NodeStatus> nodes) {
-        table(
-                out,
-                List.of("NODE", "STATE", "USABLE", "ZONE", "WEIGHT", "COPIES", "BYTES", "FREE", "URL", "NOTE"),
-                nodes.stream()
-                        .map(node -> List.of(
-                                Integer.toString(node.id()),
-                                node.state(),
-                                node.usable() ? "yes" : "no",
-                                node.zone().isEmpty() ? "-" : node.zone(),
-                                BigDecimal.valueOf(node.weight()).toPlainString(),
-                                Long.toString(node.copies()),
-                                bytes(node.bytes()),
-                                free(node, nodes),
-                                node.url(),
-                                note(node)))
-                        .toList());
+        List<String> header =
+                new ArrayList<>(List.of("NODE", "STATE", "USABLE", "ZONE", "WEIGHT", "COPIES", "BYTES", "FREE", "URL"));
+        boolean listed = nodes.stream().anyMatch(node -> node.directory() != null);
+        header.addAll(listed ? List.of("DIRECTORY", "NOTE") : List.of("NOTE"));
+        table(out, header, nodes.stream().map(node -> row(node, nodes, listed)).toList());
+    }
+
+    private static List<String> row(NodeStatus node, List<NodeStatus> nodes, boolean withDirectory) {
+        List<String> row = new ArrayList<>(List.of(
+                Integer.toString(node.id()),
+                node.state(),
+                node.usable() ? "yes" : "no",
+                node.zone().isEmpty() ? "-" : node.zone(),
+                BigDecimal.valueOf(node.weight()).toPlainString(),
+                Long.toString(node.copies()),
+                bytes(node.bytes()),
+                free(node, nodes),
+                node.url()));
+        if (withDirectory) {
+            row.add(Objects.requireNonNullElse(node.directory(), "-"));
+        }
+        row.add(note(node));
+        return row;
     }
 
     /** Formats a node's free space. If nodes share a disk, only the first node shows the amount. */

@@ -10,6 +10,7 @@ import flare.model.FlareException;
 import flare.worker.BlockingMetadata;
 import flare.worker.Worker;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -128,9 +129,11 @@ public final class UpgradeWorker implements Worker {
             return supporting.size() + " of " + (supporting.size() + countUnsupporting(level, live))
                     + " API processes support feature level " + level;
         }
-        return "all API processes support feature level " + level + "; the upgrade becomes irreversible in "
+        int highest = Collections.max(supportedSinceNanos.keySet());
+        return "all API processes support feature level " + highest + "; you can roll back for another "
                 + finishAfter.minusNanos(now - since).toMinutes()
-                + " min, or immediately with 'flare settings set feature-level=" + level + "'";
+                + " min. To finish the upgrade now and give up the rollback, run 'flare settings set feature-level="
+                + highest + "'";
     }
 
     private boolean raise(int next, Duration delay) {

@@ -37,6 +37,12 @@ public final class FeatureLevel {
     /** The level from which the state machine refuses fewer copies than the coding scheme needs. */
     public static final int MINIMUM_COPIES = 7;
 
+    /** The remedy for a level that is too low. It names the highest level, so that one command enables every feature. */
+    public static final String HOW_TO_RAISE =
+            "The level rises automatically some time after all API processes run this version. "
+                    + "To raise it as soon as they do, run 'flare settings set feature-level=" + SUPPORTED
+                    + "'. After that, you cannot roll back to an older version";
+
     private FeatureLevel() {}
 
     /**

@@ -56,11 +56,11 @@ public record WorkerCursor(String position, Map<String, Long> numbers) {
     /** The name of the cursor that lists the nodes in {@link #REPLACED_DISKS} that were DRAINING before. */
     public static final String REPLACED_DRAINING = "replaced-draining";
 
-    /** Explains to operators why a restore paused the reclaim worker. The text is appended to other messages. */
+    /** Explains to operators why a restore or a recovery paused the reclaim worker. The text is appended to other messages. */
     public static final String RESTORED =
-            "nothing is deleted from disks because the metadata was restored from a backup. Verify that "
-                    + "your objects are intact, then run 'flare repair resume --orphans'. That command deletes all data "
-                    + "written after the backup, including locked versions";
+            "nothing is deleted from disks because the metadata was restored or recovered. Verify that "
+                    + "your objects are intact, then run 'flare repair resume --orphans'. That command deletes the data of "
+                    + "all objects that are missing from the metadata, including locked versions";
 
     public static final WorkerCursor NONE = new WorkerCursor("", Map.of());
 

@@ -386,7 +386,15 @@ final class ApiRole {
         RepairAdmin work = new RepairAdmin(repair, system);
         return new ApiProcess(
                 reader,
-                new ClusterStatus(reader, nodes, work, keys, https::status, localReasons, disks::warnings),
+                new ClusterStatus(
+                        reader,
+                        nodes,
+                        work,
+                        keys,
+                        https::status,
+                        localReasons,
+                        disks::warnings,
+                        !settings.node().disks().isEmpty()),
                 nodes,
                 work,
                 new Locations(locator::page, health),

@@ -134,7 +134,10 @@ final class DoctorFactory {
                         () -> removedNodes(services.metadata(), settings.raft().readTimeout()))
                 .ifPresent(checks::add);
         checks.add(new RaftCheck(
-                services.metadata(), services.renamesDurable(), settings.raft().bootstrapsAlone()));
+                services.metadata(),
+                services.renamesDurable(),
+                settings.raft().bootstrapsAlone(),
+                !settings.node().disks().isEmpty()));
         checks.add(new NodesCheck(
                 services.metadata(),
                 () -> services.nodeMap().nodes().stream()

@@ -77,8 +77,12 @@ record RepairAdmin(Repair repair, ActorSystem<?> system) implements BackgroundWo
     @Override
     public CompletionStage<ReclaimResult> reclaimNow() {
         return repair.reclaimNowAndWait(RECLAIM_TIMEOUT, system)
-                .thenApply(report ->
-                        new ReclaimResult(report.complete(), report.freedCopies(), report.orphans(), report.remains()));
+                .thenApply(report -> new ReclaimResult(
+                        report.complete(),
+                        report.freedCopies(),
+                        report.orphans(),
+                        report.trashBytes(),
+                        report.remains()));
     }
 
     @Override
@@ -103,7 +107,7 @@ record RepairAdmin(Repair repair, ActorSystem<?> system) implements BackgroundWo
 
     @Override
     public CompletionStage<RepairStatus> resumeWithOrphanSweep() {
-        return repair.control().resume(true).thenApply(this::toJson);
+        return repair.control().resume(true).thenApply(report -> toJson(report).withDeletionResumed());
     }
 
     private RepairStatus toJson(RepairControl.Report report) {

@@ -2,7 +2,7 @@ import { html, nothing } from 'lit';
 import { admin, has } from '../api.js';
 import { sharedDisk } from '../disks.js';
 import { count, number, sentence, size } from '../format.js';
-import { concerns, hasStripes, repair } from '../health.js';
+import { concerns, dataLoss, hasStripes, repair } from '../health.js';
 import { bar, errorNote, heading, note, waiting } from '../parts/blocks.js';
 import { line } from '../parts/chart.js';
 import { icon } from '../parts/icon.js';
@@ -41,7 +41,7 @@ class Overview extends Part {
     const worst = found[0]?.kind ?? '';
     const complete = hasStripes(status) ? 'Every object has all of its copies and shards.' : 'Every object has all of its copies.';
     const { title, more } = {
-      bad: { title: 'Something needs your attention', more: 'See the details below.' },
+      bad: { title: dataLoss(status) ? 'Some data cannot be rebuilt' : 'Something needs your attention', more: 'See the details below.' },
       warn: { title: 'Healthy, with warnings', more: 'See below for the risks and how to address them.' },
       '': { title: repairing ? 'Healing missing copies' : 'All data is healthy', more: complete },
     }[worst];

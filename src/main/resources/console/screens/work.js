@@ -1,7 +1,7 @@
 import { html, nothing } from 'lit';
 import { admin } from '../api.js';
 import { ago, count, duration, number, sentence, size } from '../format.js';
-import { WORKERS } from '../health.js';
+import { dataLoss, healsNothing, WORKERS } from '../health.js';
 import { badge, bar, errorNote, heading, note, waiting } from '../parts/blocks.js';
 import '../parts/checks.js';
 import '../parts/open-uploads.js';
@@ -41,7 +41,8 @@ class Work extends Part {
     try {
       const result = await admin('reclaim', { method: 'POST' });
       const deleted = count(result.copiesDeleted + result.orphansDeleted, 'copy', 'copies');
-      toast(result.complete ? `Done: ${deleted} deleted.` : `${deleted} deleted. ${result.left.map(sentence).join(' ')}`);
+      const trash = result.trashBytes > 0 ? ` Freed ${size(result.trashBytes)} from the trash.` : '';
+      toast(result.complete ? `Done: ${deleted} deleted.${trash}` : `${deleted} deleted.${trash} ${result.left.map(sentence).join(' ')}`);
     } catch (failure) {
       toast(sentence(failure));
     }
@@ -78,11 +79,12 @@ class Work extends Part {
       return this.job('Healing', nothing, waiting(2), nothing);
     }
     const heal = repair.workers.find((/** @type {any} */ each) => each.name === 'heal');
-    const left = heal?.secondsLeft ? `, about ${duration(heal.secondsLeft)} left` : '';
+    const left = heal?.secondsLeft && !healsNothing(heal) ? `, about ${duration(heal.secondsLeft)} left` : '';
     const paused = repair.state === 'paused';
+    const working = dataLoss(repair) ? badge('Cannot finish', 'bad') : badge(healsNothing(heal) ? 'Waiting' : 'In progress', 'warn');
     return this.job(
       'Healing',
-      paused ? badge('Paused', 'warn') : repair.lacking > 0 ? badge('In progress', 'warn') : badge('Complete', 'good'),
+      paused ? badge('Paused', 'warn') : repair.lacking > 0 ? working : badge('Complete', 'good'),
       repair.lacking > 0
         ? html`<p>${count(repair.lacking, 'chunk')} ${repair.lacking === 1 ? 'is' : 'are'} missing copies${left}.</p>${heal ? bar(heal.done, heal.done + heal.left, 'Copies healed') : nothing}`
         : html`<p class="muted">No copies are missing.</p>`,
@@ -173,8 +175,8 @@ class Work extends Part {
             <tbody>${busy.map(
               (/** @type {any} */ each) => html`<tr>
                 <th scope="row">${WORKERS[each.name] ?? each.name}<div class="small muted">${each.alarm ? note(sentence(each.alarm), 'bad') : each.note}</div></th>
-                <td class="number">${each.left < 0 ? '–' : number(each.left)}</td>
-                <td class="number extra">${number(Math.round(each.perSecond))}</td>
+                <td class="number">${each.left < 0 ? '–' : amount(each, each.left)}</td>
+                <td class="number extra">${amount(each, each.name === 'heal' && healsNothing(each) ? 0 : Math.round(each.perSecond))}</td>
                 <td class="number">${each.secondsLeft === null ? '–' : duration(each.secondsLeft)}</td>
               </tr>`,
             )}</tbody>
@@ -196,4 +198,9 @@ function findings(pass) {
   return bad > 0
     ? note(`${count(bad, 'bad copy', 'bad copies')} found and repaired.`, 'good')
     : html`<p class="muted">No damage found in ${count(pass.copies, 'chunk copy', 'chunk copies')}.</p>`;
+}
+
+/** Formats an amount of work. The recode worker counts bytes. @param {any} worker @param {number} value */
+function amount(worker, value) {
+  return worker.name === 'recode' ? size(value) : number(value);
 }

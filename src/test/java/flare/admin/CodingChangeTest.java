@@ -98,7 +98,8 @@ class CodingChangeTest {
                 new ClusterState(new UUID(0, 1), 5, 0, cluster(CodingPolicy.OFF).settings());
         assertThatThrownBy(() -> coding("2+1").resolve(older, nodes("aaa"), 0))
                 .hasMessageContaining("is at level 5")
-                .hasMessageContaining("'flare settings set feature-level=6'");
+                .hasMessageContaining("'flare settings set feature-level=" + FeatureLevel.SUPPORTED + "'")
+                .hasMessageContaining("cannot roll back");
     }
 
     private static CodingChange coding(String text) {

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import flare.admin.json.TimeReset;
 import flare.metadata.ClusterSettings;
 import flare.metadata.Command;
+import flare.metadata.FeatureLevel;
 import flare.metadata.InMemoryMetadata;
 import flare.metadata.Metadata;
 import flare.metadata.Query;
@@ -64,7 +65,8 @@ class MetadataAdministrationTest {
     void needsFeatureLevel5() {
         Metadata upgrading =
                 new InMemoryMetadata(new ClusterSettings(1, 65_536, "round-robin"), AHEAD::toEpochMilli, 4);
-        assertThatThrownBy(() -> reset(upgrading, RIGHT)).hasMessageContaining("flare settings set feature-level=5");
+        assertThatThrownBy(() -> reset(upgrading, RIGHT))
+                .hasMessageContaining("flare settings set feature-level=" + FeatureLevel.SUPPORTED);
     }
 
     private static TimeReset reset(Metadata metadata, Instant clock) {

@@ -15,6 +15,15 @@ class RebuildReportTest {
     private static final Optional<RebuildProgress> HALF_DONE = Optional.of(new RebuildProgress(600, 400, 3_000, 0));
     private static final Optional<RebuildProgress> FINISHED = Optional.of(new RebuildProgress(1_000, 0, 250, 0));
 
+    private boolean stalled;
+
+    @Test
+    void rebuildHasNoRateAndNoEndAsSoonAsHealingStalls() {
+        stalled = true;
+        assertThat(report(HALF_DONE, "lost", 0, 5))
+                .contains(new RebuildStatus("waiting", 600, 1_000, 0, 3, null, null));
+    }
+
     @Test
     void runningRebuildHasARateAndAnEnd() {
         assertThat(report(HALF_DONE, "lost", 0, 5))
@@ -40,10 +49,10 @@ class RebuildReportTest {
     }
 
     /** Reports on a single node with four shards of 100 bytes. */
-    private static Optional<RebuildStatus> report(
+    private Optional<RebuildStatus> report(
             Optional<RebuildProgress> stored, String state, long missingShards, long secondsLater) {
         NodeStatus node = new NodeStatus(
                 1, "u", "http://a", "", 1, state, false, false, null, null, null, 4, 400, 0, 0, 0, 0, null, null, null);
-        return RebuildReport.of(stored, List.of(node), missingShards, Instant.ofEpochSecond(secondsLater));
+        return RebuildReport.of(stored, List.of(node), missingShards, stalled, Instant.ofEpochSecond(secondsLater));
     }
 }

@@ -196,7 +196,8 @@ class SurvivalTest {
                 .isEqualTo(
                         "no further disk failure (normally 2 disks or 1 machine): the machine host-2 is unavailable; "
                                 + "4 of the metadata's 5 voters respond");
-        assertThat(summary(COMPLETE, nodes, voters)).endsWith("some objects may be unreadable");
+        assertThat(summary(COMPLETE, nodes, voters))
+                .contains("): some objects may be unreadable ('flare fsck --disks' lists them); ");
     }
 
     @Test
@@ -214,8 +215,7 @@ class SurvivalTest {
                 .toList();
 
         assertThat(summary(COMPLETE, nodes, voters(0, 0, 0, 0, 0)))
-                .isEqualTo("no disk failure: the metadata is on a single disk; nodes 1, 2, 3, 4, 5, 6 share one disk; "
-                        + "the store survives the loss of 2 directories");
+                .isEqualTo("the loss of 2 directories, but no disk failure: all directories are on one file system");
     }
 
     @Test

@@ -212,4 +212,28 @@ class StatusCommandTest extends FlareCommandFixture {
                 .contains(
                         "space     3.0 KiB stored, 8.0 KiB on data nodes; 2.0 MiB available; 1.0 KiB being reclaimed");
     }
+
+    @Test
+    void saysFirstThatDataCannotBeRebuiltAndPredictsNoEnd() {
+        response = """
+                {"version":"0.1.0","nodes":[],"obstacles":["no live session"],"rebuild":{"doneBytes":1024,\
+                "totalBytes":4096,"bytesPerSecond":512,"secondsLeft":6},"workers":[{"name":"heal","state":"idle",\
+                "left":4,"perSecond":0.5,"secondsLeft":8,"note":"","alarm":"some data cannot be rebuilt"}]}""";
+
+        assertThat(run("status")).isEqualTo(1);
+        assertThat(out.toString())
+                .startsWith("PROBLEM   some data cannot be rebuilt\n")
+                .contains("rebuild   1.0 KiB of 4.0 KiB, stopped")
+                .doesNotContain("ends in", "bytes/s", "0.5", "8 s");
+    }
+
+    @Test
+    void showsTheDirectoriesOfListedDisksAndTheSizesOfARecode() {
+        response = """
+                {"version":"0.1.0","nodes":[%s],"workers":[{"name":"recode","state":"busy","done":2048,"left":4096,\
+                "perSecond":1024,"note":""}]}""".formatted(NODE.replace("\"id\":3", "\"id\":3,\"directory\":\"/mnt/disk3\""));
+
+        assertThat(run("status")).isZero();
+        assertThat(out.toString()).contains("DIRECTORY", ":9002  /mnt/disk3  full", "2.0 KiB  4.0 KiB  1.0 KiB");
+    }
 }

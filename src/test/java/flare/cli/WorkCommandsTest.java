@@ -35,11 +35,13 @@ class WorkCommandsTest extends FlareCommandFixture {
     @Test
     void reclaims() {
         response = """
-                {"complete":false,"copiesDeleted":5,"orphansDeleted":2,"left":["node 3 does not answer"]}""";
+                {"complete":false,"copiesDeleted":5,"orphansDeleted":2,"trashBytes":2048,"left":["node 3 does not answer"]}""";
 
         responses.add(LEADER);
         assertThat(run("reclaim")).isEqualTo(1);
-        assertThat(out.toString()).contains("Deleted 5 copies").contains("Not reclaimed: node 3 does not answer");
+        assertThat(out.toString())
+                .contains("Deleted 5 copies", "Freed 2.0 KiB")
+                .contains("Not reclaimed: node 3 does not answer");
     }
 
     @Test
@@ -195,9 +197,9 @@ class WorkCommandsTest extends FlareCommandFixture {
         assertThat(run("fsck", "--disks")).isEqualTo(1);
         assertThat(requests).singleElement().asString().startsWith("POST /admin/fsck/disks ");
         assertThat(out.toString())
-                .startsWith("chunk 1/0: node 2 lacks its copy\ndamaged: photos/cat (version null)\n"
+                .startsWith("damaged: photos/cat (version null)\nchunk 1/0: node 2 lacks its copy\n"
                         + "Checked 8 chunks: 16 copies recorded")
-                .contains("Missing copies: 1, lost chunks: 0\n")
+                .contains("Missing copies: 1, lost stripes or chunks: 0\n")
                 .contains("2 orphans")
                 .doesNotContain("not counted")
                 .contains("flare fsck --disks --repair");
@@ -219,14 +221,15 @@ class WorkCommandsTest extends FlareCommandFixture {
         assertThat(run("fsck", "--disks")).isEqualTo(1);
         assertThat(out.toString())
                 .contains("incomplete: node 3 is lost\n")
-                .contains("lost chunks: 0\nThe check is incomplete: copies on nodes that could not be checked");
+                .contains(
+                        "lost stripes or chunks: 0\nThe check is incomplete: copies on nodes that could not be checked");
 
         response = begun + line.formatted("false", "\"no leader\"", 0, "");
         assertThat(run("fsck", "--disks")).isEqualTo(1);
         assertThat(err.toString()).contains("failed after 8 chunks: no leader");
         assertThat(out.toString())
                 .as("found before")
-                .endsWith("\nchunk 1/0: node 2 lacks its copy\ndamaged: photos/cat (version null)\n");
+                .endsWith("damaged: photos/cat (version null)\nchunk 1/0: node 2 lacks its copy\n");
 
         response = begun;
         assertThat(run("fsck", "--disks")).isEqualTo(1);

@@ -47,8 +47,9 @@ class UpgradeWorkerTest {
         pass(23);
         assertThat(level()).isEqualTo(1);
         assertThat(worker.stats().note())
-                .isEqualTo("all API processes support feature level 2; the upgrade becomes irreversible in"
-                        + " 60 min, or immediately with 'flare settings set feature-level=2'");
+                .isEqualTo(
+                        "all API processes support feature level 2; you can roll back for another"
+                                + " 60 min. To finish the upgrade now and give up the rollback, run 'flare settings set feature-level=2'");
         assertThatThrownBy(() -> ask.submit(OF_LEVEL_2))
                 .hasMessageContaining("needs feature level 2, but the cluster is at level 1");
 
@@ -64,6 +65,7 @@ class UpgradeWorkerTest {
     void raisesSeveralLevelsAfterOneWait() {
         join("api-2", FeatureLevel.SUPPORTED);
         pass(0);
+        assertThat(worker.stats().note()).endsWith("feature-level=" + FeatureLevel.SUPPORTED + "'");
         pass(24);
         assertThat(level()).isEqualTo(FeatureLevel.SUPPORTED).isGreaterThan(2);
     }

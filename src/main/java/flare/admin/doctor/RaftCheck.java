@@ -1,6 +1,7 @@
 package flare.admin.doctor;
 
 import flare.metadata.ClusterState;
+import flare.metadata.FeatureLevel;
 import flare.metadata.Metadata;
 import flare.metadata.PeerIds;
 import flare.metadata.Query;
@@ -14,6 +15,7 @@ import java.net.URI;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /** Checks that there are enough voters, that all peers respond and keep up, and that this peer's votes are durable. */
@@ -27,15 +29,18 @@ public final class RaftCheck implements Check {
     private final Metadata metadata;
     private final boolean renamesDurable;
     private final boolean foundsAlone;
+    private final boolean listedDisks;
 
     /**
      * @param renamesDurable whether renames in this peer's directory are durable without an fsync
      * @param foundsAlone whether this process would bootstrap a new Raft group if its directory were empty
+     * @param listedDisks true if this process has {@code flare.disks}
      */
-    public RaftCheck(Metadata metadata, boolean renamesDurable, boolean foundsAlone) {
+    public RaftCheck(Metadata metadata, boolean renamesDurable, boolean foundsAlone, boolean listedDisks) {
         this.metadata = metadata;
         this.renamesDurable = renamesDurable;
         this.foundsAlone = foundsAlone;
+        this.listedDisks = listedDisks;
     }
 
     @Override
@@ -46,6 +51,9 @@ public final class RaftCheck implements Check {
     @Override
     public CompletionStage<List<Finding>> run() {
         return metadata.peers().list().thenCompose(peers -> {
+            if (metadata.status().leader().isEmpty() && lacksMajority(peers)) {
+                return CompletableFuture.completedStage(List.of(noMajority(peers)));
+            }
             List<Finding> findings = new ArrayList<>();
             findings.add(leader(metadata.status()));
             peers.forEach(
@@ -64,6 +72,29 @@ public final class RaftCheck implements Check {
                         return List.copyOf(findings);
                     });
         });
+    }
+
+    private static boolean lacksMajority(List<RaftPeerView> peers) {
+        List<RaftPeerView> voters = peers.stream().filter(RaftPeerView::voter).toList();
+        return !voters.isEmpty()
+                && 2 * voters.stream().filter(RaftPeerView::isReachable).count() <= voters.size();
+    }
+
+    /** Replaces all other findings, because their remedies change the group's members, which needs a majority. */
+    private Finding noMajority(List<RaftPeerView> peers) {
+        List<String> missing = peers.stream()
+                .filter(peer -> peer.voter() && !peer.isReachable())
+                .map(peer -> peer.id() + " at " + peer.address())
+                .toList();
+        return Finding.fail(
+                NAME,
+                "leader",
+                "there is no leader, because the voters have no majority. No response from "
+                        + String.join(", ", missing),
+                "Bring back the disks of these voters, start their processes, or repair the network. If they are permanently gone, "
+                        + (listedDisks
+                                ? "stop the server and run 'flare metadata recover' (docs/disks.md)"
+                                : "recover the metadata (docs/backup.md)"));
     }
 
     private static boolean hasLocalPeers(String process, List<RaftPeerView> peers) {
@@ -125,8 +156,7 @@ public final class RaftCheck implements Check {
                 : Finding.ok(NAME, subject, value);
     }
 
-    private static Finding voters(
-            List<RaftPeerView> peers, Optional<ClusterState> cluster, List<Query.NodeUsage> nodes) {
+    private Finding voters(List<RaftPeerView> peers, Optional<ClusterState> cluster, List<Query.NodeUsage> nodes) {
         int voters = (int) peers.stream().filter(RaftPeerView::voter).count();
         int copies = cluster.map(state -> state.settings().wantedCopies()).orElse(1);
         List<URI> urls = nodes.stream()
@@ -156,7 +186,8 @@ public final class RaftCheck implements Check {
                     "Run API processes with flare.disks on three machines (docs/cluster.md)");
         }
         if (risk.isPresent()) {
-            return Finding.warn(NAME, "voters", risk.get(), SingleVoterRisk.REMEDY);
+            int level = cluster.map(ClusterState::featureLevel).orElse(FeatureLevel.SUPPORTED);
+            return Finding.warn(NAME, "voters", risk.get(), SingleVoterRisk.remedy(listedDisks, level));
         }
         return voters > 0 && voters % 2 == 0
                 ? Finding.warn(

@@ -27,8 +27,14 @@ public final class ReadyCheck implements Check {
                 .thenApply(reasons -> reasons.isEmpty()
                         ? List.of(Finding.ok(NAME, "this process", "yes"))
                         : reasons.stream()
-                                .map(reason -> Finding.fail(
-                                        NAME, "this process", reason, "See the other findings for what to fix first"))
+                                .map(reason -> Finding.fail(NAME, "this process", reason, hint(reason)))
                                 .toList());
+    }
+
+    /** A reason that names a command already contains its remedy. */
+    private static String hint(String reason) {
+        return reason.contains("'flare ")
+                ? "Fix this first, because it can cause other failures"
+                : "See the other findings for what to fix first";
     }
 }

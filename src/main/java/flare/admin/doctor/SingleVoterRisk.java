@@ -1,5 +1,6 @@
 package flare.admin.doctor;
 
+import flare.metadata.FeatureLevel;
 import flare.model.Machine;
 import java.net.URI;
 import java.util.List;
@@ -11,9 +12,12 @@ import java.util.Optional;
  */
 public final class SingleVoterRisk {
 
-    public static final String REMEDY =
+    private static final String ADD_PROCESSES =
             "Start two more API processes with flare.raft.join = true, then run 'flare raft add NAME NAME' "
                     + "(docs/cluster.md, Metadata peers), or run the server on three or more disks (docs/disks.md)";
+
+    private static final String ADD_DISKS =
+            "With three or more healthy disks, Flare adds voters by itself (docs/disks.md)";
 
     /**
      * The warning for a server with {@code flare.disks}. Its remedy differs, because such a server adds voters by
@@ -21,9 +25,24 @@ public final class SingleVoterRisk {
      */
     public static final String LOCAL_PEER_WARNING =
             "the metadata has a single voter: if its disk fails, the server stops until you recover the metadata. "
-                    + "With three or more healthy disks, Flare adds voters by itself (docs/disks.md)";
+                    + ADD_DISKS;
 
     private SingleVoterRisk() {}
+
+    /**
+     * Describes how to get more voters.
+     *
+     * @param listedDisks true if this process has {@code flare.disks}
+     */
+    public static String remedy(boolean listedDisks, int featureLevel) {
+        if (!listedDisks) {
+            return ADD_PROCESSES;
+        }
+        return featureLevel >= FeatureLevel.LOCAL_PEERS
+                ? ADD_DISKS
+                : ADD_DISKS + ", but only from feature level " + FeatureLevel.LOCAL_PEERS
+                        + ", and the cluster is at level " + featureLevel + ". " + FeatureLevel.HOW_TO_RAISE;
+    }
 
     /**
      * Describes the risk of having only one Raft voter. Returns empty if there are several voters, or if the cluster

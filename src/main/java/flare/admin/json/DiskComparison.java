@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param inFlight the copies on disks whose upload has no known outcome yet
  * @param missing the recorded copies that are absent or incomplete on their node
  * @param repaired the missing copies that are being recreated, if repair was requested
- * @param lost the chunks that have no recorded copy left
+ * @param lost the chunks that have no recorded copy left, plus the stripes that have too few shards left
  * @param doubtful the chunks that may be lost: no copy was found, but some nodes could not be queried
  * @param orphans the copies on disks that nothing refers to
  * @param unlocated the copies of live chunks that were found on a node not listed in the chunk's record

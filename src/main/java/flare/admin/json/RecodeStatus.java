@@ -30,11 +30,6 @@ public record RecodeStatus(
         boolean exportNeeded,
         @Nullable String advice) {
 
-    /** The warning for {@link #exportNeeded}. */
-    public static final String EXPORT_NEEDED =
-            "older metadata backups cannot restore the objects that were recoded since."
-                    + " Run 'flare metadata export FILE' when the recode has ended";
-
     public RecodeStatus {
         skipped = List.copyOf(skipped);
     }
@@ -42,5 +37,11 @@ public record RecodeStatus(
     /** Returns true if the recode has started, and has neither finished nor been canceled. */
     public boolean inProgress() {
         return Set.of("counting", "running", "waiting").contains(state);
+    }
+
+    /** Returns the warning for {@link #exportNeeded}. */
+    public String exportWarning() {
+        return "metadata backups made before the recode cannot restore the recoded objects. Run 'flare metadata export FILE' "
+                + (inProgress() ? "when the recode has ended" : "to make a new backup");
     }
 }

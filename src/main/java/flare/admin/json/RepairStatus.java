@@ -16,4 +16,32 @@ public record RepairStatus(String state, long lacking, long pulling, long freed,
     public RepairStatus {
         workers = List.copyOf(workers);
     }
+
+    /**
+     * Returns this status without the alarms that ask to resume the deletion of data. Workers notice that request only
+     * in their next step, so the response to it would still contain these alarms.
+     */
+    public RepairStatus withDeletionResumed() {
+        return new RepairStatus(
+                state,
+                lacking,
+                pulling,
+                freed,
+                workers.stream().map(RepairStatus::resumed).toList());
+    }
+
+    private static WorkerStatus resumed(WorkerStatus worker) {
+        String alarm = worker.alarm();
+        return alarm != null && alarm.contains("'flare repair resume --orphans'")
+                ? new WorkerStatus(
+                        worker.name(),
+                        worker.state(),
+                        worker.done(),
+                        worker.left(),
+                        worker.perSecond(),
+                        worker.secondsLeft(),
+                        "resuming",
+                        null)
+                : worker;
+    }
 }

@@ -22,4 +22,15 @@ public record WorkerStatus(
         double perSecond,
         @Nullable Long secondsLeft,
         String note,
-        @Nullable String alarm) {}
+        @Nullable String alarm) {
+
+    /** Returns true for the worker that rebuilds missing copies and shards. */
+    public boolean heals() {
+        return name.equals("heal");
+    }
+
+    /** Returns true for the heal worker while it is not working, so that its recent rate predicts nothing. */
+    public boolean healsNothing() {
+        return heals() && ("idle".equals(state) || "failing".equals(state));
+    }
+}

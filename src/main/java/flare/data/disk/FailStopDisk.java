@@ -70,7 +70,7 @@ public final class FailStopDisk implements Disk {
 
     public void fail(String cause) {
         if (failure.compareAndSet(null, cause)) {
-            LOG.error("The disk of {} has failed and is now read-only: {}", directory, cause);
+            LOG.error("The disk of {} has failed, so Flare no longer writes to it: {}", directory, cause);
         }
     }
 

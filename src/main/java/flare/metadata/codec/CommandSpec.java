@@ -1,6 +1,7 @@
 package flare.metadata.codec;
 
 import flare.metadata.Command;
+import flare.metadata.FeatureLevel;
 import flare.metadata.wire.Operation;
 import flare.metadata.wire.Operation.CommandCase;
 import flare.model.Fault;
@@ -148,9 +149,8 @@ public final class CommandSpec<R, C extends Command<R>> {
                 Fault.NOT_IMPLEMENTED,
                 type.getSimpleName() + " needs feature level " + needed + ", but the cluster is at level "
                         + clusterLevel
-                        + " because it may still contain an older version of Flare. The level rises automatically "
-                        + "after all API processes are upgraded. To raise it immediately, run 'flare settings set "
-                        + "feature-level=" + needed + "'.");
+                        + " because it may still contain an older version of Flare. " + FeatureLevel.HOW_TO_RAISE
+                        + ".");
     }
 
     void write(Command<?> command, Operation.Builder to) {

@@ -1,6 +1,7 @@
 package flare.object.common;
 
 import flare.metadata.Command;
+import flare.metadata.FeatureLevel;
 import flare.metadata.Metadata;
 import flare.metadata.Query;
 import flare.model.Fault;
@@ -184,9 +185,8 @@ public final class KeyRing implements EncryptionKeys {
                 throw new FlareException(
                         Fault.NOT_IMPLEMENTED,
                         "Encryption requires feature level " + LEVEL + ", but the cluster is at level " + level
-                                + " because it may still run an older version of Flare. The level rises automatically"
-                                + " once all API processes are upgraded. To raise it now, run 'flare settings set "
-                                + "feature-level=" + LEVEL + "'.");
+                                + " because it may still run an older version of Flare. " + FeatureLevel.HOW_TO_RAISE
+                                + ".");
             }
             levelReached = true;
             return true;

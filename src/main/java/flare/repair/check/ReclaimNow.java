@@ -43,6 +43,7 @@ public final class ReclaimNow {
     private final OrphanSweep sweep;
     private final Timing timing;
     private long orphans;
+    private long trashBytes;
 
     public ReclaimNow(
             BlockingMetadata metadata, DataNodes dataNodes, ReclaimWorker reclaim, OrphanSweep sweep, Timing timing) {
@@ -61,7 +62,7 @@ public final class ReclaimNow {
             boolean stopped = sweep.alarm().isPresent();
             // Do not start another round just before the deadline. It would be cut short and give an incomplete report.
             if (remains.isEmpty() || stopped || timing.isOver(end - pause.toNanos())) {
-                return new ReclaimReport(reclaim.stats().done(), orphans, remains);
+                return new ReclaimReport(reclaim.stats().done(), orphans, trashBytes, remains);
             }
             timing.sleep.accept(pause);
         }
@@ -88,7 +89,10 @@ public final class ReclaimNow {
             Optional<DataNode> node = dataNodes.find(usage.node().id());
             if (node.isPresent()) {
                 try {
+                    long before = metadata.await(node.get().health()).trashBytes();
                     metadata.await(node.get().emptyTrash());
+                    trashBytes += Math.max(
+                            0, before - metadata.await(node.get().health()).trashBytes());
                 } catch (DataNodeException | FlareException e) {
                     remains.add("cannot empty the trash of node " + usage.node().id() + ": " + e.getMessage());
                 }

@@ -7,9 +7,10 @@ import java.util.List;
  *
  * @param freedCopies copies whose deletion was confirmed
  * @param orphans unreferenced copies that were found
+ * @param trashBytes the space that was freed by emptying the trash
  * @param remains one sentence per item not yet reclaimed; empty if the disks hold only referenced data
  */
-public record ReclaimReport(long freedCopies, long orphans, List<String> remains) {
+public record ReclaimReport(long freedCopies, long orphans, long trashBytes, List<String> remains) {
 
     public ReclaimReport {
         remains = List.copyOf(remains);

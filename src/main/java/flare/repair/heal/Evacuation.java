@@ -49,8 +49,8 @@ final class Evacuation {
     private int failedInWalk;
     private int changedInWalk;
     private String obstacle = "";
-    /** A stripe that has too few available shards, from the current or the last full scan. */
-    private Optional<ChunkId> unrecoverable = Optional.empty();
+    /** A stripe with too few available shards or a chunk without a copy, from the current or the last full scan. */
+    private Optional<String> unrecoverable = Optional.empty();
 
     private boolean unrecoverableInWalk;
     /** Source nodes that did not respond. The backoff ends when one of them returns. */
@@ -69,7 +69,8 @@ final class Evacuation {
         this.backoff = new WalkBackoff<>(settings.interval().multipliedBy(BLOCKED_INTERVALS), nanoTime);
     }
 
-    private record NodeSnapshot(Map<NodeId, NodeInfo> nodes, HealTargets targets) {}
+    /** @param coded true if the cluster uses erasure coding. Without it, a chunk with no copy left raises no alarm. */
+    private record NodeSnapshot(Map<NodeId, NodeInfo> nodes, HealTargets targets, boolean coded) {}
 
     /** The bytes moved, the chunks copied and the copies dropped in one step, and whether the scan has more to do. */
     record Moved(long bytes, List<ChunkRecord> copied, int changed, boolean more) {
@@ -97,7 +98,7 @@ final class Evacuation {
             // Restart the scan. Another node is LOST, so chunks that were already scanned may now have only one copy.
             beginWalk(true);
         }
-        NodeSnapshot snapshot = new NodeSnapshot(nodes, targets);
+        NodeSnapshot snapshot = new NodeSnapshot(nodes, targets, isCoded());
         // End the backoff early only if a node has become available, because no other health change would help.
         boolean isBack = unreachableSources.stream().anyMatch(targets.sources()::contains);
         if (!isBack
@@ -127,6 +128,12 @@ final class Evacuation {
     /** Returns true during the scan for chunks with only one remaining copy. */
     boolean isUrgent() {
         return urgentOnly;
+    }
+
+    private boolean isCoded() {
+        return metadata.read(new Query.GetCluster())
+                .flatMap(cluster -> cluster.settings().coding().scheme())
+                .isPresent();
     }
 
     private int wantedCopies() {
@@ -174,10 +181,9 @@ final class Evacuation {
     }
 
     Optional<String> alarm() {
-        return unrecoverable.map(stripe ->
-                "some stripes have too few shards outside LOST nodes and unreachable DRAINING nodes, for example "
-                        + stripe
-                        + ". Bring one of these nodes back, or run 'flare fsck --disks' to list the affected objects");
+        return unrecoverable.map(example -> UnrecoverableShards.CANNOT_REBUILD
+                + ", because too many of the disks that held it have failed. Run 'flare fsck --disks' to list the damaged"
+                + " objects, and bring a failed disk back if you can. Example: " + example);
     }
 
     private void endWalk() {
@@ -256,7 +262,7 @@ final class Evacuation {
 
     private Optional<String> findObstacle(ChunkRecord shard, Stripe stripe, NodeSnapshot snapshot) {
         if (spareShards(stripe, snapshot) < 0) {
-            unrecoverable = Optional.of(stripe.id());
+            unrecoverable = Optional.of("stripe " + stripe.id() + " has too few shards");
             unrecoverableInWalk = true;
         }
         Set<NodeId> sources = new HashSet<>(snapshot.targets.sources());
@@ -278,6 +284,10 @@ final class Evacuation {
     private Optional<String> findObstacle(ChunkRecord chunk, NodeSnapshot snapshot) {
         List<NodeId> others = notLost(chunk, snapshot.nodes);
         if (others.isEmpty()) {
+            if (snapshot.coded) {
+                unrecoverable = Optional.of("chunk " + chunk.id() + " has no copy left");
+                unrecoverableInWalk = true;
+            }
             return Optional.of("chunk " + chunk.id() + " has copies only on LOST nodes " + chunk.nodes());
         }
         if (others.stream().noneMatch(snapshot.targets.sources()::contains)) {

@@ -16,6 +16,9 @@ import java.util.Optional;
  */
 final class UnrecoverableShards {
 
+    /** The start of every alarm about lost data. The console recognizes such an alarm by these words. */
+    static final String CANNOT_REBUILD = "some data cannot be rebuilt";
+
     private static final int MAX_TRACKED = 5_000;
 
     /** Limits the metadata reads of one step. */
@@ -58,8 +61,9 @@ final class UnrecoverableShards {
     private void updateAlarm() {
         alarm = reasons.values().stream()
                 .findFirst()
-                .map(reason -> "some stripes have too few good shards: " + reason
-                        + ". Run 'flare fsck --disks' to list the affected objects");
+                .map(reason -> CANNOT_REBUILD
+                        + ", because too few good shards are left. Run 'flare fsck --disks' to list the damaged objects. Example: "
+                        + reason);
     }
 
     private boolean needsRepair(ChunkId shard, Map<NodeId, NodeInfo> nodes) {

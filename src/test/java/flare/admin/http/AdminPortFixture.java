@@ -83,7 +83,8 @@ abstract class AdminPortFixture {
         KeyAdministration keys = FixedKeys.administration();
         return new ApiProcess(
                 reader,
-                new ClusterStatus(reader, nodes, work, keys, Optional::empty, () -> localReasons, all -> List.of()),
+                new ClusterStatus(
+                        reader, nodes, work, keys, Optional::empty, () -> localReasons, all -> List.of(), false),
                 nodes,
                 work,
                 new Locations(this::locate, () -> List.copyOf(health)),

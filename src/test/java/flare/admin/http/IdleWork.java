@@ -34,7 +34,7 @@ final class IdleWork implements BackgroundWork {
 
     @Override
     public CompletionStage<ReclaimResult> reclaimNow() {
-        return CompletableFuture.completedStage(new ReclaimResult(true, 12, 1, List.of()));
+        return CompletableFuture.completedStage(new ReclaimResult(true, 12, 1, 0, List.of()));
     }
 
     @Override

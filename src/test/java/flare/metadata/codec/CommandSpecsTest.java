@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import flare.metadata.Command;
+import flare.metadata.FeatureLevel;
 import flare.metadata.wire.Operation.CommandCase;
 import flare.model.BlobId;
 import flare.model.ChunkId;
@@ -46,7 +47,8 @@ class CommandSpecsTest {
                         FlareException.class,
                         rejection -> assertThat(rejection.fault()).isEqualTo(Fault.NOT_IMPLEMENTED))
                 .hasMessageContaining("DrainNode needs feature level 2, but the cluster is at level 1")
-                .hasMessageContaining("'flare settings set feature-level=2'");
+                .hasMessageContaining("'flare settings set feature-level=" + FeatureLevel.SUPPORTED + "'")
+                .hasMessageContaining("cannot roll back");
         assertThat(CommandSpecs.of(drain).allowedAt(2, drain)).isEqualTo(drain);
     }
 }

@@ -214,7 +214,11 @@ class ShardHealTest {
         assertThat(heal.step()).isEqualTo(new Worker.Step.Busy(5L * World.CHUNK_BYTES));
         World.untilIdle(heal);
         assertThat(heal.stats().alarm().orElseThrow())
-                .contains("too few good shards", shard(0).id().toString());
+                .startsWith("some data cannot be rebuilt")
+                .contains(
+                        "'flare fsck --disks'",
+                        "too few good shards",
+                        shard(0).id().toString());
 
         world.delete("key");
         World.untilIdle(heal);
@@ -320,7 +324,9 @@ class ShardHealTest {
         }
         assertThat(world.node(4).copies).isEmpty();
         assertThat(heal.stats().alarm().orElseThrow())
-                .contains("too few shards", shard(0).id().toString());
+                .startsWith("some data cannot be rebuilt")
+                .contains(
+                        "'flare fsck --disks'", "too few shards", shard(0).id().toString());
 
         setState(NodeState.ACTIVE, 1);
         repair();
