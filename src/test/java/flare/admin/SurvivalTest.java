@@ -226,7 +226,7 @@ class SurvivalTest {
                         new Records(1, 1, false, false),
                         nodes(2),
                         List.of(voters(0).get(0), listener)))
-                .startsWith("no disk failure: the disk of /mnt/disk1/meta on host-0 holds the majority");
+                .startsWith("no disk failure: the disk of /mnt/disk1/meta on host-0 holds a majority");
         assertThat(summary(COMPLETE, nodes(8), voters(0, 1, 4, 5, 6)))
                 .startsWith("2 disks: the machine host-1 holds a majority of the metadata voters");
     }

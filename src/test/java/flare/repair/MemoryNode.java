@@ -50,6 +50,7 @@ public final class MemoryNode implements DataNode {
     public UUID process = UUID.randomUUID();
 
     public int trashEmptied;
+    public long trashBytes;
     /** If true, the node refuses to reconstruct shards, as an older version does. */
     public boolean outdated;
 
@@ -162,6 +163,7 @@ public final class MemoryNode implements DataNode {
     public CompletionStage<Done> emptyTrash() {
         return answer("empty-trash", () -> {
             trashEmptied++;
+            trashBytes = 0;
             return Done.getInstance();
         });
     }
@@ -171,7 +173,19 @@ public final class MemoryNode implements DataNode {
         return answer(
                 "health",
                 () -> new NodeHealth(
-                        uuid(), Optional.empty(), incarnation, process, 100, 50, DiskState.OK, 0, 0, 0, 0, "", true));
+                        uuid(),
+                        Optional.empty(),
+                        incarnation,
+                        process,
+                        100,
+                        50,
+                        DiskState.OK,
+                        0,
+                        0,
+                        0,
+                        trashBytes,
+                        "",
+                        true));
     }
 
     private <T> CompletionStage<T> answer(String call, Supplier<T> body) {

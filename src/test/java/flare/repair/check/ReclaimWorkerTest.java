@@ -194,7 +194,10 @@ class ReclaimWorkerTest {
         BlobId unreported = world.metadata.session().newBlob();
         world.write(unreported, 2, 3);
         world.metadata.session().settle(unreported);
+        world.node(1).trashBytes = 600;
+        world.node(2).trashBytes = 80;
         ReclaimReport report = reclaimNow().run(Duration.ofHours(1));
+        assertThat(report.trashBytes()).isEqualTo(680);
         assertThat(report.remains()).isEmpty();
         assertThat(report.complete()).isTrue();
         assertThat(report.orphans()).isEqualTo(2);

@@ -346,4 +346,21 @@ class ShardHealTest {
         repair();
         stripes.assertHealthy();
     }
+
+    @Test
+    void reportsASmallObjectThatHasNoCopyLeft() {
+        start("abcdefghij");
+        world.blockingMetadata.submit(new Command.SetCoding(
+                new CodingPolicy(Optional.of(CODING), false, FailureDomain.DISK), OptionalLong.empty()));
+        world.put("small", 1, 1, 1, 2, 3);
+        setState(NodeState.LOST, 1, 2, 3);
+        repair();
+        assertThat(heal.stats().alarm().orElseThrow())
+                .startsWith("some data cannot be rebuilt")
+                .contains("no copy left");
+
+        setState(NodeState.ACTIVE, 1);
+        repair();
+        assertThat(heal.stats().alarm()).isEmpty();
+    }
 }
