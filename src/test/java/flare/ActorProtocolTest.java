@@ -8,6 +8,7 @@ import com.tngtech.archunit.core.domain.ReferencedClassObject;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import java.lang.reflect.ParameterizedType;
+import java.lang.reflect.Type;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -51,7 +52,8 @@ class ActorProtocolTest {
 
     private static Class<?> protocol(Class<?> actor) {
         ParameterizedType behavior = (ParameterizedType) actor.getGenericSuperclass();
-        return (Class<?>) behavior.getActualTypeArguments()[0];
+        Type message = behavior.getActualTypeArguments()[0];
+        return (Class<?>) (message instanceof ParameterizedType generic ? generic.getRawType() : message);
     }
 
     private static Stream<String> messages(Class<?> type) {

@@ -72,18 +72,19 @@ final class ReadActor<P> extends AbstractBehavior<ReadActor.Message<P>> {
 
     @Override
     public Receive<Message<P>> createReceive() {
-        return newReceiveBuilder().onAnyMessage(this::onMessage).build();
+        return newReceiveBuilder()
+                .<Confirm<P>>onMessage(generic(Confirm.class), this::onConfirm)
+                .<Confirmed<P>>onMessage(generic(Confirmed.class), this::onConfirmed)
+                .<Failed<P>>onMessage(generic(Failed.class), this::onFailed)
+                .<Tick<P>>onMessage(generic(Tick.class), tick -> onTick())
+                .<Stop<P>>onMessage(generic(Stop.class), stop -> onStop())
+                .build();
     }
 
-    private Behavior<Message<P>> onMessage(Message<P> message) {
-        if (message instanceof Confirm<P> read) {
-            return onConfirm(read);
-        } else if (message instanceof Confirmed<P> confirmed) {
-            return onConfirmed(confirmed);
-        } else if (message instanceof Failed<P> failed) {
-            return onFailed(failed);
-        }
-        return message instanceof Stop<P> ? onStop() : onTick();
+    /** Adds the type argument to a class literal. The cast is safe because all messages of an actor have the same one. */
+    @SuppressWarnings("unchecked")
+    private static <M> Class<M> generic(Class<? super M> raw) {
+        return (Class<M>) raw;
     }
 
     private Behavior<Message<P>> onConfirm(Confirm<P> read) {
