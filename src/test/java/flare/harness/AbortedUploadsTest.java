@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Checks that uploads leave nothing behind, wherever in the body and however the connection is closed. */
-@Tag("long")
+@Tag("full")
 class AbortedUploadsTest {
 
     private static final int UPLOADS = Integer.getInteger("storm.aborts", 500);
