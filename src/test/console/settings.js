@@ -49,10 +49,11 @@ visit('saves each setting, and shows it after a reload', async (page) => {
   await page.getByLabel('Value of tag 1').fill('<b>&"ü"</b>');
   await save('Tags');
   await panel('CORS').getByRole('button', { name: 'Insert an example' }).click();
-  await save('CORS');
+  // Saving one panel reloads the others, which must keep their unsaved edits.
   await panel('Block public access')
     .getByRole('checkbox', { name: /Block new public bucket policies/ })
     .check();
+  await save('CORS');
   await save('Block public access');
 
   await page.reload();

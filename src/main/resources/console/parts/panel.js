@@ -54,14 +54,18 @@ export class Panel extends Part {
   /** @param {Map<string, unknown>} changed */
   willUpdate(changed) {
     if (changed.has('bucket') || changed.has('turn')) {
-      void this.load();
+      void this.load(!changed.has('bucket'));
     }
   }
 
-  async load() {
+  /** @param {boolean} keepEdits keeps unsaved edits, unless the stored value that they are based on has changed */
+  async load(keepEdits = false) {
     try {
-      this.stored = await this.read();
-      this.value = this.stored;
+      const stored = await this.read();
+      if (!(keepEdits && this.changed && JSON.stringify(stored) === JSON.stringify(this.stored))) {
+        this.value = stored;
+      }
+      this.stored = stored;
       this.failure = undefined;
     } catch (failure) {
       this.failure = failure;
