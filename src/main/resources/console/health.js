@@ -76,7 +76,7 @@ export function dataLoss(status) {
   return alarm.startsWith('some data cannot be rebuilt') ? alarm : '';
 }
 
-/** Returns true if the heal worker is not working, so that its recent rate predicts nothing. @param {any} heal */
+/** Returns true if the heal worker is not working. No end time can be estimated then. @param {any} heal */
 export function healsNothing(heal) {
   return ['idle', 'failing'].includes(heal?.state);
 }

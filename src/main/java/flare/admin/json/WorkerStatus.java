@@ -29,7 +29,7 @@ public record WorkerStatus(
         return name.equals("heal");
     }
 
-    /** Returns true for the heal worker while it is not working, so that its recent rate predicts nothing. */
+    /** Returns true if this is the heal worker and it is not working. No end time can be estimated then. */
     public boolean healsNothing() {
         return heals() && ("idle".equals(state) || "failing".equals(state));
     }

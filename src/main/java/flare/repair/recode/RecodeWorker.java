@@ -56,7 +56,7 @@ public final class RecodeWorker implements Worker {
      */
     private static final int MIN_BYTES_PER_SECOND = 1024 * 1024;
 
-    /** How often the worker checks whether the running rewrites must be aborted. */
+    /** The interval between checks for running rewrites that must be aborted. */
     private static final long ABORT_CHECK_MILLIS = 200;
 
     /** Writes a successor for a blob. The package {@code object} implements this with the read and write paths. */
