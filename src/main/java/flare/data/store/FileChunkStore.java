@@ -1,7 +1,6 @@
 package flare.data.store;
 
 import flare.config.DataSettings;
-import flare.data.CorruptChunkException;
 import flare.data.DataNode.CopyContent;
 import flare.data.DataNode.CopyReceipt;
 import flare.data.DataNode.DiskState;
@@ -16,7 +15,6 @@ import flare.data.disk.LocalDisk;
 import flare.data.disk.ReadFaults;
 import flare.data.pack.IndexRows;
 import flare.data.pack.PackLimits;
-import flare.data.pack.PackedCopy;
 import flare.data.pack.Packs;
 import flare.data.pack.RocksRows;
 import flare.data.store.StoreIdentity.Expected;
@@ -37,16 +35,15 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.function.LongFunction;
-import java.util.stream.Stream;
 import org.apache.pekko.stream.javadsl.Sink;
-import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A {@link ChunkStore} that keeps chunks in files and packs, in a directory that it locks exclusively. It validates
- * requests and runs them on the disk threads, where {@link LiveCopies} does the work.
+ * A {@link ChunkStore} that keeps chunks in files and packs, in a directory that it locks exclusively. It opens
+ * and closes the store, reports its health, and passes requests to {@link ChunkWrites}, {@link ChunkReads} and {@link
+ * ChunkListing}.
  */
 public final class FileChunkStore implements ChunkStore {
 
@@ -71,9 +68,10 @@ public final class FileChunkStore implements ChunkStore {
     private final SpaceGauge space;
     private final String volume;
     private final Inventory inventory;
-    private final InventoryCalls inventoryCalls;
+    private final ChunkListing listing;
     private final DiskThreads threads;
     private final ChunkWrites writes;
+    private final ChunkReads reads;
     private final DataSettings settings;
     private final AtomicLong names = new AtomicLong();
     private final AtomicBoolean measuring = new AtomicBoolean();
@@ -107,7 +105,8 @@ public final class FileChunkStore implements ChunkStore {
                 threads,
                 settings,
                 chunk -> layout.temporary().resolve(StoreLayout.name(chunk) + "-" + uniqueName()));
-        this.inventoryCalls = new InventoryCalls(threads, this::inventoryPage, System::nanoTime);
+        this.reads = new ChunkReads(files, copies, threads);
+        this.listing = new ChunkListing(layout.root(), directory, inventory, copies, threads);
     }
 
     /**
@@ -225,45 +224,12 @@ public final class FileChunkStore implements ChunkStore {
 
     @Override
     public CompletionStage<CopyContent> read(ChunkId chunk, int firstBlock, int blocks) {
-        if (firstBlock < 0 || blocks < 0) {
-            return CompletableFuture.failedStage(
-                    new IllegalArgumentException("Invalid block range: first " + firstBlock + ", count " + blocks));
-        }
-        return threads.call(() -> copies.read(chunk, copy -> content(copy, firstBlock, blocks), () -> {
-            try (ChunkReader reader = files.open(chunk)) {
-                return content(chunk, reader, firstBlock, blocks);
-            }
-        }));
-    }
-
-    private static CopyContent content(PackedCopy copy, int firstBlock, int blocks) {
-        int from = Math.min(firstBlock, copy.crcs().size());
-        int to = (int) Math.min((long) from + blocks, copy.crcs().size());
-        return CopyContent.buffered(copy.length(), copy.crcs(), copy.bytes(from, to));
-    }
-
-    /** Reads a short range immediately. For a longer range, returns a source that reopens the file when it is run. */
-    private CopyContent content(ChunkId chunk, ChunkReader reader, int firstBlock, int blocks)
-            throws IOException, CorruptChunkException {
-        long length = reader.receipt().length();
-        int from = Math.min(firstBlock, reader.crcs().size());
-        int to = (int) Math.min((long) from + blocks, reader.crcs().size());
-        if (to - from <= ChunkReader.PIECE_BLOCKS) {
-            byte[] bytes = from == to ? new byte[0] : reader.read(from, to - from);
-            return CopyContent.buffered(length, reader.crcs(), ByteString.fromArrayUnsafe(bytes));
-        }
-        return new CopyContent(
-                length, reader.crcs(), Source.fromGraph(new ChunkSource(() -> new OpenFile(chunk), from, to, threads)));
+        return reads.read(chunk, firstBlock, blocks);
     }
 
     @Override
     public CompletionStage<CopyReceipt> verify(ChunkId chunk) {
-        return threads.call(() -> copies.read(chunk, copy -> new CopyReceipt(copy.length(), copy.crc32c()), () -> {
-            try (ChunkReader reader = files.open(chunk)) {
-                reader.verify();
-                return reader.receipt();
-            }
-        }));
+        return reads.verify(chunk);
     }
 
     @Override
@@ -277,40 +243,12 @@ public final class FileChunkStore implements ChunkStore {
 
     @Override
     public CompletionStage<List<ChunkId>> inventory(Optional<ChunkId> after, int limit) {
-        return inventoryCalls.page(after, limit);
-    }
-
-    private List<ChunkId> inventoryPage(Optional<ChunkId> after, int limit) {
-        try {
-            directory.checkExists();
-            // List files before packs, so that a chunk that moves from a file to a pack meanwhile is not missed.
-            List<ChunkId> inFiles = inventory.page(after, limit);
-            return copies.packs()
-                    .map(packs -> merged(inFiles, packs.page(after, limit), limit))
-                    .orElse(inFiles);
-        } catch (IOException e) {
-            throw new DataNodeException(Kind.REFUSED, layout.root() + ": " + e.getMessage(), e);
-        }
-    }
-
-    private static List<ChunkId> merged(List<ChunkId> one, List<ChunkId> other, int limit) {
-        return Stream.concat(one.stream(), other.stream())
-                .sorted()
-                .distinct()
-                .limit(limit)
-                .toList();
+        return listing.page(after, limit);
     }
 
     @Override
     public CompletionStage<Long> count() {
-        return threads.call(() -> {
-            try {
-                directory.checkExists();
-                return inventory.count() + copies.packs().map(Packs::count).orElse(0L);
-            } catch (IOException e) {
-                throw new DataNodeException(Kind.REFUSED, layout.root() + ": " + e.getMessage(), e);
-            }
-        });
+        return listing.count();
     }
 
     @Override
@@ -451,30 +389,5 @@ public final class FileChunkStore implements ChunkStore {
     /** Measures the free space immediately. For tests. */
     void measureSpace() {
         space.measure();
-    }
-
-    private final class OpenFile implements ChunkSource.OpenCopy {
-
-        private final ChunkId chunk;
-        private final ChunkReader reader;
-
-        OpenFile(ChunkId chunk) {
-            this.chunk = chunk;
-            this.reader = copies.readFile(chunk, () -> files.open(chunk));
-        }
-
-        @Override
-        public byte[] read(int firstBlock, int blocks) {
-            return copies.readFile(chunk, () -> reader.read(firstBlock, blocks));
-        }
-
-        @Override
-        public void close() {
-            try {
-                reader.close();
-            } catch (IOException e) {
-                LOG.warn("Cannot close the file of chunk {}: {}", chunk, e.getMessage());
-            }
-        }
     }
 }

@@ -1,0 +1,69 @@
+package flare.data.store;
+
+import flare.data.DataNodeException;
+import flare.data.DataNodeException.Kind;
+import flare.data.disk.DiskThreads;
+import flare.data.pack.Packs;
+import flare.model.ChunkId;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
+
+/** Lists and counts the chunks in files and packs together. */
+final class ChunkListing {
+
+    private final Path root;
+    private final StoreDirectory directory;
+    private final Inventory inventory;
+    private final LiveCopies copies;
+    private final DiskThreads threads;
+    private final InventoryCalls calls;
+
+    ChunkListing(Path root, StoreDirectory directory, Inventory inventory, LiveCopies copies, DiskThreads threads) {
+        this.root = root;
+        this.directory = directory;
+        this.inventory = inventory;
+        this.copies = copies;
+        this.threads = threads;
+        this.calls = new InventoryCalls(threads, this::readPage, System::nanoTime);
+    }
+
+    CompletionStage<List<ChunkId>> page(Optional<ChunkId> after, int limit) {
+        return calls.page(after, limit);
+    }
+
+    private List<ChunkId> readPage(Optional<ChunkId> after, int limit) {
+        try {
+            directory.checkExists();
+            // List files before packs, so that a chunk that moves from a file to a pack meanwhile is not missed.
+            List<ChunkId> inFiles = inventory.page(after, limit);
+            return copies.packs()
+                    .map(packs -> merged(inFiles, packs.page(after, limit), limit))
+                    .orElse(inFiles);
+        } catch (IOException e) {
+            throw new DataNodeException(Kind.REFUSED, root + ": " + e.getMessage(), e);
+        }
+    }
+
+    private static List<ChunkId> merged(List<ChunkId> one, List<ChunkId> other, int limit) {
+        return Stream.concat(one.stream(), other.stream())
+                .sorted()
+                .distinct()
+                .limit(limit)
+                .toList();
+    }
+
+    CompletionStage<Long> count() {
+        return threads.call(() -> {
+            try {
+                directory.checkExists();
+                return inventory.count() + copies.packs().map(Packs::count).orElse(0L);
+            } catch (IOException e) {
+                throw new DataNodeException(Kind.REFUSED, root + ": " + e.getMessage(), e);
+            }
+        });
+    }
+}
