@@ -11,7 +11,7 @@ public final class AddressChange {
 
     /** Makes one attempt to replace each member's address with the one that {@code transport} resolves. */
     public static void attempt(GroupAdmin admin, RaftTransport transport) throws IOException {
-        GroupView view = admin.fetchView();
+        GroupView view = admin.client().fetchView();
         // Ratis ignores a change in which all ids and priorities stay the same, so toggle the priority of all voters.
         // This does not affect elections, because the priorities stay equal.
         boolean raised = view.requireLeaderInfo().getConf().stream()
@@ -22,7 +22,10 @@ public final class AddressChange {
                         .setPriority(raised ? 0 : 1)
                         .build())
                 .toList();
-        admin.setMembers(
-                view, voters, view.listeners().stream().map(transport::resolve).toList());
+        admin.client()
+                .setMembers(
+                        view,
+                        voters,
+                        view.listeners().stream().map(transport::resolve).toList());
     }
 }

@@ -122,7 +122,7 @@ public record Membership(Identity identity, Member own, List<RaftPeer> initialPe
                 throw new IOException("Cannot join the cluster: none of flare.raft.peers " + members.all()
                         + " reported a Raft group within " + limit.toSeconds() + " s");
             }
-            GroupAdmin.pause();
+            GroupClient.pause();
         }
     }
 

@@ -44,7 +44,8 @@ public final class MembershipWatch implements Closeable {
     private static final Duration REMOVAL_CHECK_TIMEOUT = Duration.ofSeconds(5);
 
     private final Own own;
-    private final GroupAdmin group;
+    private final GroupClient client;
+    private final OwnMembership membership;
     private final Events events;
     private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor(work -> {
         Thread thread = new Thread(work, "raft-membership");
@@ -58,7 +59,8 @@ public final class MembershipWatch implements Closeable {
 
     public MembershipWatch(Own own, GroupAdmin group, Events events, boolean joining) {
         this.own = own;
-        this.group = group;
+        this.client = group.client();
+        this.membership = new OwnMembership(client);
         this.events = events;
         this.joining = joining;
         this.addressRecorded = !own.routable;
@@ -78,7 +80,7 @@ public final class MembershipWatch implements Closeable {
             if (joining) {
                 join();
             }
-            addressRecorded = addressRecorded || group.moveIfAlone(own.peer);
+            addressRecorded = addressRecorded || membership.moveIfAlone(own.peer);
             silent = own.hasLeader.getAsBoolean() ? 0 : silent + 1;
             if (silent == 0) {
                 lastProblem = "";
@@ -99,7 +101,7 @@ public final class MembershipWatch implements Closeable {
 
     private void join() throws IOException {
         // Ask the leader, because the local configuration always lists this peer (Ratis requires that to start).
-        if (group.joinAsListener(own.peer)) {
+        if (membership.joinAsListener(own.peer)) {
             joining = false;
             LOG.info(
                     "Peer {} has joined the Raft group as a listener.{}",
@@ -125,7 +127,7 @@ public final class MembershipWatch implements Closeable {
             LOG.warn("The Raft leader has stopped replicating to listener {}. Leaving and rejoining the group.", id);
             events.joining();
             joining = true;
-            group.leaveAsListener(view.get(), own.peer);
+            membership.leaveAsListener(view.get(), own.peer);
         }
     }
 
@@ -160,13 +162,13 @@ public final class MembershipWatch implements Closeable {
             if (System.nanoTime() > deadline) {
                 return false;
             }
-            GroupAdmin.pause();
+            GroupClient.pause();
         }
     }
 
     /** Fetches the leader's view. Ignores a leader from an earlier term, because its view may be out of date. */
     private Optional<GroupView> leadersView() {
-        return Optional.of(group.fetchView())
+        return Optional.of(client.fetchView())
                 .filter(view -> view.leader().isPresent()
                         && GroupView.leaderTerm(view.requireLeaderInfo()) >= own.term.getAsLong());
     }

@@ -36,11 +36,11 @@ public final class VoterChanges {
             GroupAdmin admin, String process, Set<String> running, Set<String> retiring) {
         Set<String> staying = Set.copyOf(running);
         Set<String> leaving = Set.copyOf(retiring);
-        return admin.supplyAsync(() -> stepNow(admin, process, staying, leaving));
+        return admin.supplyAsync(() -> stepNow(admin.client(), process, staying, leaving));
     }
 
-    private static boolean stepNow(GroupAdmin admin, String process, Set<String> running, Set<String> retiring) {
-        GroupView view = admin.fetchView();
+    private static boolean stepNow(GroupClient client, String process, Set<String> running, Set<String> retiring) {
+        GroupView view = client.fetchView();
         if (view.leader().isEmpty() || view.isChanging()) {
             return false;
         }
@@ -51,11 +51,11 @@ public final class VoterChanges {
         }
         VoterStep.Change change = next.get();
         try {
-            admin.compareAndSet(view, change.voters(), change.listeners());
+            client.compareAndSet(view, change.voters(), change.listeners());
             LOG.info("The Raft voters are now {}, and the listeners are {}", change.voters(), change.listeners());
             // Do not move the leader for a change to two voters, because another change follows soon.
             if (change.voters().size() > 2 && !view.voterIds().containsAll(change.voters())) {
-                admin.changeLeader(step.planned());
+                client.changeLeader(step.planned());
             }
         } catch (IOException | FlareException e) {
             LOG.info("Cannot change the Raft voters to {} yet: {}", change.voters(), FlareException.rootMessage(e));

@@ -12,10 +12,6 @@ import flare.metadata.RaftPeers;
 import flare.metadata.RaftStatus;
 import flare.metadata.Referent;
 import flare.metadata.Session;
-import flare.metadata.Unavailable;
-import flare.metadata.codec.CommandSpec;
-import flare.metadata.codec.CommandSpec.Trait;
-import flare.metadata.codec.CommandSpecs;
 import flare.metadata.files.MetaDirectory;
 import flare.metadata.group.RaftTransport;
 import flare.metadata.group.VoterPlan;
@@ -26,9 +22,7 @@ import flare.metadata.rows.Store;
 import flare.metadata.state.RocksState;
 import flare.model.ChunkId;
 import flare.model.Durations;
-import flare.model.FlareException;
 import flare.rocksdb.RocksLibrary;
-import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -57,7 +51,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The Raft implementation of {@link Metadata}: this process's {@link Peers}, the actors in front of them, and the
- * session. Commands go through {@link MetadataActor}, and queries through {@link LinearizableReads}.
+ * session. Commands go through {@link CommandGate}, and queries through {@link LinearizableReads}.
  */
 public final class RaftMetadata implements Metadata, AutoCloseable {
 
@@ -98,19 +92,18 @@ public final class RaftMetadata implements Metadata, AutoCloseable {
     private final ActorRef<MetadataActor.Message> commands;
     private final LinearizableReads reads;
     private final ActorRef<SessionKeeper.Message> keeper;
-    private final LogDiskReserve diskReserve;
+    private final CommandGate gate;
     private final MetadataScans scans;
-    /** The cluster's last known feature level, which never decreases. */
-    private volatile int featureLevel = 1;
 
     private RaftMetadata(ActorSystem<?> system, Options options, Peers peers, Store.SharedCache cache, Clock clock) {
         this.peers = peers;
         this.cache = cache;
-        this.diskReserve = new LogDiskReserve(options.raft.reserve(), peers::freeShare, System::nanoTime);
         this.session = new LiveSession(peers::appliedIndex);
         String suffix = "-" + INSTANCES.incrementAndGet();
         this.commands = system.systemActorOf(
                 MetadataActor.create(options.raft, peers, session::idOrZero), "metadata" + suffix, Props.empty());
+        this.gate = new CommandGate(
+                peers, new LogDiskReserve(options.raft.reserve(), peers::freeShare, System::nanoTime), commands);
         this.reads = new LinearizableReads(system, "metadata-reads" + suffix, peers, options.raft.readTimeout());
         this.scans = new MetadataScans(peers, reads, clock);
         this.keeper = system.systemActorOf(
@@ -129,7 +122,7 @@ public final class RaftMetadata implements Metadata, AutoCloseable {
                 Props.empty());
     }
 
-    private RatisNode node() {
+    RatisNode node() {
         return peers.serving().node();
     }
 
@@ -229,80 +222,17 @@ public final class RaftMetadata implements Metadata, AutoCloseable {
 
     @Override
     public <R> CompletionStage<R> submit(Command<R> command, Duration limit) {
-        CompletableFuture<Object> result = new CompletableFuture<>();
-        // Accept session commands even if metadata files were lost, because reads need a live session.
-        boolean mustBeDurable = !CommandSpecs.of(command).is(Trait.KEEPS_SESSION);
-        try {
-            if (mustBeDurable) {
-                rejectIfFilesLost();
-            }
-            Command<R> allowed = allowed(command);
-            if (CommandSpecs.of(allowed).is(Trait.GROWS)) {
-                rejectIfDiskFull();
-            }
-            commands.tell(MetadataActor.Submit.within(limit, allowed, result));
-        } catch (FlareException e) {
-            return CompletableFuture.failedFuture(e);
-        }
-        return typed(mustBeDurable ? acknowledged(result) : result);
-    }
-
-    /** Fails a committed command if metadata files were lost while it was in flight. Other failures pass unchanged. */
-    private CompletableFuture<Object> acknowledged(CompletableFuture<Object> committed) {
-        CompletableFuture<Object> acknowledged = new CompletableFuture<>();
-        var unused = committed.whenComplete((value, failure) -> {
-            if (failure != null) {
-                acknowledged.completeExceptionally(failure);
-            } else if (lostFiles().isPresent()) {
-                acknowledged.completeExceptionally(readOnly());
-            } else {
-                acknowledged.complete(value);
-            }
-        });
-        return acknowledged;
-    }
-
-    private void rejectIfFilesLost() {
-        if (lostFiles().isPresent()) {
-            throw readOnly();
-        }
-    }
-
-    /** Creates the read-only error. It contains no file path, because S3 clients see it. */
-    private static FlareException readOnly() {
-        return Unavailable.because("The server is read-only because its metadata directory was deleted, moved or"
-                        + " replaced. An administrator can run 'flare status' for the remedy.")
-                .shownToClients();
+        return gate.submit(command, limit);
     }
 
     @Override
     public Optional<String> lostFiles() {
-        return node().lostFiles();
-    }
-
-    /** Adapts the command to the cluster's feature level, because an older peer stops on a command it does not know. */
-    private <R> Command<R> allowed(Command<R> command) {
-        CommandSpec<R, ?> spec = CommandSpecs.of(command);
-        if (spec.level(command) > featureLevel) {
-            featureLevel = peers.serving().featureLevel().orElse(featureLevel);
-        }
-        return spec.allowedAt(featureLevel, command);
+        return gate.lostFiles();
     }
 
     @Override
     public Optional<String> shortage() {
-        if (lostFiles().isPresent()) {
-            // The directory may be gone, so its free space cannot be measured.
-            return Optional.empty();
-        }
-        return diskReserve.rejection().map(rejection -> String.valueOf(rejection.getMessage()));
-    }
-
-    private void rejectIfDiskFull() {
-        Optional<FlareException> rejection = diskReserve.rejection();
-        if (rejection.isPresent()) {
-            throw rejection.get();
-        }
+        return gate.shortage();
     }
 
     @Override
@@ -346,29 +276,7 @@ public final class RaftMetadata implements Metadata, AutoCloseable {
     }
 
     public void measure(MeterRegistry metrics) {
-        Gauge.builder(
-                        "flare.metadata.disk.short",
-                        this,
-                        metadata -> metadata.shortage().isPresent() ? 1 : 0)
-                .description("1 while the metadata disk has too little free space for new writes")
-                .register(metrics);
-        Gauge.builder(
-                        "flare.metadata.files.lost",
-                        this,
-                        metadata -> metadata.lostFiles().isPresent() ? 1 : 0)
-                .description(
-                        "1 while writes are rejected because the metadata directory was deleted, moved or replaced")
-                .register(metrics);
-        Gauge.builder("flare.snapshot.index", this, metadata ->
-                        (double) metadata.node().snapshotIndex())
-                .description("Log index of the last snapshot, -1 if there is none")
-                .register(metrics);
-        Gauge.builder(
-                        "flare.snapshot.failures",
-                        this,
-                        metadata -> metadata.node().snapshotFailures())
-                .description("Failed snapshots since the last successful one; the Raft log grows until one succeeds")
-                .register(metrics);
+        MetadataGauges.register(metrics, this);
     }
 
     /** Renews the session now. The renewal also reports this process's abandoned blobs to the leader. */
@@ -405,11 +313,5 @@ public final class RaftMetadata implements Metadata, AutoCloseable {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
-    }
-
-    /** The cast is safe because the state machine returns a value of each command's result type. */
-    @SuppressWarnings("unchecked")
-    private static <R> CompletionStage<R> typed(CompletableFuture<Object> result) {
-        return (CompletionStage<R>) (CompletionStage<?>) result;
     }
 }

@@ -1,8 +1,12 @@
 package flare.metadata.raft;
 
+import flare.metadata.RaftStatus;
 import flare.metadata.Unavailable;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.stream.Collectors;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeerId;
@@ -74,6 +78,24 @@ final class LocalDivision implements LogDiskWatch.Log {
 
     long committed() {
         return get().getRaftLog().getLastCommittedIndex();
+    }
+
+    RaftStatus status(boolean failed, long applied, boolean sessionLive) {
+        DivisionInfo info = info();
+        long term = info.getCurrentTerm();
+        // A leader is ready once it has applied the first entry of its term. Check that the term has not changed.
+        boolean leads = !failed && info.isLeader() && info.isLeaderReady() && info.getCurrentTerm() == term;
+        return new RaftStatus(
+                own().toString(),
+                Optional.ofNullable(info.getLeaderId()).map(RaftPeerId::toString),
+                term,
+                leads ? OptionalLong.of(term) : OptionalLong.empty(),
+                applied,
+                committed(),
+                sessionLive,
+                conf().getCurrentPeers().stream()
+                        .map(peer -> peer.getId().toString())
+                        .collect(Collectors.toSet()));
     }
 
     StallWatch.Progress progress(long applied) {

@@ -1,6 +1,5 @@
 package flare.metadata.raft;
 
-import flare.metadata.Unavailable;
 import flare.metadata.codec.EntryCodec;
 import flare.metadata.codec.Outcome;
 import flare.metadata.codec.OutcomeCodec;
@@ -17,10 +16,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
-import java.util.NavigableMap;
 import java.util.Objects;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.protocol.Message;
@@ -107,9 +103,7 @@ final class MetadataStateMachine extends BaseStateMachine {
     private final SnapshotPace pace;
     private final LateCalls lateCalls = new LateCalls(RatisProperties.REQUEST_TIMEOUT, System::nanoTime);
     private final Snapshots snapshots = new Snapshots();
-    private final NavigableMap<Long, CompletableFuture<Void>> waiting = new TreeMap<>();
-    private volatile long appliedIndex = -1;
-    private volatile boolean failed;
+    private final AppliedIndex applied = new AppliedIndex();
 
     MetadataStateMachine(LiveState live, LogClock clock, SnapshotPace pace, Host host) {
         this.live = live;
@@ -119,20 +113,12 @@ final class MetadataStateMachine extends BaseStateMachine {
     }
 
     long appliedIndex() {
-        return appliedIndex;
+        return applied.get();
     }
 
     /** Completes once {@link #appliedIndex} has reached {@code index}. */
     CompletableFuture<Void> applied(long index) {
-        synchronized (waiting) {
-            if (failed) {
-                return CompletableFuture.failedFuture(Unavailable.because("The metadata state machine has failed"));
-            }
-            if (index <= appliedIndex) {
-                return CompletableFuture.completedFuture(null);
-            }
-            return waiting.computeIfAbsent(index, i -> new CompletableFuture<>());
-        }
+        return applied.reached(index);
     }
 
     @Override
@@ -148,7 +134,7 @@ final class MetadataStateMachine extends BaseStateMachine {
             if (latest != null) {
                 setLastAppliedTermIndex(termIndex(latest.position()));
             }
-            advanceAppliedIndex(live.state().applied());
+            applied.advance(live.state().applied().index());
         });
     }
 
@@ -177,7 +163,7 @@ final class MetadataStateMachine extends BaseStateMachine {
         long replayed = getLastAppliedTermIndex().getIndex();
         Snapshots.Snapshot latest = snapshots.latest();
         boolean stillReplaying = position.index() > replayed;
-        if (failed || stillReplaying || position.index() <= 0 || !host.allowsSnapshot()) {
+        if (applied.isStopped() || stillReplaying || position.index() <= 0 || !host.allowsSnapshot()) {
             return latest == null ? -1 : latest.position().index();
         }
         if (latest == null || latest.position().index() < position.index()) {
@@ -235,11 +221,11 @@ final class MetadataStateMachine extends BaseStateMachine {
             snapshots.reload();
             Snapshots.Snapshot installed = Objects.requireNonNull(snapshots.latest(), "No snapshot was installed");
             LOG.info("Installing the leader's snapshot at {}", installed.position());
-            if (installed.position().index() > appliedIndex) {
+            if (installed.position().index() > applied.get()) {
                 live.replaceBy(installed);
             }
             setLastAppliedTermIndex(termIndex(installed.position()));
-            advanceAppliedIndex(live.state().applied());
+            applied.advance(live.state().applied().index());
             getLifeCycle().transition(LifeCycle.State.STARTING);
             getLifeCycle().transition(LifeCycle.State.RUNNING);
         } catch (IOException | RuntimeException e) {
@@ -270,7 +256,7 @@ final class MetadataStateMachine extends BaseStateMachine {
     @Override
     public void close() {
         live.close();
-        failWaiting();
+        applied.failWaiting();
         host.closed();
     }
 
@@ -310,7 +296,7 @@ final class MetadataStateMachine extends BaseStateMachine {
         Position position = new Position(entry.getTerm(), entry.getIndex());
         Message reply = Message.EMPTY;
         ByteString data = entry.getStateMachineLogEntry().getLogData();
-        if (position.index() > appliedIndex) {
+        if (position.index() > applied.get()) {
             reply = apply(position, data);
         }
         updateLastAppliedTermIndex(entry.getTerm(), entry.getIndex());
@@ -323,14 +309,14 @@ final class MetadataStateMachine extends BaseStateMachine {
     /** Handles entries without commands: a new leader's first entry and configuration changes. */
     @Override
     public void notifyTermIndexUpdated(long term, long index) {
-        if (index > appliedIndex) {
+        if (index > applied.get()) {
             requireNotFailed();
             try {
                 live.state().skip(new Position(term, index));
             } catch (IOException | RuntimeException e) {
                 throw fail(e);
             }
-            advanceAppliedIndex(new Position(term, index));
+            applied.advance(index);
         }
         updateLastAppliedTermIndex(term, index);
     }
@@ -350,7 +336,7 @@ final class MetadataStateMachine extends BaseStateMachine {
             EntryCodec.Entry entry = EntryCodec.decode(data.asReadOnlyByteBuffer());
             List<Outcome> outcomes = live.apply(position, entry.time(), entry.commands());
             CrashPoint.ENTRY_APPLIED.reached();
-            advanceAppliedIndex(position);
+            applied.advance(position.index());
             return new Reply(new Committed(position.index(), outcomes));
         } catch (IOException | RuntimeException e) {
             throw fail(e);
@@ -358,42 +344,20 @@ final class MetadataStateMachine extends BaseStateMachine {
     }
 
     private void requireNotFailed() {
-        if (failed) {
+        if (applied.isStopped()) {
             throw new IllegalStateException("The metadata state machine has failed and applies no more entries");
         }
     }
 
     private IllegalStateException fail(Throwable cause) {
-        failed = true;
+        applied.stop();
         boolean diskFailure = host.isReplaceable() && cause instanceof IOException;
         LOG.atLevel(diskFailure ? Level.DEBUG : Level.ERROR)
                 .setCause(cause)
-                .log("The metadata state machine failed at log index {}. Stopping this Raft peer.", appliedIndex);
-        failWaiting();
+                .log("The metadata state machine failed at log index {}. Stopping this Raft peer.", applied.get());
+        applied.failWaiting();
         host.failed(cause);
         return new IllegalStateException("The metadata state machine has failed", cause);
-    }
-
-    private void failWaiting() {
-        List<CompletableFuture<Void>> lost;
-        synchronized (waiting) {
-            failed = true;
-            lost = List.copyOf(waiting.values());
-            waiting.clear();
-        }
-        lost.forEach(
-                future -> future.completeExceptionally(Unavailable.because("The metadata state machine is closed")));
-    }
-
-    private void advanceAppliedIndex(Position position) {
-        List<CompletableFuture<Void>> reached;
-        synchronized (waiting) {
-            appliedIndex = position.index();
-            Map<Long, CompletableFuture<Void>> head = waiting.headMap(position.index(), true);
-            reached = List.copyOf(head.values());
-            head.clear();
-        }
-        reached.forEach(future -> future.complete(null));
     }
 
     private static TermIndex termIndex(Position position) {

@@ -2,16 +2,10 @@ package flare.metadata.raft;
 
 import flare.config.RaftSettings;
 import flare.metadata.RaftStatus;
-import flare.metadata.Unavailable;
 import flare.metadata.codec.EncodedEnvelope;
-import flare.metadata.codec.EntryCodec;
-import flare.metadata.codec.OutcomeCodec;
 import flare.metadata.files.MetaDirectory;
-import flare.metadata.files.OpenPeerFiles;
 import flare.metadata.group.GroupAdmin;
-import flare.metadata.group.LeadershipTransfer;
 import flare.metadata.group.Membership;
-import flare.metadata.group.MembershipWatch;
 import flare.metadata.group.PeerLocation;
 import flare.metadata.group.RaftMembers;
 import flare.metadata.group.RaftTransport;
@@ -22,15 +16,12 @@ import java.nio.file.Path;
 import java.time.Clock;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
-import java.util.stream.Collectors;
 import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.Message;
-import org.apache.ratis.protocol.RaftClientReply;
 import org.apache.ratis.protocol.RaftGroup;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeer;
@@ -38,15 +29,10 @@ import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.storage.RaftStorage;
-import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
-import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * The local Raft peer. Proposes entries in process if it is the leader, and otherwise forwards them to the leader.
- * Every attempt is a new Ratis call. The state machine ensures that a command takes effect only once (invariant I4).
- */
+/** The local Raft peer. Connects a Ratis server to the state machine, and starts and stops them. */
 public final class RatisNode implements CommandLog, AutoCloseable {
 
     /**
@@ -77,14 +63,10 @@ public final class RatisNode implements CommandLog, AutoCloseable {
     private final ReadIndex readIndex;
     private final ReadConfirmation confirmation;
     private final GroupAdmin peers;
-    private final MembershipWatch watch;
-    private final LeadershipTransfer transfer;
-    private final LogDiskWatch diskWatch;
-    private final StallWatch stallWatch;
+    private final PeerWatches watches;
+    private final Proposer proposer;
     private final Optional<LocalGroup> local;
-    private final LogClock clock;
     private final GroupCalls calls;
-    private volatile Optional<DirectoryWatch> directoryWatch = Optional.empty();
     private volatile boolean closing;
 
     /** Creates the peer. The caller remains responsible for closing {@code directory} until {@link #open} succeeds. */
@@ -103,7 +85,7 @@ public final class RatisNode implements CommandLog, AutoCloseable {
         RaftPeerId own = membership.peer().getId();
         ClientId clientId = ProposerId.newClientId(own);
         this.local = replicated.local();
-        this.clock = local.map(LocalGroup::clock)
+        LogClock clock = local.map(LocalGroup::clock)
                 .orElseGet(() -> new LogClock(ProposerId.of(own), replicated.clock(), System::nanoTime));
         this.failure = new PeerFailure(membership.id(), directory.root(), local.isPresent(), onFailure);
         this.rollback = new RollbackCheck(groupId, own, membership.initialPeers(), replicated.transport());
@@ -135,20 +117,8 @@ public final class RatisNode implements CommandLog, AutoCloseable {
         this.readIndex = new ReadIndex(new RatisGroup(own, division::get, calls::query), ReadIndex.TIMEOUT);
         this.confirmation = new ReadConfirmation(division, stateMachine, failure, local, readIndex, calls, this);
         this.peers = new GroupAdmin(groupId, division::conf, replicated.transport());
-        this.watch = new MembershipWatch(
-                new MembershipWatch.Own(
-                        membership.peer(),
-                        membership.own().isRoutable() && local.isEmpty(),
-                        division::isMember,
-                        division::hasActiveLeader,
-                        () -> division.info().getCurrentTerm()),
-                peers,
-                host,
-                membership.joins());
-        this.transfer = new LeadershipTransfer(peers, server.getId(), division::leads);
-        this.diskWatch = new LogDiskWatch(division, transfer::begin, System::nanoTime);
-        this.stallWatch = new StallWatch(
-                membership.id(), () -> division.progress(appliedIndex()), calls::stepDown, failure::report);
+        this.watches = new PeerWatches(membership, directory, division, stateMachine, failure, peers, calls);
+        this.proposer = new Proposer(division, calls, clock, failure, watches);
     }
 
     /** Starts the peer, which may not have a leader yet. If this throws, the caller must call {@link #abandon}. */
@@ -160,10 +130,15 @@ public final class RatisNode implements CommandLog, AutoCloseable {
         if (local.isPresent()) {
             InterruptedChange.resumeVoting(division.get());
         }
-        OpenPeerFiles files = new OpenPeerFiles(directory, membership.identity());
-        directoryWatch = Optional.of(new DirectoryWatch(directory, files, division, stateMachine, failure));
-        directoryWatch.get().start();
-        begin(members);
+        watches.watchDirectory();
+        // Use the bound port, because the configured port may be 0.
+        peers.setAddress(RaftPeer.newBuilder(membership.peer())
+                .setAddress(membership.own().host() + ":" + address().getPort())
+                .build());
+        watches.start();
+        if (local.isEmpty()) {
+            logConfigurationNotes(members);
+        }
     }
 
     private boolean isDurable(long index) {
@@ -180,17 +155,7 @@ public final class RatisNode implements CommandLog, AutoCloseable {
         }
     }
 
-    private void begin(RaftMembers members) {
-        // Use the bound port, because the configured port may be 0.
-        peers.setAddress(RaftPeer.newBuilder(membership.peer())
-                .setAddress(membership.own().host() + ":" + address().getPort())
-                .build());
-        watch.start();
-        if (local.isPresent()) {
-            stallWatch.start();
-            return;
-        }
-        diskWatch.start();
+    private void logConfigurationNotes(RaftMembers members) {
         // Losing the vote stored on disk is harmless for a sole voter. 'flare doctor' warns if voters are added later.
         if (!division.isSoleVoter()) {
             directory.voteWarning().ifPresent(LOG::warn);
@@ -213,16 +178,10 @@ public final class RatisNode implements CommandLog, AutoCloseable {
         closing = true;
         if (local.isPresent() && failed()) {
             // Stop the heartbeats first, because the other steps may wait for the disk.
-            watch.close();
-            stallWatch.close();
+            watches.stopGroupChecks();
             server.close();
         }
-        if (directoryWatch.isPresent()) {
-            directoryWatch.get().close();
-        }
-        watch.close();
-        diskWatch.close();
-        stallWatch.close();
+        watches.close();
         peers.close();
         leaderClient.close();
         server.close();
@@ -265,7 +224,7 @@ public final class RatisNode implements CommandLog, AutoCloseable {
     }
 
     public boolean isJoining() {
-        return watch.isJoining();
+        return watches.isJoining();
     }
 
     public PeerCondition condition() {
@@ -273,7 +232,7 @@ public final class RatisNode implements CommandLog, AutoCloseable {
         return new PeerCondition(
                 info.isLeader(),
                 division.hasActiveLeader(),
-                stallWatch.isStalled(),
+                watches.isStalled(),
                 info.getCurrentTerm(),
                 appliedIndex());
     }
@@ -290,7 +249,7 @@ public final class RatisNode implements CommandLog, AutoCloseable {
     /** Describes lost metadata files and the remedy. No write may be acknowledged while files are lost. */
     public Optional<String> lostFiles() {
         // Do not report lost files of a replaceable local peer. It acknowledges no more entries and is replaced soon.
-        return directoryWatch.flatMap(DirectoryWatch::problem).filter(problem -> local.isEmpty() || isSoleVoter());
+        return watches.directory().flatMap(DirectoryWatch::problem).filter(problem -> local.isEmpty() || isSoleVoter());
     }
 
     public LiveState live() {
@@ -314,32 +273,12 @@ public final class RatisNode implements CommandLog, AutoCloseable {
     }
 
     public RaftStatus status(boolean sessionLive) {
-        DivisionInfo info = division.info();
-        long term = info.getCurrentTerm();
-        // A leader is ready once it has applied the first entry of its term. Check that the term has not changed.
-        boolean leads = !failure.happened() && info.isLeader() && info.isLeaderReady() && info.getCurrentTerm() == term;
-        return new RaftStatus(
-                membership.id(),
-                Optional.ofNullable(info.getLeaderId()).map(RaftPeerId::toString),
-                term,
-                leads ? OptionalLong.of(term) : OptionalLong.empty(),
-                stateMachine.appliedIndex(),
-                division.get().getRaftLog().getLastCommittedIndex(),
-                sessionLive,
-                division.conf().getCurrentPeers().stream()
-                        .map(peer -> peer.getId().toString())
-                        .collect(Collectors.toSet()));
+        return division.status(failed(), appliedIndex(), sessionLive);
     }
 
     @Override
     public CompletionStage<Committed> propose(List<EncodedEnvelope> commands) {
-        ByteString bytes = UnsafeByteOperations.unsafeWrap(EntryCodec.encode(clock.ownMillis(), commands));
-        DivisionInfo info = division.info();
-        RaftPeerId leader = info.isLeader() ? server.getId() : info.getLeaderId();
-        if (failure.happened() || leader == null) {
-            return CompletableFuture.failedFuture(Unavailable.because("No Raft leader is known"));
-        }
-        return calls.append(bytes, leader).thenApply(this::committed);
+        return proposer.propose(commands);
     }
 
     @Override
@@ -362,27 +301,10 @@ public final class RatisNode implements CommandLog, AutoCloseable {
     public void close() throws IOException {
         boolean hasSuccessor = local.isEmpty() || (!failed() && !local.get().hasOnlyLocalVoters(division.conf()));
         if (hasSuccessor) {
-            transfer.finish();
+            watches.transferLeadership();
         }
         try (directory) {
             abandon();
-        }
-    }
-
-    private Committed committed(RaftClientReply reply) {
-        directoryWatch.ifPresent(DirectoryWatch::checkLogDirectory);
-        if (!reply.isSuccess()) {
-            throw Unavailable.because("The Raft leader did not accept the entry", reply.getException());
-        }
-        if (reply.getMessage() instanceof MetadataStateMachine.Reply own) {
-            return own.committed();
-        }
-        try {
-            ByteString outcomes = reply.getMessage().getContent();
-            return new Committed(reply.getLogIndex(), OutcomeCodec.decodeAll(outcomes.asReadOnlyByteBuffer()));
-        } catch (IOException e) {
-            // The entry is already committed, so the caller's retry will receive the saved outcomes.
-            throw Unavailable.because("Cannot decode the outcomes of log entry " + reply.getLogIndex(), e);
         }
     }
 
@@ -395,7 +317,7 @@ public final class RatisNode implements CommandLog, AutoCloseable {
         return peers;
     }
 
-    private final class StateMachineHost implements MetadataStateMachine.Host, MembershipWatch.Events {
+    private final class StateMachineHost implements MetadataStateMachine.Host {
         private final ProposerId.Voters voters = new ProposerId.Voters();
         private final PeerLocation location = PeerLocation.of(directory.root());
 
@@ -416,16 +338,16 @@ public final class RatisNode implements CommandLog, AutoCloseable {
                 return false;
             }
             // Ratis can stop by itself, for example if it cannot rename a deleted segment. That counts as a shutdown.
-            return directoryWatch.isEmpty()
-                    || directoryWatch
+            return watches.directory().isEmpty()
+                    || watches.directory()
                             .get()
                             .allowsSnapshot(() -> closing || !division.info().isAlive());
         }
 
         @Override
         public void beforeLogSync() throws IOException {
-            if (local.isPresent() && directoryWatch.isPresent()) {
-                directoryWatch.get().requireLogFiles();
+            if (local.isPresent() && watches.directory().isPresent()) {
+                watches.directory().get().requireLogFiles();
             }
         }
 
@@ -461,30 +383,10 @@ public final class RatisNode implements CommandLog, AutoCloseable {
         }
 
         @Override
-        public void joining() throws IOException {
-            directory.setJoining(true);
-        }
-
-        @Override
-        public void joined() throws IOException {
-            directory.setJoining(false);
-        }
-
-        @Override
         public void closed() {
             if (!closing && !failure.happened()) {
-                watch.ended();
+                watches.peerEnded();
             }
-        }
-
-        @Override
-        public void removed() {
-            failure.removed();
-        }
-
-        @Override
-        public void broken() {
-            failure.broken();
         }
 
         @Override

@@ -69,7 +69,7 @@ class UncommittedMemberTest {
     /** A leader that hears from no follower for long steps down, and the call then fails. */
     private static boolean isMember(GroupAdmin admin, RaftPeer peer) {
         try {
-            return admin.joinAsListener(peer);
+            return new OwnMembership(admin.client()).joinAsListener(peer);
         } catch (IOException | RuntimeException e) {
             return false;
         }

@@ -1,0 +1,153 @@
+package flare.metadata.group;
+
+import flare.metadata.RaftChange;
+import flare.metadata.RaftChange.Add;
+import flare.metadata.RaftChange.Remove;
+import flare.metadata.RaftChange.Transfer;
+import flare.metadata.RaftPeerView;
+import flare.model.Fault;
+import flare.model.FlareException;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import org.apache.ratis.protocol.exceptions.LeaderNotReadyException;
+import org.apache.ratis.protocol.exceptions.NotLeaderException;
+import org.apache.ratis.protocol.exceptions.ReconfigurationInProgressException;
+import org.apache.ratis.protocol.exceptions.TransferLeadershipException;
+import org.apache.ratis.thirdparty.io.grpc.StatusRuntimeException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Carries out the changes that an operator requests with {@code flare raft}. All methods block. */
+final class RequestedChanges {
+
+    private static final Logger LOG = LoggerFactory.getLogger(RequestedChanges.class);
+
+    /** The time to wait for a leader election or another membership change to finish. */
+    private static final Duration STEP_TIMEOUT = Duration.ofSeconds(30);
+
+    private final GroupClient client;
+
+    RequestedChanges(GroupClient client) {
+        this.client = client;
+    }
+
+    void run(RaftChange change) {
+        if (change instanceof Add add) {
+            LOG.info(
+                    "Adding the Raft peers {}{}",
+                    add.peers(),
+                    add.replaced().map(old -> ", replacing " + old).orElse(""));
+            GroupView view = client.fetchLeaderView();
+            MembershipPlan plan = MembershipPlan.of(add, view.views());
+            apply(plan, view);
+            if (plan.goal().size() > 1) {
+                client.changeLeader(plan.goal());
+            }
+        } else if (change instanceof Remove remove) {
+            LOG.info("Removing the Raft peers {}", remove.peers());
+            GroupView view = client.fetchLeaderView();
+            MembershipPlan plan = MembershipPlan.of(remove, view.views());
+            apply(plan, view);
+        } else if (change instanceof Transfer transfer) {
+            LOG.info("Transferring Raft leadership to {}", transfer.to().orElse("another voter"));
+            transfer(client.fetchLeaderView(), transfer);
+        }
+    }
+
+    void transfer(GroupView view, Transfer transfer) {
+        List<RaftPeerView> views = view.views();
+        RaftPeerView to = MembershipPlan.successor(transfer, views, MembershipPlan.ids(views, true));
+        try {
+            client.transfer(view, to);
+        } catch (IOException e) {
+            throw conflict("Cannot transfer leadership to " + to.id(), e);
+        }
+    }
+
+    private void apply(MembershipPlan plan, GroupView seen) {
+        try {
+            applySteps(plan, seen);
+        } catch (FlareException e) {
+            throw new FlareException(e.fault(), e.getMessage() + ". " + describeProgress(plan, seen), e);
+        }
+    }
+
+    /** Describes the voters after a failed change. A partly applied change may leave an even number of voters. */
+    private String describeProgress(MembershipPlan plan, GroupView before) {
+        GroupView now = client.fetchView();
+        return now.leader().isEmpty()
+                ? "There is no leader now; once there is one, 'flare raft status' shows the voters"
+                : MembershipPlan.describeProgress(before.voterIds(), now.voterIds(), plan.goal());
+    }
+
+    private void applySteps(MembershipPlan plan, GroupView seen) {
+        GroupView view = seen;
+        for (int i = 0; i < plan.steps().size(); i++) {
+            List<String> voters = plan.steps().get(i);
+            boolean last = i == plan.steps().size() - 1;
+            List<String> listeners = last
+                    ? plan.listeners()
+                    : view.listenerIds().stream()
+                            .filter(id -> !voters.contains(id))
+                            .toList();
+            view = step(view, voters, listeners);
+        }
+    }
+
+    /**
+     * Applies one step of a plan. Retries after leader changes, but fails if the membership was changed concurrently.
+     */
+    private GroupView step(GroupView decidedFor, List<String> voters, List<String> listeners) {
+        long deadline = System.nanoTime() + STEP_TIMEOUT.toNanos();
+        GroupView view = decidedFor;
+        while (true) {
+            try {
+                if (view.leader().isEmpty()) {
+                    view = client.pollForLeader(deadline);
+                }
+                if (!view.hasMembers(voters, listeners)) {
+                    if (!view.hasMembers(decidedFor.voterIds(), decidedFor.listenerIds())) {
+                        throw new FlareException(Fault.CONFLICT, "The membership was changed concurrently");
+                    }
+                    view = client.transferIfLeaderLeaves(view, voters);
+                    if (view.leader().isEmpty()) {
+                        view = client.pollForLeader(deadline);
+                    }
+                    client.setMembers(
+                            view,
+                            voters.stream().map(view::peer).toList(),
+                            listeners.stream().map(view::peer).toList());
+                }
+                return client.fetchView();
+            } catch (IOException e) {
+                if (!isRetryable(e) || System.nanoTime() > deadline) {
+                    throw conflict("Cannot change the voters to " + voters, e);
+                }
+                LOG.info("The Raft membership change has not succeeded yet, retrying: {}", e.toString());
+                view = client.pollForLeader(deadline);
+            }
+        }
+    }
+
+    private static boolean isRetryable(IOException failure) {
+        for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+            if (cause instanceof NotLeaderException
+                    || cause instanceof LeaderNotReadyException
+                    || cause instanceof ReconfigurationInProgressException
+                    || cause instanceof TransferLeadershipException
+                    || cause instanceof StatusRuntimeException) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private static FlareException conflict(String what, IOException cause) {
+        Throwable root = cause;
+        while (root.getCause() != null) {
+            root = root.getCause();
+        }
+        return new FlareException(Fault.CONFLICT, what + ": " + root.getMessage(), cause);
+    }
+}

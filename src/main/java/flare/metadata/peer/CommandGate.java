@@ -1,0 +1,113 @@
+package flare.metadata.peer;
+
+import flare.metadata.Command;
+import flare.metadata.Unavailable;
+import flare.metadata.codec.CommandSpec;
+import flare.metadata.codec.CommandSpec.Trait;
+import flare.metadata.codec.CommandSpecs;
+import flare.model.FlareException;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.apache.pekko.actor.typed.ActorRef;
+
+/**
+ * The checks between a caller and the {@link MetadataActor}. They run on the caller's thread. A command is rejected if
+ * metadata files are lost, the metadata disk is nearly full, or the cluster's feature level does not allow it.
+ */
+final class CommandGate {
+
+    private final Peers peers;
+    private final LogDiskReserve diskReserve;
+    private final ActorRef<MetadataActor.Message> commands;
+    /** The cluster's last known feature level, which never decreases. */
+    private volatile int featureLevel = 1;
+
+    CommandGate(Peers peers, LogDiskReserve diskReserve, ActorRef<MetadataActor.Message> commands) {
+        this.peers = peers;
+        this.diskReserve = diskReserve;
+        this.commands = commands;
+    }
+
+    <R> CompletionStage<R> submit(Command<R> command, Duration limit) {
+        CompletableFuture<Object> result = new CompletableFuture<>();
+        // Accept session commands even if metadata files were lost, because reads need a live session.
+        boolean mustBeDurable = !CommandSpecs.of(command).is(Trait.KEEPS_SESSION);
+        try {
+            if (mustBeDurable) {
+                rejectIfFilesLost();
+            }
+            Command<R> allowed = allowed(command);
+            if (CommandSpecs.of(allowed).is(Trait.GROWS)) {
+                rejectIfDiskFull();
+            }
+            commands.tell(MetadataActor.Submit.within(limit, allowed, result));
+        } catch (FlareException e) {
+            return CompletableFuture.failedFuture(e);
+        }
+        return typed(mustBeDurable ? acknowledged(result) : result);
+    }
+
+    /** Fails a committed command if metadata files were lost while it was in flight. Other failures pass unchanged. */
+    private CompletableFuture<Object> acknowledged(CompletableFuture<Object> committed) {
+        CompletableFuture<Object> acknowledged = new CompletableFuture<>();
+        var unused = committed.whenComplete((value, failure) -> {
+            if (failure != null) {
+                acknowledged.completeExceptionally(failure);
+            } else if (lostFiles().isPresent()) {
+                acknowledged.completeExceptionally(readOnly());
+            } else {
+                acknowledged.complete(value);
+            }
+        });
+        return acknowledged;
+    }
+
+    private void rejectIfFilesLost() {
+        if (lostFiles().isPresent()) {
+            throw readOnly();
+        }
+    }
+
+    /** Creates the read-only error. It contains no file path, because S3 clients see it. */
+    private static FlareException readOnly() {
+        return Unavailable.because("The server is read-only because its metadata directory was deleted, moved or"
+                        + " replaced. An administrator can run 'flare status' for the remedy.")
+                .shownToClients();
+    }
+
+    Optional<String> lostFiles() {
+        return peers.serving().node().lostFiles();
+    }
+
+    /** Adapts the command to the cluster's feature level, because an older peer stops on a command it does not know. */
+    private <R> Command<R> allowed(Command<R> command) {
+        CommandSpec<R, ?> spec = CommandSpecs.of(command);
+        if (spec.level(command) > featureLevel) {
+            featureLevel = peers.serving().featureLevel().orElse(featureLevel);
+        }
+        return spec.allowedAt(featureLevel, command);
+    }
+
+    Optional<String> shortage() {
+        if (lostFiles().isPresent()) {
+            // The directory may be gone, so its free space cannot be measured.
+            return Optional.empty();
+        }
+        return diskReserve.rejection().map(rejection -> String.valueOf(rejection.getMessage()));
+    }
+
+    private void rejectIfDiskFull() {
+        Optional<FlareException> rejection = diskReserve.rejection();
+        if (rejection.isPresent()) {
+            throw rejection.get();
+        }
+    }
+
+    /** The cast is safe because the state machine returns a value of each command's result type. */
+    @SuppressWarnings("unchecked")
+    private static <R> CompletionStage<R> typed(CompletableFuture<Object> result) {
+        return (CompletionStage<R>) (CompletionStage<?>) result;
+    }
+}
