@@ -96,7 +96,8 @@ final class ReadActor<P> extends AbstractBehavior<ReadActor.Message<P>> {
     private Behavior<Message<P>> onConfirmed(Confirmed<P> message) {
         List<Waiting<P>> reads = confirming;
         confirming = List.of();
-        getContext().getExecutionContext().execute(() -> reads.forEach(read -> read.confirmed.complete(message.peer)));
+        // Each read gets its own task, so that the queries of a large batch can run in parallel.
+        reads.forEach(read -> getContext().getExecutionContext().execute(() -> read.confirmed.complete(message.peer)));
         requestConfirmation();
         return this;
     }

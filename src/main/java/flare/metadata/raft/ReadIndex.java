@@ -5,6 +5,7 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
@@ -19,6 +20,9 @@ import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
  * without appending an entry. The leader notes its commit index, and then a majority of voters confirm that they have
  * seen no later term. A newer leader needs a vote from one of these voters, so it cannot have committed anything before
  * the read began.
+ *
+ * <p>A follower includes its own term in its request, and the leader counts that as the follower's confirmation. With
+ * three voters, a read on a follower therefore takes a single round trip.
  */
 final class ReadIndex {
 
@@ -26,7 +30,8 @@ final class ReadIndex {
     static final Duration TIMEOUT = Duration.ofMillis(500);
 
     private static final Message TERM = Message.valueOf("term");
-    private static final Message INDEX = Message.valueOf("read index");
+    /** The start of a follower's request. The follower's term and id follow, except in older versions. */
+    private static final ByteString INDEX = ByteString.copyFromUtf8("read index");
 
     interface Group {
 
@@ -67,10 +72,12 @@ final class ReadIndex {
     CompletionStage<Long> find() {
         Optional<Leading> leading = group.leading();
         if (leading.isPresent()) {
-            return confirmed(leading.get());
+            return confirmed(leading.get(), ByteString.EMPTY);
         }
         return group.leader()
-                .map(leader -> query(leader, INDEX))
+                .map(leader -> query(
+                        leader,
+                        Message.valueOf(INDEX.concat(message(group.term()).getContent()))))
                 .orElseGet(() -> CompletableFuture.failedStage(
                         Unavailable.because("Cannot get the read index because the Raft leader is unknown")));
     }
@@ -83,17 +90,20 @@ final class ReadIndex {
         if (request.getContent().equals(TERM.getContent())) {
             return CompletableFuture.completedFuture(message(group.term()));
         }
-        Optional<Leading> leading =
-                request.getContent().equals(INDEX.getContent()) ? group.leading() : Optional.empty();
-        return leading.map(this::confirmed)
+        Optional<Leading> leading = request.getContent().startsWith(INDEX) ? group.leading() : Optional.empty();
+        return leading.map(current -> confirmed(current, request.getContent().substring(INDEX.size())))
                 .map(index -> index.thenApply(this::message)
                         .exceptionally(failure -> Message.EMPTY)
                         .toCompletableFuture())
                 .orElseGet(() -> CompletableFuture.completedFuture(Message.EMPTY));
     }
 
-    private CompletionStage<Long> confirmed(Leading leading) {
-        return majority(leading).thenApply(done -> {
+    /** @param callerTerm the encoded term and id of the follower that asks, or empty if there is none */
+    private CompletionStage<Long> confirmed(Leading leading, ByteString callerTerm) {
+        List<RaftPeer> unconfirmed = leading.others().stream()
+                .filter(peer -> decode(callerTerm, peer.getId()).orElse(Long.MAX_VALUE) > leading.term())
+                .toList();
+        return majority(leading, unconfirmed).thenApply(done -> {
             if (group.leading().filter(now -> now.term() == leading.term()).isEmpty()) {
                 throw Unavailable.because("This peer is no longer the Raft leader");
             }
@@ -102,15 +112,16 @@ final class ReadIndex {
     }
 
     /** Completes once a majority of voters, including this peer, have confirmed that they know no later term. */
-    private CompletableFuture<Void> majority(Leading leading) {
-        int needed = (leading.others().size() + 1) / 2;
-        AtomicInteger missing = new AtomicInteger(needed);
-        AtomicInteger spare = new AtomicInteger(leading.others().size() - needed);
-        CompletableFuture<Void> reached = new CompletableFuture<>();
+    private CompletableFuture<Void> majority(Leading leading, List<RaftPeer> unconfirmed) {
+        int confirmed = leading.others().size() - unconfirmed.size();
+        int needed = (leading.others().size() + 1) / 2 - confirmed;
         if (needed == 0) {
-            reached.complete(null);
+            return CompletableFuture.completedFuture(null);
         }
-        for (RaftPeer peer : leading.others()) {
+        AtomicInteger missing = new AtomicInteger(needed);
+        AtomicInteger spare = new AtomicInteger(unconfirmed.size() - needed);
+        CompletableFuture<Void> reached = new CompletableFuture<>();
+        for (RaftPeer peer : unconfirmed) {
             var unused = query(peer, TERM).whenComplete((known, failure) -> {
                 if (failure == null && known <= leading.term()) {
                     if (missing.decrementAndGet() == 0) {
@@ -130,7 +141,7 @@ final class ReadIndex {
     }
 
     /**
-     * Encodes a response. It includes this peer's id, so that the caller can detect a different peer at this address.
+     * Encodes a term or an index. It includes this peer's id, so that the receiver can detect a different peer at this address.
      */
     private Message message(long number) {
         ByteString bytes = ByteString.copyFrom(
@@ -140,13 +151,16 @@ final class ReadIndex {
 
     /** Decodes a response. Older versions respond to every request with an empty message. */
     private static long number(Message response, RaftPeerId peerId) {
-        ByteString bytes = response.getContent();
-        if (bytes.size() < Long.BYTES
-                || !bytes.substring(Long.BYTES).toStringUtf8().equals(peerId.toString())) {
-            throw Unavailable.because("Peer " + peerId
-                    + " sent no valid response to a read index request. It may be unable to confirm the leader, may run "
-                    + "an older version, or may have been replaced.");
-        }
-        return bytes.asReadOnlyByteBuffer().getLong();
+        return decode(response.getContent(), peerId)
+                .orElseThrow(() -> Unavailable.because("Peer " + peerId
+                        + " sent no valid response to a read index request. It may be unable to confirm the leader, may run "
+                        + "an older version, or may have been replaced."));
+    }
+
+    /** Returns the number in a {@link #message}, or empty if the message is not from the given peer. */
+    private static OptionalLong decode(ByteString bytes, RaftPeerId peerId) {
+        return bytes.size() >= Long.BYTES && bytes.substring(Long.BYTES).equals(peerId.toByteString())
+                ? OptionalLong.of(bytes.asReadOnlyByteBuffer().getLong())
+                : OptionalLong.empty();
     }
 }

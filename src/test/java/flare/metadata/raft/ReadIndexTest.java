@@ -140,14 +140,63 @@ class ReadIndexTest {
     }
 
     @Test
-    void aFollowerAsksTheLeaderWhichAsksTheOthers() {
+    void aFollowerAndTheLeaderAreAMajorityOfThree() {
         Peer leader = group(3);
         Peer follower = Objects.requireNonNull(peers.get("b"));
         CompletableFuture<Long> read = read(follower);
+        assertThat(read).isNotDone();
         follower.arrives("a");
+        assertThat(read).isCompletedWithValue(70L);
+        assertThat(leader.sent).isEmpty();
+    }
+
+    @Test
+    void aFollowerCountsOnlyOnce() {
+        Peer leader = group(5);
+        Peer follower = Objects.requireNonNull(peers.get("b"));
+        CompletableFuture<Long> read = read(follower);
+        follower.arrives("a");
+        assertThat(leader.sent).containsOnlyKeys("c", "d", "e");
+        leader.isLost("c");
+        leader.isLost("d");
+        assertThat(read).isNotDone();
+        leader.arrives("e");
+        assertThat(read).isCompletedWithValue(70L);
+    }
+
+    @Test
+    void aFollowerThatKnowsALaterTermDoesNotConfirmTheLeader() {
+        Peer leader = group(3);
+        peers.values().forEach(peer -> peer.term = peer == leader ? 5 : 6);
+        Peer follower = Objects.requireNonNull(peers.get("b"));
+        CompletableFuture<Long> read = read(follower);
+        follower.arrives("a");
+        leader.arrives("b");
+        leader.arrives("c");
+        assertThat(read).isCompletedExceptionally();
+    }
+
+    @Test
+    void aListenerDoesNotConfirmTheLeader() {
+        Peer leader = group(3);
+        Peer listener = new Peer("listener");
+        listener.term = 5;
+        listener.leader = Optional.of(named("a"));
+        CompletableFuture<Long> read = read(listener);
+        listener.arrives("a");
         assertThat(read).isNotDone();
         leader.arrives("c");
         assertThat(read).isCompletedWithValue(70L);
+    }
+
+    @Test
+    void theLeaderAsksTheOthersForAnOlderFollowerThatSendsNoTerm() {
+        Peer leader = group(3);
+        CompletableFuture<Message> response = leader.index.handle(Message.valueOf("read index"));
+        assertThat(response).isNotDone();
+        leader.arrives("c");
+        assertThat(response.join().getContent().asReadOnlyByteBuffer().getLong())
+                .isEqualTo(70);
     }
 
     @Test
