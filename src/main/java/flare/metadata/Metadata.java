@@ -43,6 +43,14 @@ public interface Metadata {
      */
     <R> CompletionStage<R> read(Query<R> query);
 
+    /**
+     * Runs a query on this process's state without contacting the leader. The result may be out of date, so use it only
+     * as a hint.
+     */
+    default <R> CompletionStage<R> readStale(Query<R> query) {
+        return read(query);
+    }
+
     /** Returns this process's session, which issues blob ids and read pins. */
     Session session();
 

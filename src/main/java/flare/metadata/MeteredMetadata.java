@@ -46,6 +46,11 @@ public final class MeteredMetadata implements Metadata {
     }
 
     @Override
+    public <R> CompletionStage<R> readStale(Query<R> query) {
+        return delegate.readStale(query);
+    }
+
+    @Override
     public Session session() {
         return delegate.session();
     }

@@ -48,6 +48,9 @@ public final class RecordingMetadata implements Metadata, Session {
     /** If set, lookups of buckets and chunk locations fail with this. */
     volatile @Nullable RuntimeException lookupFailure;
 
+    /** If set, stale reads fail with this. */
+    volatile @Nullable RuntimeException staleFailure;
+
     RecordingMetadata(InMemoryMetadata delegate) {
         this.delegate = delegate;
     }
@@ -74,6 +77,12 @@ public final class RecordingMetadata implements Metadata, Session {
             return CompletableFuture.failedFuture(failure);
         }
         return delegate.read(query).thenApply(this::rewritten);
+    }
+
+    @Override
+    public <R> CompletionStage<R> readStale(Query<R> query) {
+        RuntimeException failure = staleFailure;
+        return failure == null ? read(query) : CompletableFuture.failedFuture(failure);
     }
 
     @SuppressWarnings("unchecked")

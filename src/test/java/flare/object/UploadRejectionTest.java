@@ -10,9 +10,11 @@ import static flare.object.ObjectFixture.request;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import flare.metadata.Command;
+import flare.metadata.Query;
 import flare.model.BucketName;
 import flare.model.BucketRef;
 import flare.model.Fault;
+import flare.model.FlareException;
 import flare.model.ObjectAttributes;
 import flare.model.ObjectInfo;
 import flare.model.WriteCondition;
@@ -61,6 +63,18 @@ class UploadRejectionTest {
             assertThat(fault(flare.service.put(longer, bytes))).isEqualTo(Fault.INCOMPLETE_BODY);
             assertThat(fault(flare.service.put(other, bytes))).isEqualTo(Fault.BAD_DIGEST);
             assertThat(flare.metadata.commands(Command.PutObject.class)).isEmpty();
+        }
+    }
+
+    @Test
+    void staleMetadataDoesNotRejectAnUploadForItsQuota() {
+        try (ObjectFixture flare = ObjectFixture.of(system, 1, 1)) {
+            flare.metadata.staleFailure = new FlareException(Fault.QUOTA_EXCEEDED, "The quota has since been raised");
+
+            flare.put(randomBytes(2, 1 << 20));
+
+            assertThat(flare.metadata.queries).hasAtLeastOneElementOfType(Query.CheckQuota.class);
+            assertThat(flare.metadata.commands(Command.PutObject.class)).hasSize(1);
         }
     }
 

@@ -241,6 +241,11 @@ public final class RaftMetadata implements Metadata, AutoCloseable {
     }
 
     @Override
+    public <R> CompletionStage<R> readStale(Query<R> query) {
+        return peers.serving().queryNow(query);
+    }
+
+    @Override
     public Session session() {
         return session;
     }

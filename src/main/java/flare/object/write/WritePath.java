@@ -274,11 +274,17 @@ public final class WritePath {
         CompletionStage<BucketId> checked = precheck(bucket, request.key(), request.condition());
         return request.length().filter(length -> length >= QUOTA_CHECK_BYTES).isEmpty()
                 ? checked
-                : checked.thenCompose(id -> environment
-                                .metadata()
-                                .read(new Query.CheckQuota(
-                                        id, request.key(), request.length().get())))
+                : checked.thenCompose(id -> checkQuota(new Query.CheckQuota(
+                                id, request.key(), request.length().get())))
                         .thenApply(enough -> bucket);
+    }
+
+    /** Contacts the leader only before a rejection. If stale state wrongly accepts an upload, the commit rejects it. */
+    private CompletionStage<Boolean> checkQuota(Query.CheckQuota query) {
+        return environment
+                .metadata()
+                .readStale(query)
+                .exceptionallyCompose(rejected -> environment.metadata().read(query));
     }
 
     public CompletionStage<BucketId> precheck(BucketId bucket, ObjectKey key, WriteCondition condition) {
