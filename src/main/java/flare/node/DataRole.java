@@ -73,7 +73,7 @@ final class DataRole {
             NodesTls tls,
             ShutdownStack shutdown) {
         DataRole role = new DataRole();
-        Wiring wiring = new Wiring(system, settings, secret, cluster, peers, listed);
+        Wiring wiring = new Wiring(system, settings, secret, cluster, role.nodes(), peers, listed);
         if (listed.isPresent()) {
             role.startListed(listed.get(), wiring, tls, shutdown);
             return role;
@@ -104,14 +104,18 @@ final class DataRole {
             Settings settings,
             ClusterSecret secret,
             ClusterIdentity cluster,
+            Map<UUID, DataNode> local,
             DataNodeClients peers,
             Optional<ManagedDisks> listed) {
 
         LocalDataNode node(ChunkStore store) {
-            return new LocalDataNode(
-                    store,
-                    order -> peers.at(order.sourceUuid(), order.sourceUrl()),
-                    Materializer.matFromSystem(system.classicSystem()));
+            return new LocalDataNode(store, this::source, Materializer.matFromSystem(system.classicSystem()));
+        }
+
+        /** Returns the node from which a copy is fetched. A node in this process is called without HTTP. */
+        private DataNode source(DataNode.PullRequest request) {
+            DataNode node = local.get(request.sourceUuid());
+            return node == null ? peers.at(request.sourceUuid(), request.sourceUrl()) : node;
         }
 
         DataNodeServer server(LocalDataNode node) {
