@@ -26,6 +26,9 @@ public final class SlowNodeTracker {
     private static final long MIN_BACKOFF_NANOS = Duration.ofSeconds(1).toNanos();
     private static final long MAX_BACKOFF_NANOS = Duration.ofSeconds(64).toNanos();
 
+    /** A lag is logged only if it lasts this long, because nodes under full load often lag for a moment. */
+    private static final long REPORT_AFTER_NANOS = Duration.ofSeconds(3).toNanos();
+
     private final String transfers;
     private final LongSupplier nanos;
     private final Map<NodeId, History> histories = new ConcurrentHashMap<>();
@@ -53,6 +56,9 @@ public final class SlowNodeTracker {
         private volatile boolean lags;
         private long pauseNanos = MIN_BACKOFF_NANOS;
         private long trialNanos;
+        private long lagsSinceNanos;
+        /** True if the log says that the node is slow. */
+        private boolean reported;
 
         History(NodeId node) {
             this.node = node;
@@ -61,7 +67,11 @@ public final class SlowNodeTracker {
         synchronized void add(boolean wasLate) {
             late = (late << 1 | (wasLate ? 1 : 0)) & ((1 << WINDOW) - 1);
             boolean lagsNow = Integer.bitCount(late) >= SLOW_THRESHOLD;
-            if (lagsNow != lags) {
+            if (lagsNow && !lags) {
+                lagsSinceNanos = nanos.getAsLong();
+            }
+            if (lagsNow != reported && (!lagsNow || nanos.getAsLong() - lagsSinceNanos >= REPORT_AFTER_NANOS)) {
+                reported = lagsNow;
                 LOG.info(
                         lagsNow
                                 ? "Node {} is serving {} slowly and will be skipped while other nodes"

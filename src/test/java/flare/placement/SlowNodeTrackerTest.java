@@ -2,10 +2,15 @@ package flare.placement;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import flare.model.NodeId;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
+import org.slf4j.LoggerFactory;
 
 class SlowNodeTrackerTest {
 
@@ -36,6 +41,33 @@ class SlowNodeTrackerTest {
         assertThat(pace.lags(NODE)).isTrue();
         transfers(false, 1);
         assertThat(pace.lags(NODE)).isFalse();
+    }
+
+    @Test
+    void logsOnlyALagThatLasts() {
+        Logger log = (Logger) LoggerFactory.getLogger(SlowNodeTracker.class);
+        ListAppender<ILoggingEvent> logged = new ListAppender<>();
+        logged.start();
+        log.addAppender(logged);
+        log.setLevel(Level.INFO);
+        try {
+            transfers(true, 8);
+            transfers(false, 8);
+            assertThat(logged.list).isEmpty();
+
+            transfers(true, 8);
+            pass(Duration.ofSeconds(3));
+            transfers(true, 2);
+            transfers(false, 8);
+            assertThat(logged.list)
+                    .map(ILoggingEvent::getFormattedMessage)
+                    .satisfiesExactly(
+                            first -> assertThat(first).contains("slowly"),
+                            second -> assertThat(second).contains("normal speed"));
+        } finally {
+            log.detachAppender(logged);
+            log.setLevel(null);
+        }
     }
 
     @Test
