@@ -31,7 +31,11 @@ public final class CipherFlows {
     }
 
     public static ByteString encrypt(FrameCipher cipher, ByteString plain) {
-        Encryptor encryptor = new Encryptor(cipher, 0);
+        return encrypt(cipher, 0, plain);
+    }
+
+    public static ByteString encrypt(FrameCipher cipher, long firstFrame, ByteString plain) {
+        Encryptor encryptor = new Encryptor(cipher, firstFrame);
         return encryptor.update(plain).concat(encryptor.finish());
     }
 

@@ -11,6 +11,7 @@ import flare.object.common.ObjectEnvironment;
 import flare.object.crypto.CipherFlows;
 import flare.object.crypto.EncryptedRange;
 import flare.object.crypto.SecretKey256;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -43,6 +44,11 @@ final class SegmentReader {
     private static final int BUFFERED_FRAMES = 4;
     /** Memory for parallel decryption: a buffer on each side of the decryptor, and two frames inside it. */
     private static final long ASYNC_DECRYPT_MEMORY = (2 * BUFFERED_FRAMES + 2) * (long) CiphertextSize.FRAME_BYTES;
+
+    private static final int MAX_BUFFERED_BYTES = 1024 * 1024;
+    private static final int MAX_BUFFERED_RANGES = 8;
+    /** The most bytes to return without a stream. Only a stream keeps the memory reserved while a slow client reads. */
+    private static final int MAX_UNRESERVED_BYTES = 256 * 1024;
 
     private final ObjectEnvironment environment;
     private final KeyRing keys;
@@ -108,15 +114,48 @@ final class SegmentReader {
 
     private CompletionStage<Opened> openNow(ChunkPages pages) {
         return pages.page(ChunkPages.start()).thenCompose(page -> {
+            if (pages.isEnd(page.next()) && isBufferable(page.ranges())) {
+                List<ChunkRangeRead> reads = page.ranges().stream()
+                        .map(newRead)
+                        .map(lease::openAhead)
+                        .toList();
+                return collect(new ArrayList<>(), reads);
+            }
             ChunkRangeRead first = lease.openAhead(newRead.apply(page.ranges().get(0)));
-            return first.open().thenApply(copy -> {
-                boolean singleChunk = page.ranges().size() == 1 && pages.isEnd(page.next());
-                if (singleChunk && copy.buffered().isPresent()) {
-                    lease.take(first).recordCompletion(copy.origin());
-                    return Opened.of(copy.buffered().get());
-                }
-                return Opened.of(singleChunk ? source(first) : withReadAhead(pages, page, first));
-            });
+            return first.open().thenApply(copy -> Opened.of(withReadAhead(pages, page, first)));
+        });
+    }
+
+    /** Returns true for a single range, and for short shards that all fit into the download's memory reservation. */
+    private static boolean isBufferable(List<ChunkRange> ranges) {
+        long length =
+                ranges.stream().mapToLong(range -> range.wanted().length()).sum();
+        boolean areShards = ranges.stream().allMatch(range -> range.stripe().isPresent());
+        return ranges.size() == 1
+                || (areShards && ranges.size() <= MAX_BUFFERED_RANGES && length <= MAX_BUFFERED_BYTES);
+    }
+
+    /**
+     * Collects ranges for as long as their nodes return them in memory, which avoids a stream for each short chunk.
+     * The first range that is not in memory, and all ranges after it, are streamed.
+     */
+    private CompletionStage<Opened> collect(List<ByteString> collected, List<ChunkRangeRead> reads) {
+        if (reads.isEmpty()) {
+            ByteString all = collected.stream().reduce(ByteString::concat).orElseThrow();
+            return CompletableFuture.completedFuture(
+                    all.size() <= MAX_UNRESERVED_BYTES ? Opened.of(all) : Opened.of(Source.from(collected)));
+        }
+        ChunkRangeRead next = reads.get(0);
+        return next.open().thenCompose(copy -> {
+            if (copy.buffered().isPresent()) {
+                lease.take(next).recordCompletion(copy.origin());
+                collected.add(copy.buffered().get());
+                return collect(collected, reads.subList(1, reads.size()));
+            }
+            Source<ByteString, NotUsed> rest =
+                    reads.size() == 1 ? source(next) : Source.from(reads).flatMapConcat(this::source);
+            return CompletableFuture.completedFuture(Opened.of(
+                    collected.isEmpty() ? rest : Source.from(collected).concatLazy(rest)));
         });
     }
 

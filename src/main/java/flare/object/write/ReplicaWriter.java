@@ -50,11 +50,7 @@ final class ReplicaWriter {
 
     /** Makes the stored bytes of a small body durable as the blob's only chunk. */
     CompletionStage<ChunkRecord> writeWhole(ByteString bytes) {
-        return store(
-                0,
-                bytes.size(),
-                plan -> BufferedFanOut.store(
-                        environment, upload.metrics(), plan, upload.attempts(), upload.outstanding(), bytes));
+        return store(0, bytes.size(), plan -> upload.storeBuffered(plan, bytes));
     }
 
     private CompletionStage<ChunkRecord> store(

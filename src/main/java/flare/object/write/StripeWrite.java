@@ -52,6 +52,7 @@ final class StripeWrite {
     private final StripeLayout layout;
     private final StripeNodes nodes;
     private final StripeQuorum quorum;
+    private final boolean buffered;
     private final CompletableFuture<Stripe> result = new CompletableFuture<>();
     private final Map<Integer, ChunkRecord> finished = new TreeMap<>();
     private final List<CompletableFuture<?>> transfers = new ArrayList<>();
@@ -59,7 +60,9 @@ final class StripeWrite {
     /** Null before the first data shard and after the last. */
     private @Nullable Parity parity;
 
-    StripeWrite(UploadContext upload, StripeLayout layout, StripeNodes nodes, StripeQuorum quorum) {
+    /** @param buffered true if the shards are short enough to be sent without streams */
+    StripeWrite(UploadContext upload, StripeLayout layout, StripeNodes nodes, StripeQuorum quorum, boolean buffered) {
+        this.buffered = buffered;
         this.upload = upload;
         this.layout = layout;
         this.nodes = nodes;
@@ -73,23 +76,37 @@ final class StripeWrite {
      * @param length the shard's length in bytes, or -1 if it is unknown
      */
     CompletionStage<Void> writeData(Source<ByteString, NotUsed> bytes, long length) {
+        ShardContent shard = beginShard(length);
+        return send(shard, bytes, length, piece -> add(shard, piece)).thenRun(this::endShard);
+    }
+
+    /** Starts the next data shard, which is completely in memory. */
+    void writeData(ByteString bytes) {
+        ShardContent shard = beginShard(bytes.size());
+        add(shard, bytes);
+        sendBuffered(shard, bytes);
+        endShard();
+    }
+
+    private ShardContent beginShard(long length) {
         if (dataCrcs.isEmpty()) {
             parity = new Parity(layout.coding().parity(), length < 0 ? layout.shardBytes() : (int) length);
         }
-        Parity encoder = Objects.requireNonNull(parity);
         RunningCrc crc = new RunningCrc();
         dataCrcs.add(crc);
-        ShardContent shard = new ShardContent(dataCrcs.size() - 1, 0, crc);
-        return send(shard, bytes, length, piece -> {
-                    crc.update(piece);
-                    encoder.update(piece);
-                })
-                .thenRun(() -> {
-                    encoder.endShard();
-                    if (dataCrcs.size() == layout.coding().data()) {
-                        endData();
-                    }
-                });
+        return new ShardContent(dataCrcs.size() - 1, 0, crc);
+    }
+
+    private void add(ShardContent shard, ByteString bytes) {
+        shard.crc().update(bytes);
+        Objects.requireNonNull(parity).update(bytes);
+    }
+
+    private void endShard() {
+        Objects.requireNonNull(parity).endShard();
+        if (dataCrcs.size() == layout.coding().data()) {
+            endData();
+        }
     }
 
     /** Starts the parity shards, unless they have already been started. */
@@ -110,10 +127,12 @@ final class StripeWrite {
                 verifyFirstParity(crc);
             }
             ShardContent shard = new ShardContent(dataCrcs.size() + index, index + 1, crc);
-            if (shard.position() < nodes.size()) {
-                send(shard, inPieces(sum), sum.size(), piece -> {});
-            } else {
+            if (shard.position() >= nodes.size()) {
                 onMissing(shard, new FlareException(Fault.UNAVAILABLE, "No node is available for shard " + id(shard)));
+            } else if (buffered) {
+                sendBuffered(shard, sum);
+            } else {
+                send(shard, inPieces(sum), sum.size(), piece -> {});
             }
         }
     }
@@ -156,38 +175,57 @@ final class StripeWrite {
     private CompletionStage<Long> send(
             ShardContent shard, Source<ByteString, NotUsed> bytes, long length, Consumer<ByteString> observer) {
         long startNanos = upload.nanos();
-        ChunkWritePlan plan = new ChunkWritePlan(
-                id(shard), List.of(nodes.get(shard.position())), Set.of(), 1, length, Optional.of(this));
         Pair<CompletionStage<Done>, CompletionStage<StoredCopies>> running = bytes.runWith(
                 Sink.combineMat(
                         Sink.<ByteString>foreach(observer::accept),
-                        Sink.fromGraph(upload.fanOut(plan)),
+                        Sink.fromGraph(upload.fanOut(plan(shard, length))),
                         outputs -> Broadcast.<ByteString>create(outputs, false),
                         Keep.both()),
                 upload.environment().materializer());
         CompletionStage<Long> lastByteNanos = running.first().thenApply(read -> upload.nanos());
+        awaitReceipt(shard, startNanos, lastByteNanos, running.second());
+        return lastByteNanos;
+    }
+
+    private void sendBuffered(ShardContent shard, ByteString bytes) {
+        long startNanos = upload.nanos();
+        awaitReceipt(
+                shard,
+                startNanos,
+                CompletableFuture.completedFuture(startNanos),
+                upload.storeBuffered(plan(shard, bytes.size()), bytes));
+    }
+
+    private ChunkWritePlan plan(ShardContent shard, long length) {
+        return new ChunkWritePlan(
+                id(shard), List.of(nodes.get(shard.position())), Set.of(), 1, length, Optional.of(this));
+    }
+
+    private void awaitReceipt(
+            ShardContent shard,
+            long startNanos,
+            CompletionStage<Long> lastByteNanos,
+            CompletionStage<StoredCopies> stored) {
         // If the body fails, the shard is neither durable nor missing, so that the client gets the body's error.
-        CompletionStage<Void> transfer =
-                lastByteNanos.thenCompose(readNanos -> running.second().handle((copy, failure) -> {
-                    if (failure == null) {
-                        upload.metrics().chunkWritten(upload.nanos() - startNanos);
-                        onDurable(shard, copy, readNanos);
-                    } else if (FlareException.unwrap(failure) instanceof FlareException nodeFailure) {
-                        nodes.markFailed(List.of(nodes.get(shard.position())));
-                        onMissing(shard, nodeFailure);
-                    } else {
-                        result.completeExceptionally(failure);
-                    }
-                    return null;
-                }));
+        CompletionStage<Void> transfer = lastByteNanos.thenCompose(readNanos -> stored.handle((copy, failure) -> {
+            if (failure == null) {
+                upload.metrics().chunkWritten(upload.nanos() - startNanos);
+                onDurable(shard, copy, readNanos);
+            } else if (FlareException.unwrap(failure) instanceof FlareException nodeFailure) {
+                nodes.markFailed(List.of(nodes.get(shard.position())));
+                onMissing(shard, nodeFailure);
+            } else {
+                result.completeExceptionally(failure);
+            }
+            return null;
+        }));
         transfers.add(transfer.whenComplete((done, failure) -> {
                     if (failure != null) {
                         result.completeExceptionally(failure);
                     }
                 })
                 .toCompletableFuture());
-        upload.attempts().addChunk(running.second());
-        return lastByteNanos;
+        upload.attempts().addChunk(stored);
     }
 
     private void onDurable(ShardContent shard, StoredCopies copy, long lastByteNanos) {

@@ -29,6 +29,12 @@ import org.jspecify.annotations.Nullable;
  */
 final class StripeWriter {
 
+    /**
+     * Bodies of known length up to this size are collected before they are written, because a stream for each short
+     * shard costs more than its bytes. The upload's admission has reserved this much memory.
+     */
+    static final int BUFFERED_BODY_BYTES = 1024 * 1024;
+
     private final UploadContext upload;
     private final ParityMemory parityMemory;
     private final ShardPlacement placement;
@@ -78,6 +84,11 @@ final class StripeWriter {
         return upload.length().map(upload.encryption()::storedLength);
     }
 
+    /** Returns true if every chunk that is passed to {@link #write} must be completely in memory. */
+    boolean isBuffered() {
+        return upload.length().orElse(Long.MAX_VALUE) <= BUFFERED_BODY_BYTES;
+    }
+
     /** Returns the number of plaintext bytes that fill one data shard. */
     int plainShardBytes() {
         return upload.encryption().plainChunkBytes(layout.shardBytes());
@@ -95,6 +106,10 @@ final class StripeWriter {
                 : lastStep;
         lastStep = ready.thenCompose(started -> {
             inFlight.forEach(StripeWrite::throwIfFailed);
+            if (isBuffered()) {
+                inFlight.getLast().writeData(upload.encryption().applyToWhole(chunk, layout.shardBytes()));
+                return CompletableFuture.completedFuture(null);
+            }
             return inFlight.getLast()
                     .writeData(
                             upload.encryption().apply(chunk, layout.shardBytes()),
@@ -147,7 +162,7 @@ final class StripeWriter {
         return placement
                 .place(first, shards, shards - allowedMissing)
                 .thenAccept(nodes -> inFlight.addLast(new StripeWrite(
-                        upload, layout, nodes, new StripeQuorum(shards, nodes.size(), allowedMissing))));
+                        upload, layout, nodes, new StripeQuorum(shards, nodes.size(), allowedMissing), isBuffered())));
     }
 
     /**

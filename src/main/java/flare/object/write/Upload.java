@@ -154,12 +154,13 @@ final class Upload {
     /** Passes the body to the writer. The result has a chunk only if a body of unknown length turns out to be small. */
     private CompletionStage<Stored> sendShards(
             Source<ByteString, CompletionStage<Digests.Summary>> body, StripeWriter stripes) {
-        int holdBytes = spec.length().isPresent() ? 0 : (int) smallBytes();
+        int replicatedBytes = spec.length().isPresent() ? 0 : (int) smallBytes();
+        int holdBytes = stripes.isBuffered() ? StripeWriter.BUFFERED_BODY_BYTES : replicatedBytes;
         Pair<CompletionStage<Digests.Summary>, CompletionStage<List<ChunkRecord>>> running = body.via(
                         new Chunker(stripes.plainShardBytes(), holdBytes))
                 .mapAsync(
                         1,
-                        chunk -> isWholeBody(chunk, holdBytes)
+                        chunk -> isWholeBody(chunk, replicatedBytes)
                                 ? storeWhole(chunk.whole().orElseThrow())
                                 : stripes.write(chunk).thenApply(read -> List.<ChunkRecord>of()))
                 .mapConcat(chunks -> chunks)

@@ -6,7 +6,9 @@ import flare.model.BlobId;
 import flare.object.common.ObjectEnvironment;
 import flare.object.common.ObjectMetrics;
 import java.util.Optional;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
+import org.apache.pekko.util.ByteString;
 
 /**
  * The state of one {@link Upload} that its writers share.
@@ -40,6 +42,10 @@ record UploadContext(
 
     ChunkFanOut fanOut(ChunkWritePlan plan) {
         return new ChunkFanOut(environment, metrics, plan, attempts, outstanding);
+    }
+
+    CompletionStage<StoredCopies> storeBuffered(ChunkWritePlan plan, ByteString bytes) {
+        return BufferedFanOut.store(environment, metrics, plan, attempts, outstanding, bytes);
     }
 
     long nanos() {

@@ -26,6 +26,9 @@ sealed interface UploadEncryption {
 
     Source<ByteString, NotUsed> apply(Chunk chunk, int chunkBytes);
 
+    /** Returns the stored bytes of a chunk that is completely in memory. */
+    ByteString applyToWhole(Chunk chunk, int chunkBytes);
+
     ByteString apply(ByteString wholeBody);
 
     /** Adds the metadata that readers need to decrypt the content. */
@@ -47,6 +50,11 @@ sealed interface UploadEncryption {
         @Override
         public Source<ByteString, NotUsed> apply(Chunk chunk, int chunkBytes) {
             return chunk.bytes();
+        }
+
+        @Override
+        public ByteString applyToWhole(Chunk chunk, int chunkBytes) {
+            return chunk.whole().orElseThrow();
         }
 
         @Override
@@ -88,8 +96,17 @@ sealed interface UploadEncryption {
 
         @Override
         public Source<ByteString, NotUsed> apply(Chunk chunk, int chunkBytes) {
-            long firstFrame = (long) chunk.ordinal() * (chunkBytes / CiphertextSize.FRAME_BYTES);
-            return chunk.bytes().via(CipherFlows.encrypting(cipher, firstFrame));
+            return chunk.bytes().via(CipherFlows.encrypting(cipher, firstFrame(chunk, chunkBytes)));
+        }
+
+        @Override
+        public ByteString applyToWhole(Chunk chunk, int chunkBytes) {
+            return CipherFlows.encrypt(
+                    cipher, firstFrame(chunk, chunkBytes), chunk.whole().orElseThrow());
+        }
+
+        private static long firstFrame(Chunk chunk, int chunkBytes) {
+            return (long) chunk.ordinal() * (chunkBytes / CiphertextSize.FRAME_BYTES);
         }
 
         @Override
