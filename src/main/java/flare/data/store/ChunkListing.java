@@ -10,7 +10,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
-import java.util.stream.Stream;
 
 /** Lists and counts the chunks in files and packs together. */
 final class ChunkListing {
@@ -38,22 +37,13 @@ final class ChunkListing {
     private List<ChunkId> readPage(Optional<ChunkId> after, int limit) {
         try {
             directory.checkExists();
-            // List files before packs, so that a chunk that moves from a file to a pack meanwhile is not missed.
-            List<ChunkId> inFiles = inventory.page(after, limit);
-            return copies.packs()
-                    .map(packs -> merged(inFiles, packs.page(after, limit), limit))
-                    .orElse(inFiles);
+            return inventory.page(
+                    after,
+                    limit,
+                    () -> copies.packs().map(packs -> packs.page(after, limit)).orElse(List.of()));
         } catch (IOException e) {
             throw new DataNodeException(Kind.REFUSED, root + ": " + e.getMessage(), e);
         }
-    }
-
-    private static List<ChunkId> merged(List<ChunkId> one, List<ChunkId> other, int limit) {
-        return Stream.concat(one.stream(), other.stream())
-                .sorted()
-                .distinct()
-                .limit(limit)
-                .toList();
     }
 
     CompletionStage<Long> count() {

@@ -13,6 +13,8 @@ import java.util.PriorityQueue;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongConsumer;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * Lists the chunk files in pages, in id order. Directories are not sorted by id, so one scan of all directories
@@ -60,8 +62,27 @@ final class Inventory {
     /**
      * Returns up to {@code limit} ids after {@code after}, or from the beginning if {@code after} is empty. Only the
      * last page is shorter than the limit.
+     *
+     * @param packed returns the same page of the chunks in packs, which is merged with the page of files
      */
-    synchronized List<ChunkId> page(Optional<ChunkId> after, int limit) throws IOException {
+    synchronized List<ChunkId> page(Optional<ChunkId> after, int limit, Supplier<List<ChunkId>> packed)
+            throws IOException {
+        // List files before packs, so that a chunk that moves from a file to a pack meanwhile is not missed.
+        List<ChunkId> files = filesAfter(after, limit);
+        List<ChunkId> page = Stream.concat(files.stream(), packed.get().stream())
+                .sorted()
+                .distinct()
+                .limit(limit)
+                .toList();
+        if (page.size() < limit) {
+            // The listing is complete, so free the windows. Any concurrent listing will have to scan again. The end of
+            // the files is too early for this, because each remaining page of packed chunks would then need a scan.
+            windows.clear();
+        }
+        return page;
+    }
+
+    private List<ChunkId> filesAfter(Optional<ChunkId> after, int limit) throws IOException {
         List<ChunkId> page = new ArrayList<>();
         Optional<ChunkId> last = after;
         if (last.isEmpty()) {
@@ -77,10 +98,6 @@ final class Inventory {
             if (!part.isEmpty()) {
                 last = Optional.of(part.get(part.size() - 1));
             }
-        }
-        if (page.size() < limit) {
-            // The listing is complete, so free the windows. Any concurrent listing will have to scan again.
-            windows.clear();
         }
         return page;
     }

@@ -13,6 +13,7 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 class InventoryTest {
@@ -47,11 +48,11 @@ class InventoryTest {
         ChunkId one = StoreFixture.chunk(1);
         ChunkId two = StoreFixture.chunk(2);
         disk.create(LAYOUT.file(one)).close();
-        assertThat(inventory.page(Optional.empty(), 1)).containsExactly(one);
+        assertThat(inventory.page(Optional.empty(), 1, List::of)).containsExactly(one);
         disk.create(LAYOUT.file(two)).close();
-        assertThat(inventory.page(Optional.empty(), 2)).containsExactly(one, two);
-        assertThat(inventory.page(Optional.of(one), 2)).containsExactly(two);
-        assertThat(inventory.page(Optional.of(two), 2)).isEmpty();
+        assertThat(inventory.page(Optional.empty(), 2, List::of)).containsExactly(one, two);
+        assertThat(inventory.page(Optional.of(one), 2, List::of)).containsExactly(two);
+        assertThat(inventory.page(Optional.of(two), 2, List::of)).isEmpty();
     }
 
     @Test
@@ -81,10 +82,35 @@ class InventoryTest {
         assertThat(looks.get()).isLessThanOrEqualTo(2 * alone + 2);
     }
 
+    @Test
+    void scansTheDirectoriesOnceIfManyPackedChunksFollowTheLastFile() throws IOException {
+        ForgetfulDisk disk = formatted();
+        List<ChunkId> chunks =
+                LongStream.rangeClosed(1, 100).mapToObj(StoreFixture::chunk).toList();
+        TreeSet<ChunkId> packed = new TreeSet<>(chunks);
+        for (ChunkId file : List.of(chunks.get(0), chunks.get(7))) {
+            packed.remove(file);
+            disk.create(LAYOUT.file(file)).close();
+        }
+        AtomicLong scans = new AtomicLong();
+        Inventory inventory = new Inventory(disk, LAYOUT, 10, quarantined -> scans.incrementAndGet());
+
+        List<ChunkId> listed = new ArrayList<>(inventory.page(Optional.empty(), 5, () -> List.copyOf(packed)));
+        while (listed.size() < chunks.size()) {
+            ChunkId last = listed.get(listed.size() - 1);
+            assertThat(listed.addAll(
+                            inventory.page(Optional.of(last), 5, () -> List.copyOf(packed.tailSet(last, false)))))
+                    .isTrue();
+        }
+
+        assertThat(listed).isEqualTo(chunks);
+        assertThat(scans).hasValue(1);
+    }
+
     /** Reads the next page, and returns false at the end. */
     private static boolean readOn(Inventory inventory, List<ChunkId> read) throws IOException {
         Optional<ChunkId> last = read.isEmpty() ? Optional.empty() : Optional.of(read.get(read.size() - 1));
-        return read.addAll(inventory.page(last, 1));
+        return read.addAll(inventory.page(last, 1, List::of));
     }
 
     @Test
@@ -101,7 +127,7 @@ class InventoryTest {
                 .close();
         AtomicLong setAside = new AtomicLong();
         Inventory inventory = new Inventory(disk, LAYOUT, 10, setAside::set);
-        assertThat(inventory.page(Optional.empty(), 10)).isEmpty();
+        assertThat(inventory.page(Optional.empty(), 10, List::of)).isEmpty();
         assertThat(setAside).hasValue(1);
     }
 
@@ -110,7 +136,7 @@ class InventoryTest {
         Optional<ChunkId> after = Optional.empty();
         List<ChunkId> page;
         do {
-            page = inventory.page(after, limit);
+            page = inventory.page(after, limit, List::of);
             assertThat(page.size()).isLessThanOrEqualTo(limit);
             all.addAll(page);
             after = page.isEmpty() ? after : Optional.of(page.get(page.size() - 1));
