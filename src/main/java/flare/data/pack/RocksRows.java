@@ -18,6 +18,7 @@ import org.rocksdb.Cache;
 import org.rocksdb.ChecksumType;
 import org.rocksdb.CompressionType;
 import org.rocksdb.FlushOptions;
+import org.rocksdb.IndexType;
 import org.rocksdb.InfoLogLevel;
 import org.rocksdb.LRUCache;
 import org.rocksdb.Options;
@@ -68,6 +69,11 @@ public final class RocksRows implements IndexRows {
         BlockBasedTableConfig table = new BlockBasedTableConfig()
                 .setBlockCache(Shared.CACHE)
                 .setCacheIndexAndFilterBlocks(true)
+                // Split the index and the filter of each file into small blocks. As a single block, the filter of a
+                // large file exceeds a shard of the cache, so every lookup would read it from the file again.
+                .setIndexType(IndexType.kTwoLevelIndexSearch)
+                .setPartitionFilters(true)
+                .setPinTopLevelIndexAndFilter(true)
                 .setChecksumType(ChecksumType.kXXH3)
                 .setFilterPolicy(own(new BloomFilter(FILTER_BITS_PER_KEY)));
         Options options = own(new Options());

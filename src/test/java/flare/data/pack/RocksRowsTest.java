@@ -8,6 +8,7 @@ import flare.rocksdb.BackgroundThreads;
 import java.io.FileInputStream;
 import java.io.IOException;
 import java.io.RandomAccessFile;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -24,6 +25,8 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 class RocksRowsTest {
@@ -134,6 +137,36 @@ class RocksRowsTest {
                 rows.flush();
             }
         }
+    }
+
+    /** Counts the bytes that the thread reads from files. The filter of this many rows is larger than a cache shard. */
+    @Test
+    @EnabledOnOs(OS.LINUX)
+    void lookupInALargeIndexReadsOnlyAFewBlocks() throws IOException {
+        int count = 600_000;
+        int lookups = 200;
+        try (IndexRows rows = source().open()) {
+            SortedMap<byte[], byte @Nullable []> batch = new TreeMap<>(IndexRows.ORDER);
+            for (int number = 0; number < count; number++) {
+                batch.put(ByteBuffer.allocate(Integer.BYTES).putInt(number).array(), new byte[0]);
+            }
+            rows.write(batch);
+            rows.flush();
+
+            long before = bytesReadByThisThread();
+            for (int number = 0; number < count; number += count / lookups) {
+                assertThat(rows.get(ByteBuffer.allocate(Integer.BYTES)
+                                .putInt(number)
+                                .array()))
+                        .isNotNull();
+            }
+            assertThat((bytesReadByThisThread() - before) / lookups).isLessThan(32 * 1024);
+        }
+    }
+
+    private static long bytesReadByThisThread() throws IOException {
+        return Long.parseLong(
+                Files.readAllLines(Path.of("/proc/thread-self/io")).get(0).replace("rchar: ", ""));
     }
 
     @Test
