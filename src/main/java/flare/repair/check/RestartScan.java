@@ -13,6 +13,7 @@ import flare.worker.BlockingMetadata;
 import flare.worker.Worker;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.Deque;
 import java.util.List;
@@ -44,6 +45,12 @@ final class RestartScan {
         /** Copies in the current page of records that have not appeared in the node's inventory yet. */
         private final NavigableSet<ChunkId> unlisted = new TreeSet<>();
 
+        /**
+         * The latest page of the node's inventory. It is kept for the next pages of records, because in a large cluster
+         * each of them refers to only a few of the node's copies.
+         */
+        private List<ChunkId> listed = List.of();
+
         private Optional<ChunkId> readTo = Optional.empty();
         private final Deque<ChunkRecord> unseen = new ArrayDeque<>();
         private int timeouts;
@@ -65,6 +72,10 @@ final class RestartScan {
         Visit(DataNode node, String start) {
             this.node = node;
             this.start = start;
+        }
+
+        private boolean hasReadTo(ChunkId chunk) {
+            return readTo.filter(last -> last.compareTo(chunk) >= 0).isPresent();
         }
 
         private void abandon() {
@@ -129,10 +140,14 @@ final class RestartScan {
     private void readPage() {
         page = metadata.read(new Query.ScanChunks(after, batch));
         visits.forEach((id, visit) -> {
-            visit.readTo = after;
+            if (after.isPresent() && !visit.hasReadTo(after.get())) {
+                visit.readTo = after;
+            }
             page.stream()
                     .filter(chunk -> !visit.abandoned && chunk.nodes().contains(id))
-                    .forEach(chunk -> visit.unlisted.add(chunk.id()));
+                    .map(ChunkRecord::id)
+                    .filter(chunk -> Collections.binarySearch(visit.listed, chunk) < 0)
+                    .forEach(visit.unlisted::add);
         });
         atEnd = page.size() < batch;
         after = atEnd ? after : Optional.of(page.get(page.size() - 1).id());
@@ -141,15 +156,14 @@ final class RestartScan {
     /** Reads the node's inventory up to the end of the page. Returns false if the call must be retried. */
     private boolean readInventory(Visit visit) {
         try {
-            while (!visit.unlisted.isEmpty()) {
-                List<ChunkId> names = metadata.await(visit.node.inventory(visit.readTo, batch));
+            while (!visit.unlisted.isEmpty() && !visit.hasReadTo(visit.unlisted.last())) {
+                visit.listed = metadata.await(visit.node.inventory(visit.readTo, batch));
                 visit.timeouts = 0;
-                ChunkId wanted = visit.unlisted.last();
-                names.forEach(visit.unlisted::remove);
-                if (names.size() < batch || names.get(names.size() - 1).compareTo(wanted) >= 0) {
+                visit.listed.forEach(visit.unlisted::remove);
+                if (visit.listed.size() < batch) {
                     return true;
                 }
-                visit.readTo = Optional.of(names.get(names.size() - 1));
+                visit.readTo = Optional.of(visit.listed.get(visit.listed.size() - 1));
             }
             return true;
         } catch (DataNodeException e) {

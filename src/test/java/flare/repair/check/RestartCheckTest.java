@@ -3,10 +3,13 @@ package flare.repair.check;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import flare.metadata.Command;
+import flare.model.ChunkId;
 import flare.model.NodeId;
 import flare.model.NodeState;
 import flare.model.layout.ChunkRecord;
 import flare.repair.World;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.UUID;
 import org.junit.jupiter.api.BeforeEach;
@@ -114,6 +117,29 @@ class RestartCheckTest {
         waitOnce();
         assertThat(onSecond()).isEqualTo(CHUNKS);
         assertThat(check.stats().alarm()).isEmpty();
+    }
+
+    @Test
+    void readsEachPageOfAnInventoryOnceInALargeCluster() {
+        int nodes = 20;
+        int pagesPerNode = 3;
+        int batch = 10;
+        List<String> calls = new ArrayList<>();
+        World large = new World(nodes, 1, calls::add);
+        for (int i = 0; i < nodes * pagesPerNode * batch; i++) {
+            large.put("key" + i, 1, 1, 1 + i % nodes);
+        }
+        ChunkId missing = List.copyOf(large.node(2).copies.keySet()).get(batch + 1);
+        large.node(2).copies.remove(missing);
+
+        RestartCheck largeCheck = large.startCheck(batch);
+        World.untilIdle(largeCheck);
+
+        assertThat(Collections.frequency(calls, "inventory")).isEqualTo(nodes * pagesPerNode);
+        assertThat(Collections.frequency(calls, "verify"))
+                .as("only the missing copy is verified")
+                .isBetween(1, 3);
+        assertThat(largeCheck.stats().done()).isEqualTo(1);
     }
 
     private void waitOnce() {
