@@ -1,19 +1,17 @@
 package flare.metadata.fsck;
 
 import flare.metadata.codec.ValueCodec;
+import flare.metadata.fsck.ReferencePasses.Pass;
+import flare.metadata.fsck.ReferencePasses.Reference;
 import flare.metadata.rows.EntryBatch;
 import flare.metadata.rows.Family;
 import flare.metadata.rows.Keys;
 import flare.metadata.rows.RowReader;
 import flare.metadata.rows.RowScan;
 import flare.metadata.rows.SpaceTally;
-import flare.metadata.rows.StoredBytes;
 import flare.metadata.wire.BlobRow;
 import flare.metadata.wire.ChunkRow;
 import flare.metadata.wire.CountersRow;
-import flare.metadata.wire.ExtentsRow;
-import flare.metadata.wire.PartRow;
-import flare.metadata.wire.SliceRow;
 import flare.model.BlobId;
 import flare.model.ChunkId;
 import flare.model.NodeId;
@@ -23,8 +21,8 @@ import java.util.Objects;
 import java.util.function.Consumer;
 
 /**
- * Checks each blob's reference count (invariant I2) and size against the versions, parts and predecessors that refer to it. Blobs are
- * split into passes by a hash of their id, which bounds the memory per pass.
+ * Checks each blob's reference count (invariant I2) and size against the versions, parts and predecessors that refer to
+ * it. The blobs are checked in {@link ReferencePasses passes}, which bounds the memory.
  */
 final class FsckReferences {
 
@@ -54,9 +52,9 @@ final class FsckReferences {
     void check(CountersRow counters) {
         deadBlobs();
         boolean counted = SpaceTally.isComplete(counters);
-        int passes = (int) (counters.getBlobs() / blobsPerPass) + 1;
-        for (int pass = 0; pass < passes; pass++) {
-            check(wanted(pass, passes), counted, pass, passes);
+        ReferencePasses passes = new ReferencePasses(rows, blobsPerPass, findings);
+        for (Pass pass : passes.all()) {
+            check(wanted(passes, pass), counted, pass);
         }
         if (counted) {
             findings.compare(
@@ -91,72 +89,32 @@ final class FsckReferences {
         }
     }
 
-    private Map<BlobId, Referenced> wanted(int pass, int passes) {
+    private Map<BlobId, Referenced> wanted(ReferencePasses passes, Pass pass) {
         Map<BlobId, Referenced> wanted = new HashMap<>();
-        try (RowScan scan = rows.scan(Family.EXTENTS, Keys.FIRST, Keys.LAST)) {
-            while (scan.next()) {
-                if (pass == 0) {
-                    findings.row();
-                }
-                add(EntryBatch.parse(Family.EXTENTS, scan.value(), ExtentsRow.parser()), wanted, pass, passes);
+        passes.forEachReference(pass, reference -> {
+            if (!isLostSuccessor(reference)) {
+                wanted.merge(reference.blob(), new Referenced(1, reference.end(), reference.bytes()), Referenced::and);
             }
-        }
-        try (RowScan scan = rows.scan(Family.PART, Keys.FIRST, Keys.LAST)) {
-            while (scan.next()) {
-                add(
-                        EntryBatch.parse(Family.PART, scan.value(), PartRow.parser())
-                                .getExtents(),
-                        wanted,
-                        pass,
-                        passes);
-            }
-        }
-        addSuccessors(wanted, pass, passes);
+        });
         return wanted;
     }
 
-    /** Counts the references to successors. A successor whose row is lost is unlinked, so that no version switches to it. */
-    private void addSuccessors(Map<BlobId, Referenced> wanted, int pass, int passes) {
-        try (RowScan scan = rows.scan(Family.BLOB, Keys.FIRST, Keys.LAST)) {
-            while (scan.next()) {
-                BlobRow blob = EntryBatch.parse(Family.BLOB, scan.value(), BlobRow.parser());
-                BlobId successor = ValueCodec.decode(blob.getSuccessor());
-                if (!blob.hasSuccessor() || !isInPass(successor, pass, passes)) {
-                    continue;
-                }
-                BlobId id = Keys.blobOf(scan.key());
-                if (rows.get(Family.BLOB, Keys.blob(successor)) == null) {
-                    findings.problem(
-                            "the successor " + successor + " of blob " + id + " does not exist",
-                            change(id, BlobRow.Builder::clearSuccessor));
-                } else {
-                    wanted.merge(successor, new Referenced(1, blob.getSize(), 0), Referenced::and);
-                }
-            }
+    /** Reports a successor whose row is lost. The repair unlinks the successor, so that no version switches to it. */
+    private boolean isLostSuccessor(Reference reference) {
+        BlobId predecessor = reference.predecessor();
+        if (predecessor == null || rows.get(Family.BLOB, Keys.blob(reference.blob())) != null) {
+            return false;
         }
+        findings.problem(
+                "the successor " + reference.blob() + " of blob " + predecessor + " does not exist",
+                change(predecessor, BlobRow.Builder::clearSuccessor));
+        return true;
     }
 
-    private static void add(ExtentsRow extents, Map<BlobId, Referenced> wanted, int pass, int passes) {
-        for (SliceRow slice : extents.getSlicesList()) {
-            if (!slice.hasInline()) {
-                BlobId blob = new BlobId(slice.getSession(), slice.getCounter());
-                if (isInPass(blob, pass, passes)) {
-                    wanted.merge(
-                            blob,
-                            new Referenced(1, StoredBytes.end(slice), StoredBytes.length(slice)),
-                            Referenced::and);
-                }
-            }
-        }
-    }
-
-    private void check(Map<BlobId, Referenced> wanted, boolean counted, int pass, int passes) {
-        try (RowScan scan = rows.scan(Family.BLOB, Keys.FIRST, Keys.LAST)) {
+    private void check(Map<BlobId, Referenced> wanted, boolean counted, Pass pass) {
+        try (RowScan scan = rows.scan(Family.BLOB, pass.from(), pass.to())) {
             while (scan.next()) {
                 BlobId id = Keys.blobOf(scan.key());
-                if (!isInPass(id, pass, passes)) {
-                    continue;
-                }
                 BlobRow blob = EntryBatch.parse(Family.BLOB, scan.value(), BlobRow.parser());
                 Referenced any = wanted.remove(id);
                 Referenced found = any == null ? Referenced.NOTHING : any;
@@ -242,9 +200,5 @@ final class FsckReferences {
         } else {
             deadBytes += blob.getSize();
         }
-    }
-
-    private static boolean isInPass(BlobId blob, int pass, int passes) {
-        return Math.floorMod(blob.hashCode() * 0x9E3779B1, passes) == pass;
     }
 }
