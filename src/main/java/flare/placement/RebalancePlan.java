@@ -5,6 +5,7 @@ import flare.model.NodeId;
 import flare.model.layout.ChunkRecord;
 import flare.model.layout.Stripe;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -46,6 +47,8 @@ public final class RebalancePlan {
     private final Map<NodeId, Fill> nodes = new HashMap<>();
     private final Map<NodeId, Long> bytes = new HashMap<>();
     private final double bytesPerWeight;
+    /** The {@link #fullness} of the emptiest usable node. */
+    private double lowestFullness;
 
     /** Creates a plan for all ACTIVE nodes. Unusable nodes count when computing fair shares, but get no copies. */
     public RebalancePlan(Strategy strategy, List<Fill> fills) {
@@ -62,6 +65,7 @@ public final class RebalancePlan {
             nodes.put(fill.candidate().node(), fill);
             bytes.put(fill.candidate().node(), fill.bytes());
         }
+        updateLowestFullness();
     }
 
     /** Returns the number of bytes that the node should hold. */
@@ -122,6 +126,12 @@ public final class RebalancePlan {
                 .toList();
         boolean complete = movable.size() == stripe.shards().size();
         StripeSpread spread = spread(stripe, zoneLimit);
+        if (strategy == Strategy.ROUND_ROBIN
+                && spread.isWithinLimits()
+                && movable.stream()
+                        .noneMatch(shard -> isFullerThanOthers(shard.nodes().get(0)))) {
+            return Optional.empty();
+        }
         Predicate<Move> wanted = switch (strategy) {
             case CONSISTENT_HASH -> {
                 StripeShares shares = new StripeShares(targets, stripe.shards().size(), zoneLimit, ExcludedNodes.NONE);
@@ -178,6 +188,7 @@ public final class RebalancePlan {
                 .min(removalOrder.thenComparingInt(node -> -copies.indexOf(node)))
                 .orElseThrow();
         bytes.merge(surplusCopy, -chunk.length(), Long::sum);
+        updateLowestFullness();
         return surplusCopy;
     }
 
@@ -197,6 +208,23 @@ public final class RebalancePlan {
     private void updateUsage(Move move) {
         bytes.merge(move.from(), -move.chunk().length(), Long::sum);
         bytes.merge(move.to(), move.chunk().length(), Long::sum);
+        updateLowestFullness();
+    }
+
+    private void updateLowestFullness() {
+        lowestFullness = nodes.keySet().stream()
+                .filter(this::isUsable)
+                .mapToDouble(node -> fullness(node, 0))
+                .min()
+                .orElse(Double.POSITIVE_INFINITY);
+    }
+
+    /**
+     * Returns true if a move from this node could even out usage. This check saves comparing each copy of a balanced
+     * cluster with every node.
+     */
+    private boolean isFullerThanOthers(NodeId node) {
+        return fullness(node, 0) - lowestFullness > TOLERANCE;
     }
 
     private Optional<Move> moveToTarget(ChunkRecord chunk) {
@@ -219,7 +247,9 @@ public final class RebalancePlan {
     private Optional<Move> moveToBalance(ChunkRecord chunk) {
         Map<String, Integer> zones = new HashMap<>();
         chunk.nodes().forEach(node -> zones.merge(zone(node), 1, Integer::sum));
+        int fewestInAZone = zones.isEmpty() || zones.size() < targets.zones() ? 0 : Collections.min(zones.values());
         return chunk.nodes().stream()
+                .filter(from -> zones.getOrDefault(zone(from), 0) > fewestInAZone + 1 || isFullerThanOthers(from))
                 .flatMap(from -> nodes.keySet().stream().map(to -> new Move(chunk, from, to)))
                 .filter(move -> !chunk.nodes().contains(move.to()) && isUsable(move.to()))
                 .filter(move -> isWorthwhile(move, spreadGain(move, zones)))

@@ -2,13 +2,18 @@ package flare.placement;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.sun.management.ThreadMXBean;
 import flare.config.PlacementSettings.Strategy;
 import flare.model.BlobId;
 import flare.model.ChunkId;
 import flare.model.NodeId;
 import flare.model.layout.ChunkRecord;
+import flare.model.layout.Coding;
+import flare.model.layout.Shard;
+import flare.model.layout.Stripe;
 import flare.placement.RebalancePlan.Fill;
 import flare.placement.RebalancePlan.Move;
+import java.lang.management.ManagementFactory;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -18,6 +23,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -168,6 +174,41 @@ class RebalancePlanTest {
 
         assertThat(chunks).allSatisfy(chunk -> assertThat(zones(chunk, nodes)).containsExactlyInAnyOrder("a", "b"));
         assertBalanced(nodes, chunks);
+    }
+
+    /** Counts allocated bytes, because the plan creates an object for each pair of nodes that it compares. */
+    @Test
+    void checkingABalancedClusterCostsNoMoreWithTenTimesTheNodes() {
+        long few = bytesAllocatedForABalancedScan(10);
+        assertThat(bytesAllocatedForABalancedScan(100)).isLessThan(2 * few);
+    }
+
+    private static long bytesAllocatedForABalancedScan(int nodeCount) {
+        List<Candidate> nodes = nodes(nodeCount, 5);
+        Coding coding = new Coding(2, 1);
+        List<ChunkRecord> chunks = new ArrayList<>();
+        List<Stripe> stripes = new ArrayList<>();
+        for (int i = 0; i < 1_000; i++) {
+            List<NodeId> on = IntStream.range(i, i + 3)
+                    .mapToObj(n -> new NodeId(1 + n % nodeCount))
+                    .toList();
+            chunks.add(new ChunkRecord(chunk(i), MIB, 0, on));
+            BlobId blob = new BlobId(8, i);
+            stripes.add(new Stripe(IntStream.range(0, 3)
+                    .mapToObj(n -> new ChunkRecord(
+                            new ChunkId(blob, n), MIB, 0, List.of(on.get(n)), Optional.of(new Shard(coding, n / 2))))
+                    .toList()));
+        }
+        RebalancePlan plan = plan(Strategy.ROUND_ROBIN, nodes, chunks);
+        ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+        long before = threads.getCurrentThreadAllocatedBytes();
+        long moves = chunks.stream().flatMap(chunk -> plan.move(chunk).stream()).count()
+                + stripes.stream()
+                        .flatMap(stripe -> plan.move(stripe, 1).stream())
+                        .count();
+        long allocated = threads.getCurrentThreadAllocatedBytes() - before;
+        assertThat(moves).isZero();
+        return allocated;
     }
 
     @Test
