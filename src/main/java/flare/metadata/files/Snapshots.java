@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.apache.ratis.io.MD5Hash;
 import org.apache.ratis.server.storage.FileInfo;
@@ -118,6 +119,7 @@ public final class Snapshots implements StateMachineStorage {
      * corrupt, because the live state shares the file through a hard link.
      */
     public void take(ReplicatedState state) throws IOException {
+        long beganNanos = System.nanoTime();
         Position position = state.applied();
         String suffix = position.term() + "_" + position.index();
         Path temporary = directory().resolve(TEMPORARY + suffix);
@@ -137,6 +139,10 @@ public final class Snapshots implements StateMachineStorage {
         DurableFiles.rename(temporary, directory().resolve(PREFIX + suffix));
         CrashPoint.SNAPSHOT_RENAMED.reached();
         reload();
+        LOG.info(
+                "Took a snapshot of the metadata at index {} in {} ms",
+                position.index(),
+                TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - beganNanos));
     }
 
     private void rereadSome(Path directory, SnapshotDigests.Written written) throws IOException {
