@@ -11,6 +11,8 @@ import flare.model.Fault;
 import flare.model.FlareException;
 import flare.model.NodeId;
 import flare.model.layout.ChunkRecord;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -33,9 +35,10 @@ public final class InMemoryMetadata implements Metadata {
 
     private long term = 1;
 
-    private final ModelState state = new ModelState();
+    private final ReplicatedState state;
     private final LongSupplier clockMillis;
     private long sequence;
+    private long queries;
     private boolean unavailable;
     private MemorySession session;
 
@@ -46,6 +49,13 @@ public final class InMemoryMetadata implements Metadata {
 
     /** Creates a cluster at the given feature level. A level below the highest simulates an upgrade in progress. */
     public InMemoryMetadata(ClusterSettings settings, LongSupplier clockMillis, int featureLevel) {
+        this(settings, clockMillis, featureLevel, new ModelState());
+    }
+
+    /** Creates a cluster on an empty state, such as the real one for a test that has too much data for the model. */
+    public InMemoryMetadata(
+            ClusterSettings settings, LongSupplier clockMillis, int featureLevel, ReplicatedState state) {
+        this.state = state;
         this.clockMillis = clockMillis;
         this.session = new MemorySession(
                 apply(0, new Command.OpenSession(Command.OpenSession.processOf("api-1"), Optional.empty())));
@@ -80,6 +90,11 @@ public final class InMemoryMetadata implements Metadata {
     /** Returns the term that coordinator commands must carry. */
     public synchronized long term() {
         return term;
+    }
+
+    /** Returns the number of commands and queries so far. */
+    public synchronized long calls() {
+        return sequence + queries;
     }
 
     /** Simulates an election, after which commands of the previous term are rejected. */
@@ -129,6 +144,7 @@ public final class InMemoryMetadata implements Metadata {
         if (unavailable) {
             return CompletableFuture.failedFuture(new FlareException(Fault.UNAVAILABLE, "no leader"));
         }
+        queries++;
         try {
             return CompletableFuture.completedFuture(state.query(query));
         } catch (FlareException refusal) {
@@ -155,8 +171,13 @@ public final class InMemoryMetadata implements Metadata {
         ReplicatedState.Position next =
                 new ReplicatedState.Position(term, state.applied().index() + 1);
         Envelope envelope = new Envelope(sessionId, sequence, sequence, command);
-        Outcome outcome = state.apply(next, LogTime.of(clockMillis.getAsLong()), List.of(envelope))
-                .get(0);
+        Outcome outcome;
+        try {
+            outcome = state.apply(next, LogTime.of(clockMillis.getAsLong()), List.of(envelope))
+                    .get(0);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
         if (outcome instanceof Outcome.Rejected refused) {
             throw new FlareException(refused.fault(), refused.message());
         }

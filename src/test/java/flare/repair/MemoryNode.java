@@ -8,6 +8,7 @@ import flare.model.ChunkId;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -15,6 +16,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.apache.pekko.Done;
 import org.apache.pekko.stream.javadsl.Sink;
 import org.apache.pekko.util.ByteString;
@@ -153,9 +155,12 @@ public final class MemoryNode implements DataNode {
     public CompletionStage<List<ChunkId>> inventory(Optional<ChunkId> after, int limit) {
         return answer(
                 "inventory",
-                () -> copies.keySet().stream()
-                        .filter(chunk -> after.isEmpty() || chunk.compareTo(after.get()) > 0)
+                () -> Stream.iterate(
+                                after.isPresent() ? copies.higherEntry(after.get()) : copies.firstEntry(),
+                                Objects::nonNull,
+                                entry -> copies.higherEntry(entry.getKey()))
                         .limit(limit)
+                        .map(Map.Entry::getKey)
                         .toList());
     }
 

@@ -52,10 +52,15 @@ final class Simulation implements MemoryNode.Hooks {
 
     /** @param reclaims creates the reclaim worker, so that a test can inject a bug */
     Simulation(long seed, BiFunction<World, Metadata, ReclaimWorker> reclaims) {
+        this(seed, NODES, reclaims);
+    }
+
+    /** @param nodes the number of nodes, unless the seed selects zones */
+    Simulation(long seed, int nodes, BiFunction<World, Metadata, ReclaimWorker> reclaims) {
         random = new Random(seed);
         interleaver = new Interleaver(random, this::act);
         boolean zoned = seed % 4 == 0;
-        world = new World(zoned ? SimulatedZones.ZONES.length() : NODES, SimulatedApis.WANTED, this);
+        world = new World(zoned ? SimulatedZones.ZONES.length() : nodes, SimulatedApis.WANTED, this);
         world.blockingMetadata.submit(new Command.RaiseFeatureLevel(FeatureLevel.SUPPORTED));
         zones = zoned ? Optional.of(new SimulatedZones(random, world)) : Optional.empty();
         late = new LateCommands(random, world.blockingMetadata);

@@ -5,9 +5,12 @@ import flare.data.DataNode;
 import flare.data.DataNodes;
 import flare.metadata.ClusterSettings;
 import flare.metadata.Command;
+import flare.metadata.FeatureLevel;
 import flare.metadata.InMemoryMetadata;
 import flare.metadata.Metadata;
 import flare.metadata.Query;
+import flare.metadata.state.ModelState;
+import flare.metadata.state.ReplicatedState;
 import flare.model.BlobId;
 import flare.model.BucketId;
 import flare.model.ByteSize;
@@ -67,6 +70,7 @@ public final class World {
 
     public LostChunks.ReferentSearch referents = (chunks, limit) -> CompletableFuture.completedStage(List.of());
 
+    private final RepairSettings repair;
     private final Map<UUID, MemoryNode> byUuid = new HashMap<>();
 
     public World(int nodeCount, int copies) {
@@ -74,8 +78,16 @@ public final class World {
     }
 
     public World(int nodeCount, int copies, MemoryNode.Hooks hooks) {
+        this(nodeCount, copies, hooks, new ModelState(), SETTINGS);
+    }
+
+    World(int nodeCount, int copies, MemoryNode.Hooks hooks, ReplicatedState state, RepairSettings repair) {
+        this.repair = repair;
         metadata = new InMemoryMetadata(
-                new ClusterSettings(copies, CHUNK_BYTES, "round-robin"), () -> nowNanos / 1_000_000 - setBackMillis);
+                new ClusterSettings(copies, CHUNK_BYTES, "round-robin"),
+                () -> nowNanos / 1_000_000 - setBackMillis,
+                FeatureLevel.SUPPORTED,
+                state);
         metadata.withNodes(nodeCount);
         for (int i = 1; i <= nodeCount; i++) {
             nodes.add(new MemoryNode(i, byUuid, hooks));
@@ -137,27 +149,27 @@ public final class World {
 
     public ReclaimWorker reclaim(Metadata through) {
         return new ReclaimWorker(
-                new BlockingMetadata(through, SETTINGS.callTimeout()),
+                new BlockingMetadata(through, repair.callTimeout()),
                 dataNodes(),
-                SETTINGS,
+                repair,
                 () -> nowNanos,
                 metadata.term());
     }
 
     public OrphanSweep sweep(Metadata through) {
-        BlockingMetadata asked = new BlockingMetadata(through, SETTINGS.callTimeout());
+        BlockingMetadata asked = new BlockingMetadata(through, repair.callTimeout());
         return new OrphanSweep(
                 asked,
                 dataNodes(),
                 new UnlocatedCopies(asked, copier(asked, placement()), metadata.term()),
-                SETTINGS,
+                repair,
                 () -> nowNanos,
                 metadata.term());
     }
 
     NodeWatch watch(Metadata through, Duration lostAfter, Duration returnAfter) {
         return new NodeWatch(
-                new BlockingMetadata(through, SETTINGS.callTimeout()),
+                new BlockingMetadata(through, repair.callTimeout()),
                 new NodeWatch.NodeChecks(id -> node(id.value()).up, id -> false, id -> node(id.value()).up, id -> true),
                 Set::of,
                 settings(lostAfter, returnAfter),
@@ -167,7 +179,7 @@ public final class World {
 
     public RestartCheck startCheck(int batch) {
         return new RestartCheck(
-                blockingMetadata, dataNodes(), badCopyHandler(), SETTINGS.interval(), batch, metadata.term());
+                blockingMetadata, dataNodes(), badCopyHandler(), repair.interval(), batch, metadata.term());
     }
 
     public BadCopyHandler badCopyHandler() {
@@ -175,7 +187,7 @@ public final class World {
     }
 
     CopyVerifier verifier() {
-        return new CopyVerifier(dataNodes(), node -> true, 2, SETTINGS.callTimeout());
+        return new CopyVerifier(dataNodes(), node -> true, 2, repair.callTimeout());
     }
 
     public DiskFsck diskCheck(int batch) {
@@ -183,7 +195,7 @@ public final class World {
     }
 
     public DiskFsck repairingCheck(int batch) {
-        return diskCheck(Optional.of(new DiskRepair(badCopyHandler(), SETTINGS, pause -> {})), batch);
+        return diskCheck(Optional.of(new DiskRepair(badCopyHandler(), repair, pause -> {})), batch);
     }
 
     private DiskFsck diskCheck(Optional<DiskRepair> repair, int batch) {
@@ -196,8 +208,8 @@ public final class World {
     }
 
     public HealWorker heal(Metadata through, Placement placement) {
-        BlockingMetadata asked = new BlockingMetadata(through, SETTINGS.callTimeout());
-        return new HealWorker(asked, copier(asked, placement), sight(), SETTINGS, () -> nowNanos);
+        BlockingMetadata asked = new BlockingMetadata(through, repair.callTimeout());
+        return new HealWorker(asked, copier(asked, placement), sight(), repair, () -> nowNanos);
     }
 
     public HealWorker heal(ByteSize rate) {
@@ -218,7 +230,7 @@ public final class World {
     }
 
     private Copier copier(BlockingMetadata asked, Placement placement) {
-        return copier(asked, placement, SETTINGS);
+        return copier(asked, placement, repair);
     }
 
     private Copier copier(BlockingMetadata asked, Placement placement, RepairSettings settings) {
@@ -237,12 +249,12 @@ public final class World {
 
     /** @param healed number of copies that healing has moved off leaving nodes */
     public RebalanceWorker rebalance(Metadata through, LongSupplier healed) {
-        BlockingMetadata asked = new BlockingMetadata(through, SETTINGS.callTimeout());
+        BlockingMetadata asked = new BlockingMetadata(through, repair.callTimeout());
         return new RebalanceWorker(
                 asked,
                 copier(asked, placement()),
                 new RebalanceWorker.Conditions(id -> node(id.value()).up, healed),
-                SETTINGS,
+                repair,
                 () -> nowNanos,
                 metadata.term());
     }
