@@ -58,6 +58,8 @@ class AnyDiskTest {
                 .withPortsForDisks(DISKS)
                 .set("flare.min-part-size", MixedLoad.PART_BYTES)
                 .set("flare.repair.interval", "200ms")
+                // New peers replay the log in the first rounds, and receive a snapshot in the later ones.
+                .set("flare.raft.snapshot-entries", 2000)
                 .set("flare.cluster-secret-reload-interval", "500ms")
                 .set("flare.data.trash-ttl", "5s")
                 .set("flare.data.disk-check-interval", "500ms")

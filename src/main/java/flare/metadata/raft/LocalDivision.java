@@ -2,6 +2,7 @@ package flare.metadata.raft;
 
 import flare.metadata.RaftStatus;
 import flare.metadata.Unavailable;
+import flare.model.FlareException;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
@@ -36,6 +37,15 @@ final class LocalDivision implements LogDiskWatch.Log {
             return server.getDivision(group);
         } catch (IOException e) {
             throw Unavailable.because("The Raft peer is stopped", e);
+        }
+    }
+
+    /** Returns the Ratis division, or empty if the server has not created it or has stopped. */
+    Optional<RaftServer.Division> find() {
+        try {
+            return Optional.of(get());
+        } catch (FlareException stopped) {
+            return Optional.empty();
         }
     }
 

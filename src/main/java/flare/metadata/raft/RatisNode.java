@@ -176,6 +176,7 @@ public final class RatisNode implements CommandLog, AutoCloseable {
     /** Stops the peer without closing the directory, which the caller still owns after a failed start. */
     void abandon() throws IOException {
         closing = true;
+        division.find().ifPresent(FailedApplier::watch);
         if (local.isPresent() && failed()) {
             // Stop the heartbeats first, because the other steps may wait for the disk.
             watches.stopGroupChecks();

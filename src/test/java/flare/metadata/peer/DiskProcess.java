@@ -196,6 +196,10 @@ public final class DiskProcess implements AutoCloseable {
         state(disk).hang();
     }
 
+    void releasePeer(int disk) {
+        state(disk).release();
+    }
+
     public void delayPeer(int disk, Duration perEntry) {
         state(disk).delayEachEntry(perEntry);
     }
