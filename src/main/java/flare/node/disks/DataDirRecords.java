@@ -27,8 +27,9 @@ import org.slf4j.LoggerFactory;
  */
 public final class DataDirRecords {
 
+    static final String NAME = DiskRecord.FILE + "-[0-9a-f-]{36}";
+
     private static final Logger LOG = LoggerFactory.getLogger(DataDirRecords.class);
-    private static final String NAME = DiskRecord.FILE + "-[0-9a-f-]{36}";
     private static final int MAX_FILES = 1000;
 
     private final Settings settings;

@@ -25,6 +25,7 @@ import java.util.stream.Stream;
  * @param realPath the path without symbolic links
  * @param fileKey identifies the directory itself, whatever its path; empty if it does not exist
  * @param storeFiles the entries that belong to a chunk store
+ * @param traces the metadata and lists of disks; examined only if the directory has no data node
  * @param problem the reason why the directory cannot be used, with the remedy
  */
 record DiskContent(
@@ -35,6 +36,7 @@ record DiskContent(
         boolean hasChunks,
         Optional<StoreIdentity> identity,
         Optional<DiskRecord> record,
+        List<ServerTrace> traces,
         Optional<String> problem) {
 
     static final String REPLACE = "To replace the disk, empty the directory or mount an empty disk there";
@@ -58,6 +60,7 @@ record DiskContent(
                 false,
                 Optional.empty(),
                 Optional.empty(),
+                List.of(),
                 Optional.of(problem));
     }
 
@@ -98,6 +101,7 @@ record DiskContent(
                 hasChunks,
                 identity,
                 Files.isRegularFile(record) ? DiskRecord.read(record) : Optional.empty(),
+                hasIdentity ? List.of() : ServerTrace.find(directory, names),
                 hasIdentity ? findDamage(directory, identity) : findObstacle(directory, names, hasChunks));
     }
 
@@ -151,6 +155,18 @@ record DiskContent(
     static String fileKey(Path directory) throws IOException {
         Object key = Files.readAttributes(directory, BasicFileAttributes.class).fileKey();
         return String.valueOf(key == null ? directory.toRealPath() : key);
+    }
+
+    /** Drops the traces if this is the process's own {@code flare.data-dir}, which may be listed as a disk. */
+    DiskContent acceptingDataDir(Path dataDir) {
+        try {
+            return traces.isEmpty() || !Files.isSameFile(realPath, dataDir)
+                    ? this
+                    : new DiskContent(
+                            realPath, fileKey, mount, storeFiles, hasChunks, identity, record, List.of(), problem);
+        } catch (IOException missing) {
+            return this;
+        }
     }
 
     /** Returns true if the directory is known not to exist. */

@@ -46,6 +46,7 @@ final class DiskMonitor {
     record Context(
             DiskRegistry registry,
             DataSettings settings,
+            Path dataDir,
             Mount.Finder mounts,
             Consumer<Path> beforeCheck,
             BooleanSupplier mayFormat,
@@ -158,7 +159,7 @@ final class DiskMonitor {
     }
 
     private DiskContent examine() {
-        DiskContent content = DiskContent.of(path, context.mounts());
+        DiskContent content = DiskContent.of(path, context.mounts()).acceptingDataDir(context.dataDir());
         registry.setContent(path, content);
         lastContent = content;
         return content;

@@ -129,6 +129,10 @@ final class DiskRules {
         if (content.node().isPresent()) {
             return findOriginal(path, content.node().get(), record, contents).map(DiskRules::describeClone);
         }
+        Optional<ServerTrace> foreign = ServerTrace.findForeign(content.traces(), record, path);
+        if (foreign.isPresent()) {
+            return foreign.map(ServerTrace::describe);
+        }
         Optional<DiskRecord.Entry> known = record.find(path);
         if (known.isPresent()) {
             return findMissingMount(known.get(), content, hasOwnVolume(path, contents));

@@ -48,7 +48,13 @@ public final class ManagedDisks implements DiskSet, AutoCloseable {
         this.registry = new DiskRegistry(paths);
         this.dataDir = new DataDirRecords(settings);
         DiskMonitor.Context context = new DiskMonitor.Context(
-                registry, settings.data(), mounts, beforeCheck, this::mayFormat, this::notifyListeners);
+                registry,
+                settings.data(),
+                settings.node().dataDir(),
+                mounts,
+                beforeCheck,
+                this::mayFormat,
+                this::notifyListeners);
         this.monitors = IntStream.range(0, paths.size())
                 .mapToObj(index -> new DiskMonitor(index, paths.get(index), context))
                 .toList();

@@ -131,6 +131,7 @@ class DiskRulesTest {
     }
 
     private static DiskContent empty(Path path, Mount mount) {
-        return new DiskContent(path, "", mount, List.of(), false, Optional.empty(), Optional.empty(), Optional.empty());
+        return new DiskContent(
+                path, "", mount, List.of(), false, Optional.empty(), Optional.empty(), List.of(), Optional.empty());
     }
 }

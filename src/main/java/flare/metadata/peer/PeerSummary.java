@@ -1,0 +1,29 @@
+package flare.metadata.peer;
+
+import flare.metadata.PeerIds;
+import flare.metadata.files.FoundPeer;
+import flare.metadata.files.PeerRecord;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.UUID;
+
+/**
+ * The facts that show which server a metadata directory belongs to.
+ *
+ * @param cluster empty unless the peer was imported, or has run with {@code flare.disks}
+ * @param configured true if the directory holds a peer that is named in the settings; false for a local peer, and if
+ *     the identity is missing
+ * @param imported true if the peer was imported, and no server with {@code flare.disks} has started it
+ */
+public record PeerSummary(Optional<UUID> cluster, boolean configured, boolean imported) {
+
+    /** Reads the directory without locking or changing it. Returns empty if it is unused. */
+    public static Optional<PeerSummary> read(Path directory) {
+        return Optional.of(FoundPeer.in(directory))
+                .filter(peer -> !peer.isUnused())
+                .map(peer -> new PeerSummary(
+                        peer.origin().map(PeerRecord.Origin::cluster),
+                        peer.id().filter(id -> !PeerIds.isLocal(id)).isPresent(),
+                        peer.peerRecord().filter(record -> record.port() == 0).isPresent()));
+    }
+}
