@@ -38,7 +38,10 @@ public final class KeyCopies implements KeyStorage {
     private final Path original;
     private final SecureRandom random;
     private final Map<String, SecretKey256> known = new ConcurrentHashMap<>();
-    private Optional<KeyText> originalKeys = Optional.empty();
+    private Optional<KeyText> originalText = Optional.empty();
+    /** The fingerprints in the original file, once that file is known to belong to this store. */
+    private List<String> adopted = List.of();
+
     private List<String> required = List.of();
     private volatile Contents contents = new Contents(Set.of(), Optional.empty());
 
@@ -48,7 +51,8 @@ public final class KeyCopies implements KeyStorage {
     /**
      * Creates an instance without accessing a disk.
      *
-     * @param original the key file from the time before {@code flare.disks} was set. It is only read.
+     * @param original the key file from the time before {@code flare.disks} was set. It is only read, and is ignored
+     *     unless the metadata refers to one of its keys.
      */
     public KeyCopies(DiskCopies copies, Path original, SecureRandom random) {
         this.copies = copies;
@@ -74,6 +78,7 @@ public final class KeyCopies implements KeyStorage {
         if (!required.isEmpty()) {
             this.required = List.copyOf(required);
         }
+        adoptOriginalIfItHas(required);
         Found found = read();
         return spread(found, wanted(found));
     }
@@ -81,7 +86,10 @@ public final class KeyCopies implements KeyStorage {
     @Override
     public Optional<SecretKey256> find(String fingerprint) {
         if (!known.containsKey(fingerprint)) {
-            check(List.of());
+            synchronized (this) {
+                adoptOriginalIfItHas(List.of(fingerprint));
+                check(List.of());
+            }
         }
         return Optional.ofNullable(known.get(fingerprint));
     }
@@ -92,9 +100,19 @@ public final class KeyCopies implements KeyStorage {
         SecretKey256 latest = wanted(found).stream()
                 .reduce((one, next) -> next)
                 .map(known::get)
-                .orElseGet(() -> SecretKey256.random(random));
+                .orElseGet(this::createKey);
         storeOnAllDisks(found, latest);
         return latest;
+    }
+
+    private SecretKey256 createKey() {
+        if (!originalKeys().isEmpty()) {
+            LOG.warn(
+                    "Creating a new encryption key on the disks. The keys in {} are not used, because this store has"
+                            + " never used any of them. Back up the new key file (docs/encryption.md).",
+                    original);
+        }
+        return SecretKey256.random(random);
     }
 
     @Override
@@ -132,18 +150,26 @@ public final class KeyCopies implements KeyStorage {
                 found.damaged().put(disk, file.orElseThrow().bytes());
             }
         });
-        if (originalKeys.isEmpty()) {
-            KeyText text = readOriginal();
-            originalKeys = Optional.of(text);
-            if (!text.keys().isEmpty() && storedIn(found).isEmpty()) {
-                LOG.warn(
-                        "The disks have no encryption key, so the keys in {} are copied to them. If that file belongs to"
-                                + " another store, set FLARE_DATA_DIR to a separate directory and replace the key"
-                                + " (docs/encryption.md).",
-                        original);
-            }
-        }
         return found;
+    }
+
+    /**
+     * Accepts the keys of the original file if the metadata refers to one of them. Nothing else proves that the file
+     * belongs to this store.
+     */
+    private void adoptOriginalIfItHas(List<String> fingerprints) {
+        Map<String, SecretKey256> keys = originalKeys();
+        if (fingerprints.stream().anyMatch(keys::containsKey)) {
+            known.putAll(keys);
+            adopted = List.copyOf(keys.keySet());
+        }
+    }
+
+    private Map<String, SecretKey256> originalKeys() {
+        if (originalText.isEmpty()) {
+            originalText = Optional.of(readOriginal());
+        }
+        return originalText.get().keys();
     }
 
     private KeyText readOriginal() {
@@ -152,7 +178,6 @@ public final class KeyCopies implements KeyStorage {
                     .map(content -> parse(content, original))
                     .orElse(KeyText.EMPTY);
             text.damage().ifPresent(damage -> LOG.warn("Ignoring a part of the previous key file: {}", damage));
-            known.putAll(text.keys());
             return text;
         } catch (IOException e) {
             LOG.info("Using only the encryption keys on the disks, because of this error: {}", IoReason.of(e));
@@ -173,7 +198,7 @@ public final class KeyCopies implements KeyStorage {
                 .toList();
         Set<String> wanted = new LinkedHashSet<>();
         if (files.isEmpty()) {
-            wanted.addAll(originalKeys.orElseThrow().keys().keySet());
+            wanted.addAll(adopted);
         }
         files.stream()
                 .flatMap(Set::stream)

@@ -209,6 +209,34 @@ class KeysOnDisksTest {
     }
 
     @Test
+    void firstEncryptedWriteAfterOptingInFindsTheKeyOnTheDisks() throws IOException {
+        newKey(start(Files.createDirectory(dataDir).resolve("encryption-key"), Optional.empty(), Optional.empty()));
+
+        KeyRing.NewKey key = newKey(start());
+
+        assertDecrypts(startWithOnly(2), key);
+    }
+
+    @Test
+    void keyOfAnotherStoreInTheDataDirectoryIsNeitherCopiedNorUsed() throws IOException {
+        String foreign = "ab".repeat(32);
+        Path original = Files.writeString(Files.createDirectory(dataDir).resolve("encryption-key"), foreign + "\n");
+
+        KeyRing ring = start();
+        await(ring.state());
+        assertThat(copy(0)).doesNotExist();
+        assertDecrypts(startWithOnly(0), newKey(ring));
+        assertThat(keys(0)).hasSize(1).doesNotContain(foreign);
+
+        for (int disk = 0; disk < DISKS; disk++) {
+            Files.delete(copy(disk));
+        }
+        assertThat(await(start().state()).missing()).hasSize(1);
+        assertThat(copy(0)).doesNotExist();
+        assertThat(original).hasContent(foreign);
+    }
+
+    @Test
     void configuredKeyFileStaysOffTheDisksAndItsLossIsDetectedWithoutTheDataDirectory() throws IOException {
         Path keyFile = root.resolve("key");
         disks.fail(3);
