@@ -242,7 +242,10 @@ final class ApiRole {
                 LOG.debug("Cannot look up the nodes of unlisted disks", failure);
                 return;
             }
-            nodes.forEach(usage -> listed.describeUnlisted(usage.node()).ifPresent(LOG::warn));
+            for (Query.NodeUsage usage : nodes) {
+                listed.describeUnlisted(usage.node()).ifPresent(LOG::warn);
+                listed.forgetIfRemoved(usage.node());
+            }
         });
     }
 

@@ -52,6 +52,11 @@ record DiskRecord(UUID set, Optional<UUID> cluster, long sequence, List<Entry> e
      */
     record Entry(Path path, Optional<UUID> node, Path mountPoint, boolean ownVolume, List<UUID> replaces) {
 
+        /** Returns the node that is expected at the path, or else the last one that was there and is at no other. */
+        Optional<UUID> lastNode() {
+            return node.or(() -> last(replaces, 1).stream().findFirst());
+        }
+
         private Entry with(Optional<UUID> newNode, List<UUID> replaced) {
             return new Entry(path, newNode, mountPoint, ownVolume, replaced);
         }
@@ -103,15 +108,27 @@ record DiskRecord(UUID set, Optional<UUID> cluster, long sequence, List<Entry> e
         return withEntries(changed);
     }
 
-    /** Forgets the nodes of paths that are no longer listed. Their mounts are kept, in case they are listed again. */
+    /**
+     * Stops expecting nodes at paths that are no longer listed. Each path keeps its mount and its last node, in case it
+     * was left out by mistake.
+     */
     DiskRecord retainNodes(List<Path> listed) {
         List<Entry> unlisted = entries.stream()
                 .filter(entry -> !listed.contains(entry.path))
-                .map(entry -> entry.with(Optional.empty(), List.of()))
+                .map(entry ->
+                        entry.with(Optional.empty(), entry.lastNode().stream().toList()))
                 .toList();
         return withEntries(Stream.concat(
                         last(unlisted, MAX_UNLISTED).stream(),
                         entries.stream().filter(entry -> listed.contains(entry.path)))
+                .toList());
+    }
+
+    /** Forgets a node that has left the cluster, if its path is no longer listed. */
+    DiskRecord withoutUnlisted(UUID node, List<Path> listed) {
+        return withEntries(entries.stream()
+                .map(entry ->
+                        listed.contains(entry.path) ? entry : entry.with(entry.node, without(entry.replaces, node)))
                 .toList());
     }
 

@@ -66,16 +66,16 @@ final class DiskRules {
      */
     static void rejectMistypedPath(DiskRecord record, Map<Path, DiskContent> contents) {
         List<Path> unlisted = record.entries().stream()
-                .filter(entry -> entry.node().isPresent() && !contents.containsKey(entry.path()))
+                .filter(entry -> entry.lastNode().isPresent() && !contents.containsKey(entry.path()))
                 .filter(entry -> contents.values().stream()
-                        .noneMatch(content -> content.node().equals(entry.node())))
+                        .noneMatch(content -> content.node().equals(entry.lastNode())))
                 .map(DiskRecord.Entry::path)
                 .toList();
         List<Path> missing = contents.entrySet().stream()
                 .filter(disk -> disk.getValue().isMissing())
                 .map(Map.Entry::getKey)
                 .filter(path ->
-                        record.find(path).flatMap(DiskRecord.Entry::node).isEmpty())
+                        record.find(path).flatMap(DiskRecord.Entry::lastNode).isEmpty())
                 .toList();
         if (!unlisted.isEmpty() && !missing.isEmpty()) {
             throw StartFailedException.misconfigured(

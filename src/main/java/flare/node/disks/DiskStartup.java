@@ -57,7 +57,7 @@ final class DiskStartup {
         this.timeout = settings.data().diskCheckTimeout();
     }
 
-    /** Returns the data nodes whose disks were taken off the list since the last start, with their paths. */
+    /** Returns the data nodes whose disks were taken off the list, with their paths. */
     Map<UUID, Path> run() {
         Map<Path, DiskContent> contents = examineAll();
         while (!tryStart(contents)) {
@@ -212,7 +212,9 @@ final class DiskStartup {
                         "The disk {} is no longer listed in flare.disks. List it again, unless you have removed its"
                                 + " data node or the disk is gone. 'flare node list' shows the node's number and state.",
                         entry.path());
-                unlisted.put(entry.node().get(), entry.path());
+            }
+            if (!listed.contains(entry.path())) {
+                entry.lastNode().ifPresent(node -> unlisted.put(node, entry.path()));
             }
         }
         registry.update(record -> record.retainNodes(listed));

@@ -104,13 +104,20 @@ public final class ManagedDisks implements DiskSet, AutoCloseable {
         }
     }
 
-    /** Returns the remedy if this start was the first without the node's disk, and the node is still in use. */
+    /** Returns the remedy if the node's disk is no longer listed, but the node is still in use. */
     public Optional<String> describeUnlisted(NodeInfo node) {
         return Optional.ofNullable(unlisted.get(node.uuid()))
                 .filter(path -> node.state() != NodeState.REMOVED)
                 .map(path -> ("Node %1$s is on the disk %2$s, which is no longer listed. If the disk is gone, run"
                                 + " 'flare node lost %1$s', and 'flare node remove %1$s' once its data is rebuilt.")
                         .formatted(node.id(), path));
+    }
+
+    /** Forgets the node's disk if it is no longer listed and the node was removed, so that nothing reports it again. */
+    public void forgetIfRemoved(NodeInfo node) {
+        if (node.state() == NodeState.REMOVED) {
+            registry.update(record -> record.withoutUnlisted(node.uuid(), directories()));
+        }
     }
 
     public Optional<UUID> cluster() {

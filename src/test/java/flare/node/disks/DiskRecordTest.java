@@ -61,9 +61,9 @@ class DiskRecordTest {
     }
 
     @Test
-    void anUnlistedPathKeepsItsMountButNotItsNode() {
+    void anUnlistedPathKeepsItsMountAndItsFormerNode() {
         assertThat(record.retainNodes(List.of(B)).find(A))
-                .contains(new DiskRecord.Entry(A, Optional.empty(), A, true, List.of()));
+                .contains(new DiskRecord.Entry(A, Optional.empty(), A, true, List.of(id(1))));
     }
 
     private static DiskRecord place(DiskRecord before, Path path, int node) {

@@ -52,6 +52,23 @@ class MistypedDisksTest {
     }
 
     @Test
+    void remembersAnUnlistedDiskUntilItsNodeIsRemoved() {
+        List<Path> listed = List.of(root.resolve("disk1"));
+        UUID node = record.find(root.resolve("disk2")).orElseThrow().node().orElseThrow();
+        DiskRecord later = DiskRecord.parse(
+                        record.retainNodes(listed).retainNodes(listed).encode())
+                .orElseThrow();
+
+        assertThatThrownBy(() -> DiskRules.rejectMistypedPath(later, examine("disk1", "dsik2")))
+                .hasMessageContaining("not listed: " + root + "/disk2.");
+        assertThatCode(() -> {
+                    DiskRules.rejectMistypedPath(later, examine("disk1", "disk2", "disk3"));
+                    DiskRules.rejectMistypedPath(later.withoutUnlisted(node, listed), examine("disk1", "disk3"));
+                })
+                .doesNotThrowAnyException();
+    }
+
+    @Test
     void acceptsAddedRemovedAndDeliberatelyExchangedDisks() throws IOException {
         Files.createDirectory(root.resolve("created"));
 
