@@ -8,6 +8,7 @@ import flare.metadata.Command;
 import flare.metadata.CommitLimit;
 import flare.metadata.Metadata;
 import flare.metadata.Query;
+import flare.metadata.WorkerCursor;
 import flare.model.Fault;
 import flare.model.FlareException;
 import flare.model.NodeId;
@@ -19,6 +20,7 @@ import flare.model.text.Plurals;
 import flare.object.Quorum;
 import java.time.Instant;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -110,8 +112,31 @@ public final class ClusterNodes {
                 ? CompletableFuture.completedStage(node)
                 : readRecords().thenAccept(recorded -> rejectLikelyMistake(recorded, node, state));
         return checked.thenCompose(allowed -> CommitLimit.submitAdmin(metadata, command))
+                .thenCompose(done ->
+                        state == NodeState.LOST ? keepLostIfReplaced(node) : CompletableFuture.completedStage(done))
                 .thenCompose(done -> healthUpdate.await(node, state))
                 .thenCompose(done -> find(node));
+    }
+
+    /** Records the decision for a node whose disk was replaced. The node would otherwise return with its disk. */
+    private CompletionStage<Command.Done> keepLostIfReplaced(NodeId node) {
+        return nodesIn(WorkerCursor.REPLACED_DISKS).thenCompose(replaced -> {
+            if (!replaced.contains(node)) {
+                return CompletableFuture.completedStage(new Command.Done());
+            }
+            return nodesIn(WorkerCursor.REPLACED_LOST).thenCompose(before -> {
+                Set<NodeId> lost = new HashSet<>(before);
+                lost.add(node);
+                long term = metadata.status().term();
+                return CommitLimit.submitAdmin(
+                        metadata, new Command.SaveCursor(WorkerCursor.REPLACED_LOST, WorkerCursor.ofNodes(lost), term));
+            });
+        });
+    }
+
+    private CompletionStage<Set<NodeId>> nodesIn(String cursor) {
+        return metadata.read(new Query.GetWorker(cursor))
+                .thenApply(state -> state.cursor().nodes());
     }
 
     public CompletionStage<NodeStatus> place(NodeId node, Optional<String> zone, Optional<Double> weight) {

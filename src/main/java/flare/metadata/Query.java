@@ -412,8 +412,9 @@ public sealed interface Query<R> {
      *
      * @param leftBehind an upper bound on the copies that were freed while the node was LOST and may still be on its
      *     disk
+     * @param timedOut true if the node is LOST only because it did not respond, so that {@link Command.ReturnNode} applies
      */
-    record NodeUsage(NodeInfo node, long copies, long bytes, long leftBehind) {}
+    record NodeUsage(NodeInfo node, long copies, long bytes, long leftBehind, boolean timedOut) {}
 
     /**
      * A live session.

@@ -56,6 +56,9 @@ public record WorkerCursor(String position, Map<String, Long> numbers) {
     /** The name of the cursor that lists the nodes in {@link #REPLACED_DISKS} that were DRAINING before. */
     public static final String REPLACED_DRAINING = "replaced-draining";
 
+    /** The name of the cursor that lists the nodes in {@link #REPLACED_DISKS} that an operator has marked LOST. */
+    public static final String REPLACED_LOST = "replaced-lost";
+
     /** Explains to operators why a restore or a recovery paused the reclaim worker. The text is appended to other messages. */
     public static final String RESTORED =
             "nothing is deleted from disks because the metadata was restored or recovered. Verify that "

@@ -230,7 +230,8 @@ final class StateQueries {
                                 NodeState.valueOf(node.getState())),
                         usage == null ? 0 : usage.getCopies(),
                         usage == null ? 0 : usage.getBytes(),
-                        usage == null ? 0 : usage.getLeftBehind()));
+                        usage == null ? 0 : usage.getLeftBehind(),
+                        node.hasLostInTerm()));
             }
         }
         return nodes;

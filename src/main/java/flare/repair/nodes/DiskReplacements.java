@@ -25,9 +25,9 @@ import org.slf4j.LoggerFactory;
  * becomes LOST at once, and is removed when no copy is recorded for it. The limit of one third does not apply, because
  * it guards against network failures, and the node's own process has seen that the disk is gone.
  *
- * <p>If the old disk is put back before its node is removed, the node becomes ACTIVE again, or DRAINING if it was draining (invariant D3). The replaced
- * nodes are stored in {@link WorkerCursor#REPLACED_DISKS}, so that they are not mistaken for nodes that an operator
- * has marked LOST.
+ * <p>If the old disk is put back before its node is removed, the node becomes ACTIVE again, unless an operator has
+ * drained it or marked it LOST (invariant D3). The node's record cannot show that once this class has changed its state,
+ * so cursors store the replaced nodes and the operator's decisions.
  */
 public final class DiskReplacements {
 
@@ -58,34 +58,50 @@ public final class DiskReplacements {
                 .toList();
         Set<NodeId> stored = nodesIn(WorkerCursor.REPLACED_DISKS);
         Set<NodeId> storedDraining = nodesIn(WorkerCursor.REPLACED_DRAINING);
-        Set<NodeId> draining = new HashSet<>();
+        Set<NodeId> storedLost = nodesIn(WorkerCursor.REPLACED_LOST);
         Set<NodeId> replaced = new HashSet<>();
+        Set<NodeId> draining = new HashSet<>();
+        Set<NodeId> lost = new HashSet<>();
         for (Query.NodeUsage usage : members) {
             NodeInfo node = usage.node();
+            boolean known = stored.contains(node.id());
             boolean wasDraining = node.state() == NodeState.DRAINING || storedDraining.contains(node.id());
-            if (stored.contains(node.id())
-                    ? !reactivateIfBack(node, wasDraining)
-                    : isReplaced(node, members, replaced.size())) {
+            boolean lostByOperator =
+                    node.state() == NodeState.LOST && (known ? storedLost.contains(node.id()) : !usage.timedOut());
+            if (known && isBack(node)) {
+                if (node.state() == NodeState.LOST && !lostByOperator) {
+                    reactivate(node, wasDraining ? NodeState.DRAINING : NodeState.ACTIVE);
+                }
+            } else if (known || isReplaced(node, members, replaced.size())) {
                 replaced.add(node.id());
                 if (wasDraining) {
                     draining.add(node.id());
                 }
+                if (lostByOperator) {
+                    lost.add(node.id());
+                }
             }
         }
         // Save the cursors first, so that a new leader never finds a LOST node without knowing the reason.
-        if (!draining.equals(storedDraining)) {
-            metadata.submit(
-                    new Command.SaveCursor(WorkerCursor.REPLACED_DRAINING, WorkerCursor.ofNodes(draining), term));
-        }
-        if (!replaced.equals(stored)) {
-            metadata.submit(new Command.SaveCursor(WorkerCursor.REPLACED_DISKS, WorkerCursor.ofNodes(replaced), term));
-        }
+        save(WorkerCursor.REPLACED_DRAINING, storedDraining, draining);
+        // Keep the decision for a returning node until the next step, in case the last cursor cannot be saved.
+        storedLost.stream()
+                .filter(id -> stored.contains(id) && !replaced.contains(id))
+                .forEach(lost::add);
+        save(WorkerCursor.REPLACED_LOST, storedLost, lost);
+        save(WorkerCursor.REPLACED_DISKS, stored, replaced);
         members.stream().filter(usage -> replaced.contains(usage.node().id())).forEach(this::retire);
         return replaced;
     }
 
     private Set<NodeId> nodesIn(String cursor) {
         return metadata.read(new Query.GetWorker(cursor)).cursor().nodes();
+    }
+
+    private void save(String cursor, Set<NodeId> before, Set<NodeId> after) {
+        if (!after.equals(before)) {
+            metadata.submit(new Command.SaveCursor(cursor, WorkerCursor.ofNodes(after), term));
+        }
     }
 
     private boolean isReplaced(NodeInfo node, List<Query.NodeUsage> members, int alreadyReplaced) {
@@ -112,17 +128,16 @@ public final class DiskReplacements {
         return views.apply(node.id()).filter(NodeView::isUnresponsive).isPresent();
     }
 
-    private boolean reactivateIfBack(NodeInfo node, boolean wasDraining) {
-        boolean back = trusted.test(node.id())
+    private boolean isBack(NodeInfo node) {
+        return trusted.test(node.id())
                 && views.apply(node.id())
                         .filter(view -> view.health() == NodeView.Health.HEALTHY)
                         .isPresent();
-        if (back && node.state() == NodeState.LOST) {
-            NodeState state = wasDraining ? NodeState.DRAINING : NodeState.ACTIVE;
-            metadata.submit(new Command.SetNodeState(node.id(), state));
-            LOG.info("The replaced disk of node {} is back, so the node is {} again", node.id(), state);
-        }
-        return back;
+    }
+
+    private void reactivate(NodeInfo node, NodeState state) {
+        metadata.submit(new Command.SetNodeState(node.id(), state));
+        LOG.info("The replaced disk of node {} is back, so the node is {} again", node.id(), state);
     }
 
     private void retire(Query.NodeUsage usage) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import flare.admin.json.NodeHealth;
 import flare.metadata.Command;
 import flare.metadata.Query;
+import flare.metadata.WorkerCursor;
 import flare.model.NodeId;
 import flare.model.NodeState;
 import flare.model.layout.Coding;
@@ -13,6 +14,7 @@ import flare.model.layout.FailureDomain;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.junit.jupiter.api.Test;
@@ -125,6 +127,15 @@ class ClusterNodesTest extends AdminPortFixture {
 
         assertThat(setState("lost").status().intValue()).isEqualTo(200);
         assertThat(metadata.submitted).containsExactly(new Command.MarkLost(NODE, OptionalLong.empty()));
+    }
+
+    @Test
+    void recordsThatAnOperatorMarkedAReplacedNodeLost() {
+        WorkerCursor cursor = WorkerCursor.ofNodes(Set.of(NODE));
+        metadata.cursors.put(WorkerCursor.REPLACED_DISKS, cursor);
+
+        assertThat(setState("lost?force=true").status().intValue()).isEqualTo(200);
+        assertThat(metadata.submitted).endsWith(new Command.SaveCursor(WorkerCursor.REPLACED_LOST, cursor, 3));
     }
 
     @Test

@@ -63,6 +63,8 @@ final class FixedMetadata implements Metadata {
     /** The states of the nodes that are not active. */
     final Map<NodeId, NodeState> states = new HashMap<>();
 
+    final Map<String, WorkerCursor> cursors = new HashMap<>();
+
     @Override
     @SuppressWarnings("unchecked") // the result type matches the command
     public <R> CompletionStage<R> submit(Command<R> command, Duration limit) {
@@ -149,8 +151,8 @@ final class FixedMetadata implements Metadata {
         if (query instanceof Query.ListRepairs) {
             return List.of();
         }
-        if (query instanceof Query.GetWorker) {
-            return new Query.WorkerState(WorkerCursor.NONE, 0, restored);
+        if (query instanceof Query.GetWorker get) {
+            return new Query.WorkerState(cursors.getOrDefault(get.worker(), WorkerCursor.NONE), 0, restored);
         }
         if (query instanceof Query.GetSpace) {
             return new Query.Space(
@@ -183,7 +185,7 @@ final class FixedMetadata implements Metadata {
                 1.0,
                 1,
                 states.getOrDefault(new NodeId(id), NodeState.ACTIVE));
-        return new Query.NodeUsage(node, 100L * id, 4_096L * id, 0);
+        return new Query.NodeUsage(node, 100L * id, 4_096L * id, 0, false);
     }
 
     @Override

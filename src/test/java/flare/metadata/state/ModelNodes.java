@@ -16,7 +16,7 @@ final class ModelNodes {
 
     final TreeMap<NodeId, NodeInfo> all = new TreeMap<>();
     private final ModelEntry entry;
-    private final Set<NodeId> lostByCoordinator = new HashSet<>();
+    final Set<NodeId> lostByCoordinator = new HashSet<>();
 
     ModelNodes(ModelEntry entry) {
         this.entry = entry;

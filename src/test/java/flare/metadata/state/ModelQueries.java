@@ -233,7 +233,8 @@ final class ModelQueries {
                             node,
                             lengths.getCount(),
                             lengths.getSum(),
-                            state.copies.leftBehind.getOrDefault(node.id(), 0L));
+                            state.copies.leftBehind.getOrDefault(node.id(), 0L),
+                            state.nodes.lostByCoordinator.contains(node.id()));
                 })
                 .toList();
     }

@@ -7,6 +7,7 @@ import flare.cluster.NodeView;
 import flare.cluster.Probe;
 import flare.metadata.Command;
 import flare.metadata.Query;
+import flare.metadata.WorkerCursor;
 import flare.model.NodeId;
 import flare.model.NodeInfo;
 import flare.model.NodeState;
@@ -16,8 +17,11 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class DiskReplacementsTest {
 
@@ -48,6 +52,36 @@ class DiskReplacementsTest {
         step();
 
         assertThat(List.of(state(1), state(2))).containsExactly(NodeState.ACTIVE, NodeState.LOST);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, LOST", "false, ACTIVE"})
+    void aNodeThatWasLostBeforeItsReplacementReturnsOnlyIfItHadTimedOut(boolean byOperator, NodeState expected) {
+        world.put("key", 1, 3, 1, 2);
+        world.blockingMetadata.submit(new Command.MarkLost(
+                new NodeId(1), byOperator ? OptionalLong.empty() : OptionalLong.of(world.metadata.term())));
+        replace(1);
+        step();
+        step();
+
+        show(1, true, List.of());
+        step();
+        step();
+
+        assertThat(state(1)).isEqualTo(expected);
+        assertThat(world.blockingMetadata
+                        .read(new Query.GetWorker(WorkerCursor.REPLACED_LOST))
+                        .cursor()
+                        .nodes())
+                .isEmpty();
+    }
+
+    @Test
+    void aNodeThatAnOperatorMarkedLostIsStillRemovedAfterItsReplacement() {
+        world.blockingMetadata.submit(new Command.SetNodeState(new NodeId(1), NodeState.LOST));
+        replace(1);
+        step();
+        assertThat(state(1)).isEqualTo(NodeState.REMOVED);
     }
 
     @Test
