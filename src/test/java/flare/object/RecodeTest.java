@@ -33,6 +33,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
@@ -246,6 +247,24 @@ class RecodeTest extends RecodeFixture {
         assertThat(progress().skippedBlobs()).isOne();
         assertThat(slices().get(1).blob()).isEqualTo(old);
         assertContent("late", bytes);
+    }
+
+    @Test
+    void rewriteReservesItsParityBeforeItOpensItsSource() {
+        put("key", LARGE);
+        flare.withCoding(SCHEME);
+        start();
+        CompletableFuture<Void> gate = new CompletableFuture<>();
+        flare.nodes.forEach(node -> node.opensAfter = gate);
+
+        CompletableFuture<Worker.Step> step = CompletableFuture.supplyAsync(worker::step);
+        Awaitility.await().until(() -> flare.nodes.stream().anyMatch(node -> node.readsStarted.get() > 0));
+        long reserved = flare.environment.heap().reserved();
+        gate.complete(null);
+        step.join();
+
+        // The download, the upload and its short shards each reserve more than the blob's size.
+        assertThat(reserved).isGreaterThan(3L * LARGE);
     }
 
     @Test

@@ -237,6 +237,35 @@ class StripeWriteTest {
         others.close();
     }
 
+    @Test
+    void copyOfDegradedDataNeverWaitsForParityAfterItsStart() {
+        byte[] bytes = Arrays.copyOf(RANDOM, 5 * MIB);
+        flare.put(bytes);
+        await().until(() -> heap.reserved() == 0);
+        StripeFixture.holder(flare, chunks(flare).get(1)).failReadAt = 0;
+        MemoryDataNode first = StripeFixture.holder(flare, chunks(flare).get(0));
+        first.opensAfter = new CompletableFuture<>();
+        MultipartService uploads = ((StreamingObjectService) flare.service).multipart();
+        ObjectService.CopySource source =
+                new ObjectService.CopySource(new BucketId(1), KEY, Optional.empty(), info -> {}, Optional.empty());
+        CompletionStage<MultipartService.CopiedPart> copy = uploads.copyPart(new MultipartService.CopyPartRequest(
+                beginUpload(uploads, true), 1, source, info -> Optional.empty(), Optional.empty()));
+        await().until(() -> first.readsStarted.get() > 0);
+
+        try (MemoryBudget.Reservation others = heap.reserve(0)) {
+            // Like a second copy that needs the first one's reconstruction buffer, this upload cannot end before it.
+            flare.metadata.beforeEachCall = call -> others.resize(heap.limit());
+            CompletionStage<ObjectInfo> dependent = flare.service.put(
+                    request(MIB), Source.completionStage(copy.thenApply(done -> ByteString.fromArray(bytes, 0, MIB))));
+            await().until(() -> heap.available() <= 0);
+            first.opensAfter.complete(null);
+
+            assertThat(await(copy).part().size()).isEqualTo(bytes.length);
+            await(dependent);
+        }
+        assertThat(StripeFixture.reconstructions(flare, "ok")).isPositive();
+    }
+
     private static UploadRef beginUpload(MultipartService uploads, boolean encrypted) {
         BucketId bucket = new BucketId(1);
         return new UploadRef(

@@ -10,8 +10,9 @@ import java.util.Optional;
  * E11 in ARCHITECTURE.md). If both wait for memory, each gets half of the share. Uploads cannot reserve the whole
  * share, because an upload may be a server-side copy that is waiting for a reconstruction.
  *
- * <p>A new copy of degraded data keeps its first reconstruction buffer while it waits for parity memory. Many such
- * copies can therefore stall the running ones until the new copies time out in the {@link CodingQueue}. Thread-safe.
+ * <p>A server-side copy or a rewrite needs both kinds of memory. It reserves its parity before it opens its source, and
+ * keeps that reservation until it ends. No transfer therefore waits for parity while it holds a reconstruction buffer,
+ * and the two queues cannot deadlock. Thread-safe.
  */
 public final class CodingMemory {
 
@@ -89,15 +90,9 @@ public final class CodingMemory {
                 : Optional.empty();
     }
 
-    /**
-     * Returns true if an upload should give its memory to a waiting upload before it starts its next stripe.
-     *
-     * <p>A paused server-side copy keeps the reconstruction buffer of its source. Uploads therefore pause only while
-     * such buffers
-     * leave enough memory for the reconstructions of the copies that are running.
-     */
+    /** Returns true if an upload should give its memory to a waiting upload before it starts its next stripe. */
     public boolean shouldUploadPause() {
-        return parity.waiting && !reconstructions.waiting && reconstructions.budget.reserved() <= share.limit() / 4;
+        return parity.waiting;
     }
 
     /** Returns the memory that all uploads together may reserve. The rest of the share is kept for reconstructions. */

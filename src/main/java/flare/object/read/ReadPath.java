@@ -7,6 +7,7 @@ import flare.metadata.Query.OpenedObject;
 import flare.metadata.StoredContent;
 import flare.model.BlobId;
 import flare.model.ByteRange;
+import flare.model.FlareException;
 import flare.model.ObjectInfo;
 import flare.object.CustomerKey;
 import flare.object.ObjectService.CopySource;
@@ -22,6 +23,7 @@ import flare.object.common.TransferAdmission;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import org.apache.pekko.NotUsed;
@@ -94,7 +96,7 @@ public final class ReadPath {
 
     /**
      * Passes the stored bytes of a whole blob to {@code consumer}, without decrypting them. The blob stays pinned until the
-     * consumer's stage completes.
+     * consumer's stage completes. No chunk is opened before the source is run (invariant E11).
      */
     public <T> CompletionStage<T> withStoredBytes(
             BlobId blob, long size, Function<Source<ByteString, NotUsed>, CompletionStage<T>> consumer) {
@@ -103,10 +105,12 @@ public final class ReadPath {
         return CompletableFuture.completedFuture(whole)
                 .thenCompose(segment -> {
                     lease.hold(admission.admitDownload(size, 0));
-                    return new SegmentReader(environment, keys, this::newRead, lease, Optional.empty())
-                            .open(segment, List.of(), true);
+                    SegmentReader reader = new SegmentReader(environment, keys, this::newRead, lease, Optional.empty());
+                    return consumer.apply(Source.lazyCompletionStageSource(
+                                    () -> reader.open(segment, List.of(), true).thenApply(SegmentReader.Opened::bytes))
+                            .mapError(CompletionException.class, FlareException::unwrap)
+                            .mapMaterializedValue(opened -> NotUsed.getInstance()));
                 })
-                .thenCompose(opened -> consumer.apply(opened.bytes()))
                 .whenComplete((result, failure) -> lease.close());
     }
 

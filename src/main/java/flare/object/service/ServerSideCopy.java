@@ -125,7 +125,7 @@ final class ServerSideCopy {
                 BodyChecks.NONE.orStoring(algorithm),
                 request.encryption(),
                 request.condition());
-        return writes.put(put, readOnDemand(request.source(), sourceInfo, Optional.empty()));
+        return writes.putCopy(put, readOnDemand(request.source(), sourceInfo, Optional.empty()));
     }
 
     /**
@@ -235,7 +235,7 @@ final class ServerSideCopy {
                 Optional.empty(),
                 upload.algorithm().map(BodyChecks.NONE::orStoring).orElse(BodyChecks.NONE),
                 request.customerKey());
-        return writes.putPart(part, readOnDemand(request.source(), sourceInfo, Optional.of(range)))
+        return writes.putPartCopy(part, readOnDemand(request.source(), sourceInfo, Optional.of(range)))
                 .thenApply(created -> new CopiedPart(
                         created, sourceInfo, upload.extras().encryption().map(WrappedKey::mode)));
     }

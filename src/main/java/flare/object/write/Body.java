@@ -19,16 +19,31 @@ sealed interface Body {
         public void discard() {}
     }
 
-    /** A body that is still arriving from the client. It can be consumed only once. */
+    /** A body that is still arriving. It can be consumed only once. */
     final class Streamed implements Body {
 
         private final Source<ByteString, ?> source;
         private final Materializer materializer;
+        private final boolean copy;
         private final AtomicBoolean used = new AtomicBoolean();
 
         Streamed(Source<ByteString, ?> source, Materializer materializer) {
+            this(source, materializer, false);
+        }
+
+        private Streamed(Source<ByteString, ?> source, Materializer materializer, boolean copy) {
             this.source = source;
             this.materializer = materializer;
+            this.copy = copy;
+        }
+
+        /** Creates a body that this process reads from its own store. The source must open nothing until it is run. */
+        static Streamed ofCopy(Source<ByteString, ?> source, Materializer materializer) {
+            return new Streamed(source, materializer, true);
+        }
+
+        boolean isCopy() {
+            return copy;
         }
 
         /** Returns the source, which the caller must run. */

@@ -23,7 +23,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Stores the chunks of one upload as the data shards of erasure-coded stripes, each of which is a {@link StripeWrite}.
  * It holds the memory reservation for the parity, and starts a stripe only when that reservation covers it (invariant
- * E11 in ARCHITECTURE.md). If other uploads are waiting for memory, it lets them go first after each stripe.
+ * E11 in ARCHITECTURE.md). If other uploads are waiting for memory, it lets them go first after each stripe,
+ * unless it is a copy (see {@link CodingMemory}).
  *
  * <p>All steps form one chain of futures, so the fields need no lock. Every writer must be ended with {@link #finish}.
  */
@@ -37,6 +38,7 @@ final class StripeWriter {
 
     private final UploadContext upload;
     private final ParityMemory parityMemory;
+    private final boolean mayPause;
     private final ShardPlacement placement;
     /** The stripes that hold memory, oldest first. Only the last one can still receive data shards. */
     private final Deque<StripeWrite> inFlight = new ArrayDeque<>();
@@ -46,7 +48,13 @@ final class StripeWriter {
     private Reservation memory;
     private volatile CompletionStage<Void> lastStep = CompletableFuture.completedFuture(null);
 
-    private StripeWriter(UploadContext upload, ParityMemory parityMemory, StripeLayout layout, Reservation memory) {
+    private StripeWriter(
+            UploadContext upload,
+            ParityMemory parityMemory,
+            StripeLayout layout,
+            Reservation memory,
+            boolean mayPause) {
+        this.mayPause = mayPause;
         this.parityMemory = parityMemory;
         this.upload = upload;
         this.layout = layout;
@@ -57,27 +65,31 @@ final class StripeWriter {
     /**
      * Creates a writer for the widest stripes that the usable nodes can hold, or returns empty if they are too few for
      * any stripe. Fails with SLOW_DOWN if no memory for the parity becomes available in time.
+     *
+     * @param mayPause false if the writer must keep its memory until it ends
      */
-    static CompletionStage<Optional<StripeWriter>> open(UploadContext upload, ParityMemory parityMemory) {
+    static CompletionStage<Optional<StripeWriter>> open(
+            UploadContext upload, ParityMemory parityMemory, boolean mayPause) {
         CodingPolicy policy = upload.cluster().coding();
         Coding scheme = policy.scheme().orElseThrow();
         return upload.environment()
                 .placement()
                 .stripeSlots(policy.zoneLimit(scheme))
                 .thenCompose(slots -> StripeLayout.narrow(scheme, slots)
-                        .map(coding -> reserve(upload, parityMemory, coding).thenApply(Optional::of))
+                        .map(coding ->
+                                reserve(upload, parityMemory, coding, mayPause).thenApply(Optional::of))
                         .orElseGet(() -> CompletableFuture.completedFuture(Optional.empty())));
     }
 
     private static CompletionStage<StripeWriter> reserve(
-            UploadContext upload, ParityMemory parityMemory, Coding coding) {
+            UploadContext upload, ParityMemory parityMemory, Coding coding, boolean mayPause) {
         CodingMemory budget = parityMemory.budget();
         StripeLayout layout =
                 StripeLayout.choose(coding, storedBytes(upload), budget.availableForParity(), budget.parityLimit());
         return parityMemory
                 .queue()
                 .reserve(layout.memoryBytes(), false)
-                .thenApply(memory -> new StripeWriter(upload, parityMemory, layout, memory));
+                .thenApply(memory -> new StripeWriter(upload, parityMemory, layout, memory, mayPause));
     }
 
     private static Optional<Long> storedBytes(UploadContext upload) {
@@ -121,7 +133,7 @@ final class StripeWriter {
 
     /** Waits until the reservation covers another stripe. */
     private CompletionStage<Void> awaitMemory() {
-        if (inFlight.isEmpty() || !parityMemory.budget().shouldUploadPause()) {
+        if (inFlight.isEmpty() || !mayPause || !parityMemory.budget().shouldUploadPause()) {
             return awaitStripes(layout.stripesInFlight() - 1);
         }
         return awaitStripes(0)

@@ -115,7 +115,7 @@ final class Upload {
         if (cluster.coding().scheme().isEmpty() || spec.length().orElse(Long.MAX_VALUE) <= SMALL_BYTES) {
             return storeAsCopies(read(body));
         }
-        return StripeWriter.open(context, parityMemory)
+        return StripeWriter.open(context, parityMemory, !body.isCopy())
                 .thenCompose(stripes ->
                         stripes.isPresent() ? storeAsStripes(body, stripes.get()) : storeAsCopies(read(body)));
     }

@@ -73,6 +73,11 @@ public final class WritePath {
         return put(request, new Body.Streamed(body, environment.materializer()));
     }
 
+    /** Stores the data of a server-side copy. The source must open nothing until it is run (invariant E11). */
+    public CompletionStage<ObjectInfo> putCopy(PutRequest request, Source<ByteString, ?> source) {
+        return put(request, Body.Streamed.ofCopy(source, environment.materializer()));
+    }
+
     /** Stores a body for which {@link #isSmall} returns true, without a stream. */
     public CompletionStage<ObjectInfo> put(PutRequest request, ByteString body) {
         return put(request, new Body.Buffered(body));
@@ -139,8 +144,16 @@ public final class WritePath {
     }
 
     public CompletionStage<PartInfo> putPart(MultipartService.PartRequest request, Source<ByteString, ?> source) {
+        return putPart(request, new Body.Streamed(source, environment.materializer()));
+    }
+
+    /** Like {@link #putCopy}, for a part. */
+    public CompletionStage<PartInfo> putPartCopy(MultipartService.PartRequest request, Source<ByteString, ?> source) {
+        return putPart(request, Body.Streamed.ofCopy(source, environment.materializer()));
+    }
+
+    private CompletionStage<PartInfo> putPart(MultipartService.PartRequest request, Body body) {
         UploadSpec spec = new UploadSpec(request.length(), request.contentMd5(), request.checks());
-        Body body = new Body.Streamed(source, environment.materializer());
         return withAdmission(
                 spec,
                 body,
@@ -184,7 +197,7 @@ public final class WritePath {
                 .thenCompose(admitted -> {
                     Upload upload =
                             new Upload(environment, metrics, parityMemory, new OutstandingBytes(copyBuffers), admitted);
-                    return upload.store(new Body.Streamed(storedBytes, environment.materializer()))
+                    return upload.store(Body.Streamed.ofCopy(storedBytes, environment.materializer()))
                             .thenCompose(stored -> upload.commit(
                                     stored, written -> command.apply((Command.NewContent.Blob) written.content())));
                 })

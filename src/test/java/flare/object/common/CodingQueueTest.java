@@ -86,15 +86,12 @@ class CodingQueueTest {
     }
 
     @Test
-    void uploadsPauseOnlyWhileReconstructionsHoldLittleMemory() {
+    void uploadsPauseOnlyWhileAnotherUploadWaits() {
         await(uploads.reserve(10 * MIB, false));
         assertThat(coding.shouldUploadPause()).isFalse();
         CompletableFuture<Reservation> waiting = uploads.reserve(MIB, false);
         assertThat(waiting).isNotDone();
         assertThat(coding.shouldUploadPause()).isTrue();
-
-        await(queue.reserve(6 * MIB, false));
-        assertThat(coding.shouldUploadPause()).isFalse();
     }
 
     @ParameterizedTest
