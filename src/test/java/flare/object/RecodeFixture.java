@@ -101,8 +101,8 @@ abstract class RecodeFixture {
         return new RecodeWorker(
                 metadata,
                 new RecodeWorker.Services(
-                        (blob, size, cluster, rate, term) ->
-                                rewriter.rewrite(blob, size, cluster, Math.min(rate, maxBytesPerSecond), term),
+                        (request, cluster, rate, term) ->
+                                rewriter.rewrite(request, cluster, Math.min(rate, maxBytesPerSecond), term),
                         conditions,
                         (chunks, limit) -> CompletableFuture.completedStage(referents)),
                 World.SETTINGS,

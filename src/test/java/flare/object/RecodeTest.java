@@ -23,6 +23,7 @@ import flare.model.ObjectKey;
 import flare.model.UploadRef;
 import flare.model.VersionId;
 import flare.model.WriteCondition;
+import flare.model.layout.BlobRewrite;
 import flare.model.layout.ChunkRecord;
 import flare.model.layout.Coding;
 import flare.model.layout.CodingPolicy;
@@ -214,8 +215,9 @@ class RecodeTest extends RecodeFixture {
         ClusterSettings cluster =
                 metadata.read(new Query.GetCluster()).orElseThrow().settings();
 
+        BlobId blob = slices().get(0).blob();
         ObjectFixture.await(rewriter.rewrite(
-                slices().get(0).blob(), LARGE, cluster, Integer.MAX_VALUE, flare.metadata.delegate.term()));
+                new BlobRewrite(blob, blob, LARGE), cluster, Integer.MAX_VALUE, flare.metadata.delegate.term()));
 
         assertThat(slices().get(0).coding()).contains(SCHEME);
     }
@@ -265,6 +267,38 @@ class RecodeTest extends RecodeFixture {
 
         // The download, the upload and its short shards each reserve more than the blob's size.
         assertThat(reserved).isGreaterThan(3L * LARGE);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2})
+    void rewritesASuccessorThatIsLostForGoodFromItsPredecessor(int nextParity) {
+        byte[] bytes = put("key", LARGE);
+        UploadRef upload = createUpload("late");
+        copyPart(upload, 1, "key", new ByteRange(0, LARGE));
+        recodeTo(new Coding(2, 1));
+        complete(upload);
+        for (ChunkRecord shard : metadata.read(
+                        new Query.ListChunks(slices().get(0).blob(), 0, 2))
+                .subList(0, 2)) {
+            NodeId holder = shard.nodes().get(0);
+            metadata.submit(new Command.SetNodeState(holder, NodeState.LOST));
+            flare.lose(holder);
+            flare.unusable.add(holder);
+        }
+
+        for (int run = 0; run < 2; run++) {
+            flare.withCoding(new Coding(2, nextParity));
+            start();
+            worker.step();
+            nowNanos += Duration.ofHours(1).toNanos();
+            finish();
+            assertThat(progress().skippedBlobs()).isZero();
+        }
+        reclaim();
+
+        assertThat(metadata.read(new Query.GetCounts()).blobs()).isOne();
+        assertContent("late", bytes);
+        assertContent("key", bytes);
     }
 
     @Test

@@ -8,6 +8,7 @@ import flare.metadata.Metadata;
 import flare.model.BlobId;
 import flare.model.Fault;
 import flare.model.FlareException;
+import flare.model.layout.BlobRewrite;
 import flare.model.layout.ChunkRecord;
 import flare.model.layout.Coding;
 import flare.model.layout.Shard;
@@ -55,13 +56,15 @@ public final class BlobRewriter {
      * @param bytesPerSecond the maximum rate at which the blob is read
      */
     public CompletableFuture<Command.Done> rewrite(
-            BlobId blob, long size, ClusterSettings cluster, int bytesPerSecond, long term) {
+            BlobRewrite request, ClusterSettings cluster, int bytesPerSecond, long term) {
+        BlobId blob = request.blob();
+        long size = request.size();
         Optional<Coding> scheme = cluster.coding().schemeFor(size);
         int rate = Math.min(bytesPerSecond, MAX_BYTES_PER_SECOND);
         SharedKillSwitch cancellation = KillSwitches.shared("rewrite");
-        CompletionStage<Command.Done> result = Failures.converting(recordedCrc(blob, size)
+        CompletionStage<Command.Done> result = Failures.converting(recordedCrc(request.source(), size)
                 .thenCompose(crc -> reads.withStoredBytes(
-                        blob,
+                        request.source(),
                         size,
                         bytes -> writes.rewrite(
                                 size,
@@ -71,7 +74,7 @@ public final class BlobRewriter {
                                         .via(cancellation.flow()),
                                 successor -> {
                                     requireScheme(successor, scheme);
-                                    requireCrc(blob, crc, successor);
+                                    requireCrc(request.source(), crc, successor);
                                     return new Command.AddSuccessor(blob, successor, term);
                                 }))));
         CompletionStage<Command.Done> cancelable = result.toCompletableFuture();

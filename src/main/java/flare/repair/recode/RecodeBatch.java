@@ -3,6 +3,7 @@ package flare.repair.recode;
 import flare.metadata.ClusterSettings;
 import flare.metadata.Query;
 import flare.model.BlobId;
+import flare.model.layout.BlobRewrite;
 import flare.model.layout.Coding;
 import flare.model.layout.CodingPolicy;
 import java.util.ArrayList;
@@ -16,26 +17,40 @@ import java.util.Set;
  * The work of one step: the slices to switch, and the blobs that must be rewritten for them.
  *
  * @param rewrites one slice for each blob to rewrite
+ * @param lost the successors that can no longer be read, and are rewritten from their predecessors
  * @param next the position after the batch, or empty if the batch ends the scan
  */
 record RecodeBatch(
-        List<Query.ScannedSlice> slices, List<Query.ScannedSlice> rewrites, Optional<Query.SlicePosition> next) {
+        List<Query.ScannedSlice> slices,
+        List<Query.ScannedSlice> rewrites,
+        Set<BlobId> lost,
+        Optional<Query.SlicePosition> next) {
 
     /** Takes the work from the start of a page. A blob that exceeds {@code maxBytes} forms a batch of its own. */
-    static RecodeBatch of(Query.SlicePage page, CodingPolicy policy, Set<BlobId> skipped, int maxBlobs, long maxBytes) {
+    static RecodeBatch of(
+            Query.SlicePage page,
+            CodingPolicy policy,
+            Set<BlobId> skipped,
+            Set<BlobId> lost,
+            int maxBlobs,
+            long maxBytes) {
         List<Query.ScannedSlice> slices = new ArrayList<>();
         Map<BlobId, Query.ScannedSlice> rewrites = new LinkedHashMap<>();
         long bytes = 0;
         for (Query.ScannedSlice slice : page.slices()) {
-            boolean rewrite = needsRewrite(slice, policy);
-            if (skipped.contains(slice.latest()) || (!rewrite && slice.latest().equals(slice.blob()))) {
+            boolean restores = lost.contains(slice.latest()) && !slice.latest().equals(slice.blob());
+            boolean rewrite = restores || needsRewrite(slice, policy);
+            if ((skipped.contains(slice.latest()) && !restores)
+                    || (!rewrite && slice.latest().equals(slice.blob()))) {
                 continue;
             }
             if (rewrite && !rewrites.containsKey(slice.latest())) {
                 bytes += slice.size();
                 if (!rewrites.isEmpty() && (rewrites.size() == maxBlobs || bytes > maxBytes)) {
-                    return new RecodeBatch(slices, List.copyOf(rewrites.values()), Optional.of(slice.position()));
+                    return new RecodeBatch(slices, List.copyOf(rewrites.values()), lost, Optional.of(slice.position()));
                 }
+                rewrites.put(slice.latest(), slice);
+            } else if (restores) {
                 rewrites.put(slice.latest(), slice);
             }
             slices.add(slice);
@@ -46,7 +61,12 @@ record RecodeBatch(
                         .map(Query.ScannedSlice::position)
                         .reduce((earlier, later) -> later)
                         .map(last -> new Query.SlicePosition(last.version(), last.slice() + 1)));
-        return new RecodeBatch(slices, List.copyOf(rewrites.values()), next);
+        return new RecodeBatch(slices, List.copyOf(rewrites.values()), lost, next);
+    }
+
+    BlobRewrite request(Query.ScannedSlice slice) {
+        return new BlobRewrite(
+                slice.latest(), lost.contains(slice.latest()) ? slice.blob() : slice.latest(), slice.size());
     }
 
     static boolean needsRewrite(Query.ScannedSlice slice, CodingPolicy policy) {

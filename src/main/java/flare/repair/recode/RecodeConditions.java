@@ -12,9 +12,12 @@ import flare.model.NodeId;
 import flare.model.NodeState;
 import flare.model.layout.ChunkRecord;
 import flare.model.layout.Coding;
+import flare.model.layout.Shard;
 import flare.repair.heal.HealWorker;
 import flare.worker.BlockingMetadata;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.LongSupplier;
@@ -136,6 +139,30 @@ public final class RecodeConditions {
         return space.totalBytes() <= 0 || available >= bytes + freeShare * space.totalBytes();
     }
 
+    /** Returns the successors of these slices' blobs that repair cannot restore. */
+    Set<BlobId> findLostSuccessors(List<Query.ScannedSlice> slices) {
+        Set<BlobId> successors = slices.stream()
+                .filter(slice -> !slice.latest().equals(slice.blob()))
+                .map(Query.ScannedSlice::latest)
+                .collect(Collectors.toSet());
+        Set<NodeId> lost = successors.isEmpty() ? Set.of() : lostNodesWithCopies();
+        return successors.stream().filter(blob -> isBeyondRepair(blob, lost)).collect(Collectors.toSet());
+    }
+
+    private boolean isBeyondRepair(BlobId blob, Set<NodeId> lost) {
+        Map<Integer, Integer> missingByStripe = new HashMap<>();
+        return anyChunk(blob, chunk -> {
+            if (!lost.containsAll(chunk.nodes())) {
+                return false;
+            }
+            return chunk.shard()
+                    .map(Shard::coding)
+                    .map(coding -> missingByStripe.merge(chunk.id().ordinal() / coding.width(), 1, Integer::sum)
+                            > coding.parity())
+                    .orElse(true);
+        });
+    }
+
     /** Returns true if healthy nodes hold all copies or shards of the blob. */
     boolean isComplete(BlobId blob, ClusterSettings cluster) {
         Set<NodeId> lost = lostNodesWithCopies();
@@ -149,12 +176,16 @@ public final class RecodeConditions {
         Predicate<ChunkRecord> isStored =
                 chunk -> chunk.nodes().stream().filter(healthy::contains).count()
                         >= (chunk.shard().isPresent() ? 1 : cluster.wantedCopies());
+        return !anyChunk(blob, isStored.negate());
+    }
+
+    private boolean anyChunk(BlobId blob, Predicate<ChunkRecord> condition) {
         int from = 0;
         while (true) {
             List<ChunkRecord> page = metadata.read(new Query.ListChunks(blob, from, settings.batch()));
-            boolean complete = page.stream().allMatch(isStored);
-            if (!complete || page.size() < settings.batch()) {
-                return complete;
+            boolean found = page.stream().anyMatch(condition);
+            if (found || page.size() < settings.batch()) {
+                return found;
             }
             from = page.get(page.size() - 1).id().ordinal() + 1;
         }

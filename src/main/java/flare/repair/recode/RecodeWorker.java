@@ -14,6 +14,7 @@ import flare.model.ChunkId;
 import flare.model.Durations;
 import flare.model.Fault;
 import flare.model.FlareException;
+import flare.model.layout.BlobRewrite;
 import flare.model.layout.CodingPolicy;
 import flare.telemetry.CrashPoint;
 import flare.worker.BlockingMetadata;
@@ -63,7 +64,7 @@ public final class RecodeWorker implements Worker {
     public interface Rewriter {
         /** Canceling the future aborts the rewrite. */
         CompletableFuture<Command.Done> rewrite(
-                BlobId blob, long size, ClusterSettings cluster, int bytesPerSecond, long term);
+                BlobRewrite request, ClusterSettings cluster, int bytesPerSecond, long term);
     }
 
     /**
@@ -170,10 +171,12 @@ public final class RecodeWorker implements Worker {
     private RecodeBatch nextBatch(CodingPolicy policy) {
         Query.SlicePosition from = progress.position();
         for (int pages = 1; ; pages++) {
+            Query.SlicePage page = metadata.read(new Query.ScanSlices(from, settings.batch()));
             RecodeBatch batch = RecodeBatch.of(
-                    metadata.read(new Query.ScanSlices(from, settings.batch())),
+                    page,
                     policy,
                     skipped.ids(),
+                    services.conditions().findLostSuccessors(page.slices()),
                     settings.parallel(),
                     settings.rate().bytes() / STEPS_PER_SECOND);
             if (!batch.slices().isEmpty() || batch.next().isEmpty() || pages == PAGES_PER_STEP) {
@@ -228,7 +231,7 @@ public final class RecodeWorker implements Worker {
             for (Query.ScannedSlice slice : batch.rewrites()) {
                 running.put(
                         slice.latest(),
-                        services.rewriter().rewrite(slice.latest(), slice.size(), cluster, bytesPerSecond, term));
+                        services.rewriter().rewrite(batch.request(slice), cluster, bytesPerSecond, term));
             }
             Optional<FlareException> abort = awaitRewrites(running.values(), cluster, limit);
             running.forEach((blob, result) -> {
