@@ -15,17 +15,20 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.CyclicBarrier;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Checks that concurrent coded uploads and degraded reads stay within the heap (invariant E11), and that they all
- * succeed although the clients never retry.
+ * Checks that concurrent coded uploads and degraded reads stay within the heap (invariant E11). Either kind alone
+ * succeeds without retries. Both together exceed the memory budget, so some clients get 503 and must retry.
  */
 @Tag("full")
 class CodedMemoryTest {
@@ -38,6 +41,7 @@ class CodedMemoryTest {
     /** Several stripes with the smallest shards. Without a limit, each upload would allocate 4 MiB for parity. */
     private static final int UPLOAD_MEBIBYTES = 8;
 
+    private static final int MAX_ATTEMPTS = 15;
     private static final int RESIDENT_LIMIT_MEBIBYTES = 1_100;
 
     /** Holds every upload back after its headers, so that all of them are in progress at the same time. */
@@ -48,25 +52,10 @@ class CodedMemoryTest {
             throws Exception {
         Path data = directory.resolve("data");
         try (ServerProcess server = new ServerProcess("coded-memory", data)) {
-            // The launcher's garbage collector leaves less of the heap usable than the one that other tests use.
-            server.jvm("-Xmx512m", "-XX:-UseSerialGC", "-XX:+UseParallelGC")
-                    .set("flare.etag", "fast")
-                    .set("flare.coding", "4+2")
-                    .set("flare.data.nodes", 6)
-                    .set("flare.data.port", 0)
-                    // The clients saturate a small machine, where late health probes would take nodes out of service.
-                    .set("flare.health.timeout", "30s")
-                    .start()
-                    .awaitReady();
-            Admin.awaitUsableNodes(server, 6);
-            // An upload to the idle server gets the largest shards, whose reconstruction needs the most memory.
-            upload(server, CLIENTS, DOWNLOAD_MEBIBYTES, new CountDownLatch(1));
-
-            runAll(client -> upload(server, client, UPLOAD_MEBIBYTES, allStarted));
-            for (String disk : List.of("data-2", "data-5")) {
-                Files.move(data.resolve(disk), directory.resolve(disk));
-            }
-            runAll(client -> download(server, CLIENTS, DOWNLOAD_MEBIBYTES));
+            startWithOneObject(server);
+            runAll(CLIENTS, client -> upload(server, client, UPLOAD_MEBIBYTES, allStarted));
+            loseTwoDisks(data);
+            runAll(CLIENTS, client -> download(server, CLIENTS, DOWNLOAD_MEBIBYTES));
             for (int client = 0; client < CLIENTS; client += 10) {
                 download(server, client, UPLOAD_MEBIBYTES);
             }
@@ -83,15 +72,94 @@ class CodedMemoryTest {
         }
     }
 
+    @Test
+    void uploadsAndDegradedReadsAtTheSameTimeFitIntoHalfAGibibyteOfHeap(@TempDir Path directory) throws Exception {
+        Path data = directory.resolve("data");
+        try (ServerProcess server = new ServerProcess("coded-memory-mixed", data)) {
+            startWithOneObject(server);
+            loseTwoDisks(data);
+            Admin.awaitUsableNodes(server, 4);
+            AtomicInteger rejected = new AtomicInteger();
+            CyclicBarrier together = new CyclicBarrier(2 * CLIENTS);
+
+            runAll(2 * CLIENTS, client -> {
+                together.await(2, TimeUnit.MINUTES);
+                retryIfBusy(client, rejected, number -> {
+                    if (number < CLIENTS) {
+                        upload(server, number, UPLOAD_MEBIBYTES, new CountDownLatch(1));
+                    } else {
+                        download(server, CLIENTS, DOWNLOAD_MEBIBYTES);
+                    }
+                });
+            });
+            for (int client = 0; client < CLIENTS; client += 10) {
+                download(server, client, UPLOAD_MEBIBYTES);
+            }
+
+            long residentMebibytes = server.peakResidentBytes() / MIB;
+            Results.of("F4 memory, 4+2, mixed")
+                    .with("uploads, and as many downloads with two disks lost, at once", CLIENTS)
+                    .with("attempts that were rejected and repeated", rejected.get())
+                    .with("peak resident (MiB)", residentMebibytes)
+                    .record();
+            assertThat(residentMebibytes).isLessThanOrEqualTo(RESIDENT_LIMIT_MEBIBYTES);
+            assertThat(server.log()).doesNotContain("OutOfMemoryError");
+        }
+    }
+
+    private static void startWithOneObject(ServerProcess server) throws Exception {
+        // The launcher's garbage collector leaves less of the heap usable than the one that other tests use.
+        server.jvm("-Xmx512m", "-XX:-UseSerialGC", "-XX:+UseParallelGC")
+                .set("flare.etag", "fast")
+                .set("flare.coding", "4+2")
+                .set("flare.data.nodes", 6)
+                .set("flare.data.port", 0)
+                // The clients saturate a small machine, where late health probes would take nodes out of service.
+                .set("flare.health.timeout", "30s")
+                .start()
+                .awaitReady();
+        Admin.awaitUsableNodes(server, 6);
+        // An upload to the idle server gets the largest shards, whose reconstruction needs the most memory.
+        upload(server, CLIENTS, DOWNLOAD_MEBIBYTES, new CountDownLatch(1));
+    }
+
+    private static void loseTwoDisks(Path data) throws IOException {
+        for (String disk : List.of("data-2", "data-5")) {
+            Files.move(data.resolve(disk), data.resolveSibling(disk));
+        }
+    }
+
+    /** Repeats a transfer after a 503 response, as S3 clients do. Any other failure ends the test. */
+    private static void retryIfBusy(int client, AtomicInteger rejected, Transfer transfer) throws Exception {
+        for (int attempt = 1; ; attempt++) {
+            try {
+                transfer.run(client);
+                return;
+            } catch (BusyException e) {
+                if (attempt == MAX_ATTEMPTS) {
+                    throw e;
+                }
+                rejected.incrementAndGet();
+                Thread.sleep(ThreadLocalRandom.current().nextLong(1000L * attempt, 2000L * attempt));
+            }
+        }
+    }
+
+    private static final class BusyException extends IOException {
+        BusyException(String message) {
+            super(message);
+        }
+    }
+
     private interface Transfer {
         void run(int client) throws Exception;
     }
 
-    private static void runAll(Transfer transfer) throws Exception {
-        ExecutorService threads = Executors.newFixedThreadPool(CLIENTS);
+    private static void runAll(int clients, Transfer transfer) throws Exception {
+        ExecutorService threads = Executors.newFixedThreadPool(clients);
         try {
             List<Future<?>> running = new ArrayList<>();
-            for (int client = 0; client < CLIENTS; client++) {
+            for (int client = 0; client < clients; client++) {
                 int number = client;
                 running.add(threads.submit(() -> {
                     transfer.run(number);
@@ -138,8 +206,9 @@ class CodedMemoryTest {
 
     private static void requireOk(HttpURLConnection connection) throws IOException {
         if (connection.getResponseCode() != 200) {
-            throw new AssertionError(connection.getRequestMethod() + " returned " + connection.getResponseCode() + ": "
-                    + new String(connection.getErrorStream().readAllBytes(), UTF_8));
+            String message = connection.getRequestMethod() + " returned " + connection.getResponseCode() + ": "
+                    + new String(connection.getErrorStream().readAllBytes(), UTF_8);
+            throw connection.getResponseCode() == 503 ? new BusyException(message) : new IOException(message);
         }
     }
 
