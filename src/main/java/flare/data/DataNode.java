@@ -171,40 +171,7 @@ public interface DataNode {
             long trashBytes,
             String volume,
             boolean packsReady,
-            Slot slot) {
-
-        /** Creates the report of a node that is not listed in {@code flare.disks}. */
-        public NodeHealth(
-                UUID uuid,
-                Optional<UUID> clusterId,
-                long incarnation,
-                UUID process,
-                long totalBytes,
-                long freeBytes,
-                DiskState disk,
-                long clockMillis,
-                long setAside,
-                long reserveBytes,
-                long trashBytes,
-                String volume,
-                boolean packsReady) {
-            this(
-                    uuid,
-                    clusterId,
-                    incarnation,
-                    process,
-                    totalBytes,
-                    freeBytes,
-                    disk,
-                    clockMillis,
-                    setAside,
-                    reserveBytes,
-                    trashBytes,
-                    volume,
-                    packsReady,
-                    Slot.NONE);
-        }
-    }
+            Slot slot) {}
 
     /**
      * The place of a data node in {@code flare.disks}.

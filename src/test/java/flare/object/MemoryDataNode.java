@@ -241,8 +241,8 @@ public final class MemoryDataNode implements DataNode {
 
     @Override
     public CompletionStage<NodeHealth> health() {
-        return CompletableFuture.completedFuture(
-                new NodeHealth(uuid, Optional.empty(), 1, uuid, 100, 50, disk, 0, 0, 0, 0, "", true));
+        return CompletableFuture.completedFuture(new NodeHealth(
+                uuid, Optional.empty(), 1, uuid, 100, 50, disk, 0, 0, 0, 0, "", true, DataNode.Slot.NONE));
     }
 
     @Override

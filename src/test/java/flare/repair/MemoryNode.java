@@ -190,7 +190,8 @@ public final class MemoryNode implements DataNode {
                         0,
                         trashBytes,
                         "",
-                        true));
+                        true,
+                        DataNode.Slot.NONE));
     }
 
     private <T> CompletionStage<T> answer(String call, Supplier<T> body) {

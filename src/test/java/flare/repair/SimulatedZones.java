@@ -130,7 +130,7 @@ final class SimulatedZones {
 
     private static NodeHealth health(MemoryNode node) {
         NodeId id = new NodeId(node.number);
-        return new NodeHealth(id, node.up, node.up, "", "", 1, 1, 0, 0, zone(id) + "/" + id);
+        return new NodeHealth(id, node.up, node.up, "", "", 1, 1, 0, 0, zone(id) + "/" + id, "", Optional.empty());
     }
 
     private List<NodeInfo> nodes() {

@@ -202,7 +202,8 @@ final class SizedCluster {
 
     private void reportStatus() {
         List<NodeHealth> health = nodes().stream()
-                .map(node -> new NodeHealth(node.id(), true, true, "", "", 1, 1, 0, 0, node.zone() + "/" + node.id()))
+                .map(node -> new NodeHealth(
+                        node.id(), true, true, "", "", 1, 1, 0, 0, node.zone() + "/" + node.id(), "", Optional.empty()))
                 .toList();
         costs.measure(REPETITIONS + " computations of the survivable failures", () -> {
             for (int i = 0; i < REPETITIONS; i++) {

@@ -29,31 +29,4 @@ public record NodeHealth(
         long trashBytes,
         String volume,
         String directory,
-        Optional<Instant> failedAt) {
-
-    public NodeHealth(
-            NodeId node,
-            boolean usable,
-            boolean readable,
-            String reason,
-            String lags,
-            long freeBytes,
-            long totalBytes,
-            long reserveBytes,
-            long trashBytes,
-            String volume) {
-        this(
-                node,
-                usable,
-                readable,
-                reason,
-                lags,
-                freeBytes,
-                totalBytes,
-                reserveBytes,
-                trashBytes,
-                volume,
-                "",
-                Optional.empty());
-    }
-}
+        Optional<Instant> failedAt) {}

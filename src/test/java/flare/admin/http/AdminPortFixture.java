@@ -44,8 +44,10 @@ abstract class AdminPortFixture {
 
     final FixedMetadata metadata = new FixedMetadata();
     final FixedBuckets buckets = new FixedBuckets();
-    final List<NodeHealth> health = new ArrayList<>(
-            List.of(healthy(1), slow(2), new NodeHealth(new NodeId(3), false, true, "full", "", 10, 100, 20, 7, "")));
+    final List<NodeHealth> health = new ArrayList<>(List.of(
+            healthy(1),
+            slow(2),
+            new NodeHealth(new NodeId(3), false, true, "full", "", 10, 100, 20, 7, "", "", Optional.empty())));
     final List<String> localReasons = new ArrayList<>();
     final Doctor doctor = new Doctor(
             List.of(new ReadyCheck(() -> CompletableFuture.completedStage(List.of("data-1: its disk failed")))),
@@ -150,6 +152,6 @@ abstract class AdminPortFixture {
     }
 
     private static NodeHealth usable(int node, String lags) {
-        return new NodeHealth(new NodeId(node), true, true, "", lags, 50, 100, 20, 3, "");
+        return new NodeHealth(new NodeId(node), true, true, "", lags, 50, 100, 20, 3, "", "", Optional.empty());
     }
 }

@@ -49,7 +49,8 @@ class ClusterNodesTest extends AdminPortFixture {
 
     @Test
     void drainsUnusableNode() {
-        health.set(1, new NodeHealth(NODE, false, true, "its disk failed", "", 50, 100, 20, 3, ""));
+        health.set(
+                1, new NodeHealth(NODE, false, true, "its disk failed", "", 50, 100, 20, 3, "", "", Optional.empty()));
 
         assertThat(setState("draining").status().intValue()).isEqualTo(200);
     }
@@ -108,7 +109,7 @@ class ClusterNodesTest extends AdminPortFixture {
     @Test
     void marksReadableNodeLostOnlyWhenForced() {
         metadata.states.put(NODE, NodeState.DRAINING);
-        health.set(1, new NodeHealth(NODE, false, true, "draining", "", 50, 100, 20, 3, ""));
+        health.set(1, new NodeHealth(NODE, false, true, "draining", "", 50, 100, 20, 3, "", "", Optional.empty()));
 
         HttpResponse rejected = setState("lost");
 
@@ -123,7 +124,8 @@ class ClusterNodesTest extends AdminPortFixture {
 
     @Test
     void marksUnresponsiveNodeLostWithoutForce() {
-        health.set(1, new NodeHealth(NODE, false, false, "gave no answer", "", 50, 100, 20, 3, ""));
+        health.set(
+                1, new NodeHealth(NODE, false, false, "gave no answer", "", 50, 100, 20, 3, "", "", Optional.empty()));
 
         assertThat(setState("lost").status().intValue()).isEqualTo(200);
         assertThat(metadata.submitted).containsExactly(new Command.MarkLost(NODE, OptionalLong.empty()));

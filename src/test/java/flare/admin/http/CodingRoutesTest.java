@@ -20,7 +20,8 @@ class CodingRoutesTest extends AdminPortFixture {
     @Test
     void reportsTheAdditionalCopies() {
         metadata.setCoding(1, CodingPolicy.OFF);
-        health.replaceAll(node -> new NodeHealth(node.node(), true, true, "", "", 2_000, 20_000, 20, 0, ""));
+        health.replaceAll(node ->
+                new NodeHealth(node.node(), true, true, "", "", 2_000, 20_000, 20, 0, "", "", Optional.empty()));
 
         assertThat(json(set("coding=2%2B1")).path("warning").asText()).isEqualTo(INCREASE);
         assertThat(json(get(LOOPBACK, "/admin/settings")).has("warning")).isFalse();

@@ -7,6 +7,7 @@ import flare.admin.json.NodeHealth;
 import flare.admin.json.Readiness;
 import flare.model.NodeId;
 import java.util.List;
+import java.util.Optional;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.javadsl.model.headers.RawHeader;
@@ -30,7 +31,10 @@ class HealthRoutesTest extends AdminPortFixture {
 
     @Test
     void listsUnusableNodesWhenTooFewAreUsable() {
-        health.set(1, new NodeHealth(new NodeId(2), false, false, "its disk failed", "", -1, -1, -1, -1, ""));
+        health.set(
+                1,
+                new NodeHealth(
+                        new NodeId(2), false, false, "its disk failed", "", -1, -1, -1, -1, "", "", Optional.empty()));
 
         HttpResponse response = get(LOOPBACK, "/health/ready");
 
@@ -76,7 +80,21 @@ class HealthRoutesTest extends AdminPortFixture {
 
     @Test
     void givesTheDetailsOfItsReasonsOnlyToAdministrators() {
-        health.set(1, new NodeHealth(new NodeId(2), false, false, "/srv/disk2 is gone", "", -1, -1, -1, -1, ""));
+        health.set(
+                1,
+                new NodeHealth(
+                        new NodeId(2),
+                        false,
+                        false,
+                        "/srv/disk2 is gone",
+                        "",
+                        -1,
+                        -1,
+                        -1,
+                        -1,
+                        "",
+                        "",
+                        Optional.empty()));
 
         HttpResponse anonymous = get(TOKEN, "/health/ready");
         HttpResponse withToken = await(port(TOKEN)

@@ -10,6 +10,7 @@ import flare.model.NodeState;
 import flare.model.layout.Coding;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.junit.jupiter.api.Test;
@@ -33,7 +34,8 @@ class MetricsExporterTest extends AdminPortFixture {
     void toleratedFailuresFollowTheStoredStripesAndTheNodes() {
         health.clear();
         for (int node = 1; node <= 3; node++) {
-            health.add(new NodeHealth(new NodeId(node), true, true, "", "", 50, 100, 20, 3, "boot/" + node));
+            health.add(new NodeHealth(
+                    new NodeId(node), true, true, "", "", 50, 100, 20, 3, "boot/" + node, "", Optional.empty()));
         }
         assertThat(text(get(LOOPBACK, "/metrics")))
                 .contains(

@@ -94,7 +94,8 @@ public final class DataTargets {
                 0,
                 0,
                 "v",
-                true);
+                true,
+                DataNode.Slot.NONE);
         return Target.ofText(
                 "data-node-wire",
                 Set.of(IllegalArgumentException.class),

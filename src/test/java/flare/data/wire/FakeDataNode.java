@@ -225,6 +225,7 @@ final class FakeDataNode implements DataNode {
                 0,
                 0,
                 "",
-                true));
+                true,
+                DataNode.Slot.NONE));
     }
 }

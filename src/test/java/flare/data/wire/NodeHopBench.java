@@ -208,7 +208,8 @@ public final class NodeHopBench {
                     0,
                     0,
                     "",
-                    true));
+                    true,
+                    DataNode.Slot.NONE));
         }
     }
 }

@@ -3,6 +3,7 @@ package flare.data.wire;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import flare.data.DataNode;
 import flare.data.DataNode.DiskState;
 import flare.data.DataNode.NodeHealth;
 import flare.model.BlobId;
@@ -30,7 +31,8 @@ class NodeWireTest {
             10,
             11,
             "v",
-            false);
+            false,
+            DataNode.Slot.NONE);
 
     @Test
     void roundTripsAndIgnoresUnknownFields() {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import flare.cluster.DiskSpace;
 import flare.cluster.NodeView;
 import flare.cluster.Probe;
+import flare.data.DataNode;
 import flare.data.DataNode.DiskState;
 import flare.data.DataNode.NodeHealth;
 import flare.metadata.Command;
@@ -126,7 +127,21 @@ class DefaultWeightTest {
         long bytes = (long) (terabytes * 1e12);
         disks.put(
                 url,
-                new NodeHealth(uuid, Optional.empty(), 1, uuid, bytes, bytes, DiskState.OK, 0, 0, 0, 0, volume, true));
+                new NodeHealth(
+                        uuid,
+                        Optional.empty(),
+                        1,
+                        uuid,
+                        bytes,
+                        bytes,
+                        DiskState.OK,
+                        0,
+                        0,
+                        0,
+                        0,
+                        volume,
+                        true,
+                        DataNode.Slot.NONE));
         return url;
     }
 

@@ -3,6 +3,7 @@ package flare.repair.nodes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import flare.data.DataNode;
 import flare.data.DataNode.DiskState;
 import flare.data.DataNode.NodeHealth;
 import flare.metadata.ClusterState;
@@ -34,7 +35,7 @@ class NodeAdmissionTest {
     private final NodeAdmission admission = new NodeAdmission(world.metadata, url -> answer, List::of);
 
     private static NodeHealth health(UUID uuid, Optional<UUID> cluster) {
-        return new NodeHealth(uuid, cluster, 1, uuid, 1, 1, DiskState.OK, 0, 0, 0, 0, "", true);
+        return new NodeHealth(uuid, cluster, 1, uuid, 1, 1, DiskState.OK, 0, 0, 0, 0, "", true, DataNode.Slot.NONE);
     }
 
     @Test

@@ -3,6 +3,7 @@ package flare.repair.nodes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import flare.data.DataNode;
 import flare.data.DataNode.DiskState;
 import flare.data.DataNode.NodeHealth;
 import flare.metadata.Command;
@@ -79,7 +80,21 @@ class NodeSyncTest {
         named.add(HERE);
         answering.put(
                 HERE,
-                new NodeHealth(NODE, Optional.of(new UUID(9, 9)), 1, NODE, 1, 1, DiskState.OK, 0, 0, 0, 0, "", true));
+                new NodeHealth(
+                        NODE,
+                        Optional.of(new UUID(9, 9)),
+                        1,
+                        NODE,
+                        1,
+                        1,
+                        DiskState.OK,
+                        0,
+                        0,
+                        0,
+                        0,
+                        "",
+                        true,
+                        DataNode.Slot.NONE));
         sync.step();
         assertThat(nodes()).isEmpty();
         assertThat(sync.stats().note()).contains("http://here:1 belongs to another cluster");
@@ -255,7 +270,21 @@ class NodeSyncTest {
     private void answer(URI url, UUID uuid, long incarnation, UUID process) {
         answering.put(
                 url,
-                new NodeHealth(uuid, Optional.empty(), incarnation, process, 1, 1, DiskState.OK, 0, 0, 0, 0, "", true));
+                new NodeHealth(
+                        uuid,
+                        Optional.empty(),
+                        incarnation,
+                        process,
+                        1,
+                        1,
+                        DiskState.OK,
+                        0,
+                        0,
+                        0,
+                        0,
+                        "",
+                        true,
+                        DataNode.Slot.NONE));
     }
 
     private CompletionStage<NodeHealth> identify(URI url) {
