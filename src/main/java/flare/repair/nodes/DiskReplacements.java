@@ -136,7 +136,7 @@ public final class DiskReplacements {
     }
 
     private void reactivate(NodeInfo node, NodeState state) {
-        metadata.submit(new Command.SetNodeState(node.id(), state));
+        setState(node, state);
         LOG.info("The replaced disk of node {} is back, so the node is {} again", node.id(), state);
     }
 
@@ -146,11 +146,21 @@ public final class DiskReplacements {
             return;
         }
         if (node.state() != NodeState.LOST) {
-            metadata.submit(new Command.SetNodeState(node.id(), NodeState.LOST));
+            setState(node, NodeState.LOST);
             LOG.warn("Marked node {} LOST, because its disk was replaced. Its data is being rebuilt.", node.id());
         } else if (usage.copies() == 0) {
             remove(node);
         }
+    }
+
+    /**
+     * Changes the state only if this worker's term is still current. After an election, the old and the new worker would
+     * otherwise both make the change. SetNodeState carries no term, so a command that changes nothing checks it first.
+     */
+    private void setState(NodeInfo node, NodeState state) {
+        WorkerCursor unchanged = WorkerCursor.ofNodes(nodesIn(WorkerCursor.REPLACED_DISKS));
+        metadata.submit(new Command.SaveCursor(WorkerCursor.REPLACED_DISKS, unchanged, term));
+        metadata.submit(new Command.SetNodeState(node.id(), state));
     }
 
     private void remove(NodeInfo node) {

@@ -1,6 +1,7 @@
 package flare.repair.nodes;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import flare.cluster.DiskSpace;
 import flare.cluster.NodeView;
@@ -18,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -111,6 +113,20 @@ class DiskReplacementsTest {
     }
 
     @Test
+    void theWorkerOfAnEarlierTermMarksNoNodeLost() {
+        replace(1);
+        long term = world.metadata.term();
+        world.blockingMetadata.submit(
+                new Command.SaveCursor(WorkerCursor.REPLACED_DISKS, WorkerCursor.ofNodes(Set.of(new NodeId(1))), term));
+        world.metadata.elect();
+
+        assertThatThrownBy(() -> step(term)).hasMessageContaining("term");
+        assertThat(state(1)).isEqualTo(NodeState.ACTIVE);
+        step();
+        assertThat(state(1)).isEqualTo(NodeState.LOST);
+    }
+
+    @Test
     void theNewNodeInheritsTheZone() {
         world.blockingMetadata.submit(new Command.PlaceNode(new NodeId(1), Optional.of("shelf"), Optional.empty()));
         replace(1);
@@ -120,12 +136,11 @@ class DiskReplacementsTest {
 
     /** Runs one step with a new instance, as after a change of the leader. */
     private void step() {
-        new DiskReplacements(
-                        world.blockingMetadata,
-                        id -> Optional.ofNullable(views.get(id)),
-                        id -> true,
-                        world.metadata.term())
-                .step();
+        step(world.metadata.term());
+    }
+
+    private void step(long term) {
+        new DiskReplacements(world.blockingMetadata, id -> Optional.ofNullable(views.get(id)), id -> true, term).step();
     }
 
     private void replace(int old) {
