@@ -33,7 +33,7 @@ public final class LogFiles {
 
     private static final Pattern SEGMENT = Pattern.compile("log_(?:inprogress_(\\d+)|(\\d+)-(\\d+))");
 
-    private static final String CONFIGURATION = "raft-meta.conf";
+    static final String CONFIGURATION = "raft-meta.conf";
 
     private static final Logger LOG = LoggerFactory.getLogger(LogFiles.class);
 

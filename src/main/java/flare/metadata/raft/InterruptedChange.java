@@ -1,39 +1,86 @@
 package flare.metadata.raft;
 
-import java.io.IOException;
 import java.lang.reflect.Method;
-import java.util.stream.Stream;
+import java.util.Collection;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
+import org.apache.ratis.protocol.RaftPeer;
+import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.util.LifeCycle;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
- * Lets a peer vote after a crash in the middle of a membership change. If the peer is a voter in only the old or only
- * the new configuration, Ratis 3.3.0 keeps it from voting until a leader contacts it. With two voters, no leader can be
- * elected without that vote.
+ * Lets a peer vote after a crash in the middle of a membership change. Until a leader completes the change, Ratis 3.3.0
+ * keeps a new voter in the role of a listener. After a restart, it also keeps a peer waiting if the peer is a voter in
+ * only the old or only the new configuration. With two voters, no leader can be elected without that peer's vote.
+ *
+ * <p>Voting is safe, because Raft requires a peer to act on the latest configuration in its log. Ratis still checks the
+ * candidate's term and log, stores the vote, and requires a majority in both configurations.
  */
 final class InterruptedChange {
 
+    private static final Logger LOG = LoggerFactory.getLogger(InterruptedChange.class);
+    private static final String REASON = "interrupted membership change";
+
     private InterruptedChange() {}
 
-    /** Starts the peer as a follower if Ratis has left it waiting. Ratis has no public method for that. */
-    static void resumeVoting(RaftServer.Division division) throws IOException {
-        // Ratis holds this lock when a leader's request starts the follower.
+    /** Makes the peer a follower if it is a voter that Ratis keeps from voting. Ratis has no public method for that. */
+    static void resumeVoting(RaftServer.Division division) {
+        // Ratis holds this lock when a leader's request changes the role.
         synchronized (division) {
             RaftConfiguration conf = division.getRaftConf();
-            boolean isVoter = Stream.concat(conf.getCurrentPeers().stream(), conf.getPreviousPeers().stream())
-                    .anyMatch(peer -> peer.getId().equals(division.getId()));
-            if (isVoter && division.getInfo().getLifeCycleState() == LifeCycle.State.STARTING) {
-                try {
-                    Method start = division.getClass().getDeclaredMethod("startAsPeer", RaftPeerRole.class);
-                    start.setAccessible(true);
-                    start.invoke(division, RaftPeerRole.FOLLOWER);
-                } catch (ReflectiveOperationException e) {
-                    throw new IOException(
-                            "Cannot start Raft peer " + division.getId() + " as a follower in " + conf, e);
+            LifeCycle.State state = division.getInfo().getLifeCycleState();
+            boolean isNewVoter = contains(conf.getCurrentPeers(), division.getId());
+            boolean isVoter = isNewVoter || contains(conf.getPreviousPeers(), division.getId());
+            try {
+                if (isVoter && state == LifeCycle.State.STARTING) {
+                    method(division, "startAsPeer", RaftPeerRole.class).invoke(division, RaftPeerRole.FOLLOWER);
+                } else if (isNewVoter
+                        && state == LifeCycle.State.RUNNING
+                        && division.getInfo().isListener()) {
+                    promote(division);
                 }
+            } catch (ReflectiveOperationException e) {
+                LOG.error(
+                        "Cannot make Raft peer {} a follower in {}, so it does not vote. Restart this process.",
+                        division.getId(),
+                        conf,
+                        e);
             }
         }
+    }
+
+    private static boolean contains(Collection<RaftPeer> peers, RaftPeerId id) {
+        return peers.stream().anyMatch(peer -> peer.getId().equals(id));
+    }
+
+    /** Changes the role and then restarts the election timer, because the new voter may have the longest log. */
+    private static void promote(RaftServer.Division division) throws ReflectiveOperationException {
+        method(division, "setRole", RaftPeerRole.class, Object.class).invoke(division, RaftPeerRole.FOLLOWER, REASON);
+        method(
+                        division,
+                        "changeToFollower",
+                        long.class,
+                        boolean.class,
+                        boolean.class,
+                        Object.class,
+                        AtomicBoolean.class)
+                .invoke(
+                        division,
+                        division.getInfo().getCurrentTerm(), /* force */
+                        true, /* allowListener */
+                        false,
+                        REASON,
+                        new AtomicBoolean());
+    }
+
+    private static Method method(RaftServer.Division division, String name, Class<?>... parameters)
+            throws NoSuchMethodException {
+        Method method = division.getClass().getDeclaredMethod(name, parameters);
+        method.setAccessible(true);
+        return method;
     }
 }

@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
 import org.apache.ratis.protocol.Message;
 import org.apache.ratis.protocol.RaftClientRequest;
 import org.apache.ratis.protocol.RaftGroupId;
@@ -76,6 +77,9 @@ final class MetadataStateMachine extends BaseStateMachine {
 
         /** Called when a leader becomes known. On the leader itself, this precedes all of its requests. */
         void leaderChanged(RaftPeerId leader);
+
+        /** Called when a configuration with several voters is applied, before its log entry can be purged. */
+        default void otherVotersApplied() {}
 
         /** Returns the {@link ProposerId} of each current voter. */
         List<Long> voters();
@@ -250,6 +254,13 @@ final class MetadataStateMachine extends BaseStateMachine {
         super.notifyLeaderChanged(member, leader);
         if (leader != null) {
             host.leaderChanged(leader);
+        }
+    }
+
+    @Override
+    public void notifyConfigurationChanged(long term, long index, RaftConfigurationProto configuration) {
+        if (configuration.getPeersCount() > 1) {
+            host.otherVotersApplied();
         }
     }
 

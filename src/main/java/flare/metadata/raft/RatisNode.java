@@ -1,9 +1,11 @@
 package flare.metadata.raft;
 
 import flare.config.RaftSettings;
+import flare.metadata.PeerIds;
 import flare.metadata.RaftStatus;
 import flare.metadata.codec.EncodedEnvelope;
 import flare.metadata.files.MetaDirectory;
+import flare.metadata.files.StoredConfiguration;
 import flare.metadata.group.GroupAdmin;
 import flare.metadata.group.Membership;
 import flare.metadata.group.PeerLocation;
@@ -58,6 +60,7 @@ public final class RatisNode implements CommandLog, AutoCloseable {
     private final RaftServer server;
     private final PeerFailure failure;
     private final RollbackCheck rollback;
+    private final StoredConfiguration configuration;
     private final LocalDivision division;
     private final LeaderClient leaderClient;
     private final ReadIndex readIndex;
@@ -67,6 +70,7 @@ public final class RatisNode implements CommandLog, AutoCloseable {
     private final Proposer proposer;
     private final Optional<LocalGroup> local;
     private final GroupCalls calls;
+    private volatile boolean started;
     private volatile boolean closing;
 
     /** Creates the peer. The caller remains responsible for closing {@code directory} until {@link #open} succeeds. */
@@ -89,6 +93,11 @@ public final class RatisNode implements CommandLog, AutoCloseable {
                 .orElseGet(() -> new LogClock(ProposerId.of(own), replicated.clock(), System::nanoTime));
         this.failure = new PeerFailure(membership.id(), directory.root(), local.isPresent(), onFailure);
         this.rollback = new RollbackCheck(groupId, own, membership.initialPeers(), replicated.transport());
+        this.configuration = new StoredConfiguration(
+                directory,
+                membership.id(),
+                settings.peers().isEmpty(),
+                settings.join() || PeerIds.isLocal(membership.id()));
         StateMachineHost host = new StateMachineHost();
         this.stateMachine = new MetadataStateMachine(
                 live,
@@ -106,7 +115,7 @@ public final class RatisNode implements CommandLog, AutoCloseable {
                                 .map(replicated.transport()::resolve)
                                 .toList()))
                 .setProperties(properties)
-                .setParameters(replicated.transport().parameters(own, this::isDurable, this::abstains))
+                .setParameters(replicated.transport().parameters(own, this::isDurable, () -> !prepareVote()))
                 // RECOVER formats the directory only if it is new. The default option would always format it.
                 .setOption(RaftStorage.StartupOption.RECOVER)
                 .setStateMachine(stateMachine)
@@ -127,9 +136,7 @@ public final class RatisNode implements CommandLog, AutoCloseable {
         server.getServerRpc().addRaftPeers(moved);
         server.start();
         stopListenerTimer();
-        if (local.isPresent()) {
-            InterruptedChange.resumeVoting(division.get());
-        }
+        started = true;
         watches.watchDirectory();
         // Use the bound port, because the configured port may be 0.
         peers.setAddress(RaftPeer.newBuilder(membership.peer())
@@ -137,7 +144,7 @@ public final class RatisNode implements CommandLog, AutoCloseable {
                 .build());
         watches.start();
         if (local.isEmpty()) {
-            logConfigurationNotes(members);
+            StartupNotes.log(division, directory, members);
         }
     }
 
@@ -145,31 +152,17 @@ public final class RatisNode implements CommandLog, AutoCloseable {
         return !failed() && index <= division.flushed();
     }
 
-    private boolean abstains() {
-        return local.isPresent() && division.info().isListener();
+    /** Called for each vote request. Returns true if this peer may respond. */
+    private boolean prepareVote() {
+        if (started) {
+            InterruptedChange.resumeVoting(division.get());
+        }
+        return !division.info().isListener();
     }
 
     private void stopListenerTimer() throws IOException {
         if (division.info().isListener()) {
             ListenerTimer.stop(threads);
-        }
-    }
-
-    private void logConfigurationNotes(RaftMembers members) {
-        // Losing the vote stored on disk is harmless for a sole voter. 'flare doctor' warns if voters are added later.
-        if (!division.isSoleVoter()) {
-            directory.voteWarning().ifPresent(LOG::warn);
-        }
-        boolean matchesSettings = members.joins()
-                || division.conf().getAllPeers().stream()
-                        .allMatch(peer -> members.all().stream()
-                                .anyMatch(member ->
-                                        member.id().equals(peer.getId().toString())));
-        if (!matchesSettings) {
-            LOG.info(
-                    "The Raft group's members are {}. flare.raft.peers ({}) was only used to bootstrap the group.",
-                    division.conf().getAllPeers(),
-                    members.all());
         }
     }
 
@@ -330,7 +323,15 @@ public final class RatisNode implements CommandLog, AutoCloseable {
         @Override
         public void logRecovered(Path current, long last) throws IOException {
             directory.requireExpectedIndex(last);
+            configuration.restoreIfLost(current);
             rollback.check(current, last);
+        }
+
+        @Override
+        public void otherVotersApplied() {
+            if (local.isEmpty()) {
+                configuration.recordOtherVoters();
+            }
         }
 
         @Override

@@ -86,8 +86,13 @@ public final class RaftCluster implements AutoCloseable {
 
     /** Starts a joining peer. */
     public RaftMetadata join(String name) throws IOException {
-        joining.put(name, FreePorts.one());
+        prepareJoin(name);
         return start(name);
+    }
+
+    /** Gives a peer the settings for joining, without starting it. */
+    public void prepareJoin(String name) {
+        joining.put(name, FreePorts.one());
     }
 
     public RaftMetadata start(String peer) throws IOException {

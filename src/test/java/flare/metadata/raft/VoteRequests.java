@@ -2,9 +2,12 @@ package flare.metadata.raft;
 
 import static org.awaitility.Awaitility.await;
 
+import flare.metadata.state.ReplicatedState.Position;
 import java.time.Duration;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftGroupIdProto;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
@@ -12,11 +15,13 @@ import org.apache.ratis.proto.RaftProtos.TermIndexProto;
 import org.apache.ratis.proto.grpc.RaftServerProtocolServiceGrpc;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
+import org.apache.ratis.thirdparty.io.grpc.CallOptions;
 import org.apache.ratis.thirdparty.io.grpc.ManagedChannel;
 import org.apache.ratis.thirdparty.io.grpc.StatusRuntimeException;
 import org.apache.ratis.thirdparty.io.grpc.netty.NettyChannelBuilder;
+import org.apache.ratis.thirdparty.io.grpc.stub.ClientCalls;
 
-/** Sends vote requests to a peer over the network, as a candidate with a very long log. */
+/** Sends vote requests to a peer over the network, as a candidate with a very long log. Can also send an entry. */
 final class VoteRequests implements AutoCloseable {
 
     private static final long LIMIT_SECONDS = 10;
@@ -48,13 +53,35 @@ final class VoteRequests implements AutoCloseable {
         return ask(candidate, term, false);
     }
 
+    /** Sends one log entry as the leader of the entry's term. Returns true if the peer has appended it. */
+    boolean append(String leader, Position previous, LogEntryProto entry) throws Exception {
+        AppendEntriesRequestProto request = AppendEntriesRequestProto.newBuilder()
+                .setServerRequest(header(leader))
+                .setLeaderTerm(entry.getTerm())
+                .setPreviousLog(
+                        TermIndexProto.newBuilder().setTerm(previous.term()).setIndex(previous.index()))
+                .setLeaderCommit(previous.index())
+                .addEntries(entry)
+                .build();
+        return ClientCalls.futureUnaryCall(
+                        channel.newCall(RaftServerProtocolServiceGrpc.getAppendEntriesMethod(), CallOptions.DEFAULT),
+                        request)
+                .get(LIMIT_SECONDS, TimeUnit.SECONDS)
+                .getServerReply()
+                .getSuccess();
+    }
+
+    private RaftRpcRequestProto.Builder header(String sender) {
+        return RaftRpcRequestProto.newBuilder()
+                .setRequestorId(ByteString.copyFromUtf8(sender))
+                .setReplyId(ByteString.copyFromUtf8(voter))
+                .setRaftGroupId(group)
+                .setCallId(calls++);
+    }
+
     private boolean ask(String candidate, long term, boolean preVote) {
         RequestVoteRequestProto request = RequestVoteRequestProto.newBuilder()
-                .setServerRequest(RaftRpcRequestProto.newBuilder()
-                        .setRequestorId(ByteString.copyFromUtf8(candidate))
-                        .setReplyId(ByteString.copyFromUtf8(voter))
-                        .setRaftGroupId(group)
-                        .setCallId(calls++))
+                .setServerRequest(header(candidate))
                 .setCandidateTerm(term)
                 .setCandidateLastEntry(TermIndexProto.newBuilder().setTerm(term).setIndex(LONG_LOG))
                 .setPreVote(preVote)
