@@ -260,6 +260,9 @@ final class MetadataCommand extends CommandGroup {
                     ? stopped.restore(in, peer, repairs)
                     : new StoppedDisks.Replaced(
                             MetadataImport.run(in, dataDir, peer, repairs), dataDir, List.of(), List.of());
+            if (dataDir == null) {
+                RecoverCommand.recordInDataDir(stopped, command.commandLine().getErr());
+            }
         } catch (InvalidSettingException e) {
             throw new CommandFailedException(ExitCode.USAGE, "Invalid --peer " + peer + ": expected id@host:port");
         } catch (IOException e) {

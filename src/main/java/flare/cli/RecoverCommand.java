@@ -1,10 +1,13 @@
 package flare.cli;
 
+import flare.config.InvalidSettingException;
+import flare.config.Settings;
 import flare.io.IoReason;
 import flare.metadata.peer.MetadataRecovery;
 import flare.metadata.peer.StoppedDisks;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -56,6 +59,8 @@ final class RecoverCommand implements Runnable {
         PrintWriter out = spec.commandLine().getOut();
         try (StoppedDisks disks = StoppedDisks.lock(MetadataCommand.disks(directories))) {
             recover(MetadataRecovery.inspect(disks), out);
+            recordInDataDir(disks, out);
+            printNextSteps(out);
         } catch (IOException e) {
             throw new CommandFailedException(ExitCode.FAILURE, "Nothing was recovered: " + IoReason.of(e));
         } finally {
@@ -66,7 +71,6 @@ final class RecoverCommand implements Runnable {
     private void recover(MetadataRecovery recovery, PrintWriter out) throws IOException {
         if (confirmed && recovery.completeInterrupted()) {
             out.println("Completed the interrupted recovery. " + LOSS);
-            printNextSteps(out);
             return;
         }
         List<String> warnings = recovery.warnings();
@@ -93,12 +97,27 @@ final class RecoverCommand implements Runnable {
                 + replaced.imported().backup().header().index() + " to " + replaced.directory() + " as peer "
                 + replaced.imported().peer() + ", epoch " + replaced.imported().epoch());
         out.println(LOSS);
-        printNextSteps(out);
+    }
+
+    /** Records a completed restore in {@code flare.data-dir}, or prints a warning if that is not possible. */
+    static void recordInDataDir(StoppedDisks disks, PrintWriter out) {
+        String problem;
+        try {
+            Path dataDir = Settings.load().node().dataDir();
+            if (disks.recordRestoreInDataDir(dataDir)) {
+                return;
+            }
+            problem = dataDir + " is not that directory, or is not writable";
+        } catch (InvalidSettingException e) {
+            problem = String.valueOf(e.getMessage());
+        }
+        out.println("warning   Cannot record the restore in the server's flare.data-dir: " + problem + ".");
+        out.println(
+                "          The server records it when it starts with the restored metadata. Until then, keep any lost");
+        out.println("          disks disconnected: with only those disks, the server would use the old metadata.");
     }
 
     private static void printNextSteps(PrintWriter out) {
-        out.println("warning   Wipe the lost disks or keep them disconnected. If the server starts with only those");
-        out.println("          disks, it uses the old metadata, and the writes that it then accepts are lost.");
         out.println("next      Start the server as usual. 'flare fsck --disks' then lists the damaged objects.");
         out.println(
                 "          Then run 'flare repair resume --orphans'. Until then, nothing is deleted from the disks.");

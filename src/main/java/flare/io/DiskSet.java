@@ -25,6 +25,11 @@ public interface DiskSet {
     /** Returns the disks that are in use, ordered by index. Nothing may be written to any other directory. */
     List<Disk> healthy();
 
+    /** Returns the directories that are present and are being put into use, which can take minutes after a crash. */
+    default List<Path> opening() {
+        return List.of();
+    }
+
     /** Returns true if the disk's file system is still at its path. Unlike {@link #healthy}, this is never stale. */
     default boolean isMounted(Disk disk) {
         return Volume.of(disk.directory()).equals(disk.volume());

@@ -1,6 +1,7 @@
 package flare.harness;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import flare.cli.FlareCommand;
@@ -95,6 +96,59 @@ class RecoverDisksTest {
             awaitMembers(server, 5, 0);
             assertThat(server.objects.get("after")).hasValue(SMALL);
             eventually().until(() -> hasRetiredPeer(lost.get(0)) && hasRetiredPeer(lost.get(1)));
+        }
+    }
+
+    @Test
+    void doesNotReviveTheOldMetadataFromTheLostDisks() throws IOException {
+        disks = 3;
+        try (EmbeddedServer server = start()) {
+            awaitMembers(server, 3, 0);
+            put(server, "before", SMALL);
+        }
+        List<Path> all = withPeers();
+        List<Path> lost = all.subList(0, 2);
+        for (Path disk : lost) {
+            Files.move(disk, aside(disk));
+            Files.createDirectory(disk);
+        }
+        System.setProperty("flare.data-dir", root.resolve("data").toString());
+        try {
+            assertThat(recover()).as(output).isZero();
+        } finally {
+            System.clearProperty("flare.data-dir");
+        }
+        assertThat(output).doesNotContain("Cannot record");
+        assertThat(restoreRecords(all.get(2))).hasSize(1);
+
+        // The server writes the record itself if the command does not know flare.data-dir.
+        Path record = restoreRecords(root.resolve("data")).get(0);
+        Files.delete(record);
+        try (EmbeddedServer server = start()) {
+            put(server, "after", SMALL);
+            eventually().until(() -> Files.exists(record));
+        }
+
+        for (Path disk : all) {
+            DurableFiles.deleteTree(disk);
+            if (lost.contains(disk)) {
+                Files.move(aside(disk), disk);
+            }
+        }
+        assertThatThrownBy(() -> start().close())
+                .hasMessageContainingAll("was replaced by a restore", record.toString());
+
+        Files.delete(record);
+        try (EmbeddedServer server = start()) {
+            assertThat(server.objects.get("before")).hasValue(SMALL);
+            assertThat(server.objects.get("after")).isEmpty();
+        }
+    }
+
+    private static List<Path> restoreRecords(Path directory) throws IOException {
+        try (Stream<Path> children = Files.list(directory)) {
+            return children.filter(child -> String.valueOf(child.getFileName()).startsWith("meta.restored-"))
+                    .toList();
         }
     }
 

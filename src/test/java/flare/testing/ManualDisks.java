@@ -21,6 +21,7 @@ public final class ManualDisks implements DiskSet {
     private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
     private final List<Disk> reported = new CopyOnWriteArrayList<>();
     private final Set<Disk> unmounted = ConcurrentHashMap.newKeySet();
+    private final List<Path> opening = new CopyOnWriteArrayList<>();
     private final AtomicLong generations = new AtomicLong();
 
     /** Creates empty directories below {@code root} as the disks. */
@@ -49,8 +50,15 @@ public final class ManualDisks implements DiskSet {
         healthy().stream().filter(disk -> disk.index() == index).forEach(unmounted::add);
     }
 
+    /** Takes a disk out of use, and reports it as being opened until it is restored. */
+    public void delayOpening(int index) {
+        opening.add(directories.get(index));
+        fail(index);
+    }
+
     public void restore(int index) {
         healthy.put(index, new Disk(index, directories.get(index), "volume-" + index, generations.incrementAndGet()));
+        opening.remove(directories.get(index));
         listeners.forEach(Runnable::run);
     }
 
@@ -66,6 +74,11 @@ public final class ManualDisks implements DiskSet {
     @Override
     public List<Disk> healthy() {
         return List.copyOf(healthy.values());
+    }
+
+    @Override
+    public List<Path> opening() {
+        return List.copyOf(opening);
     }
 
     @Override

@@ -35,10 +35,10 @@ public record PeerRecord(int port, Optional<Origin> origin) {
     }
 
     public static Optional<PeerRecord> read(Path directory) throws IOException {
-        if (!existsIn(directory)) {
-            return Optional.empty();
-        }
-        Path file = directory.resolve(NAME);
+        return existsIn(directory) ? Optional.of(readFile(directory.resolve(NAME))) : Optional.empty();
+    }
+
+    static PeerRecord readFile(Path file) throws IOException {
         String text = new String(Files.readAllBytes(file), StandardCharsets.UTF_8);
         Matcher fields = FORMAT.matcher(text);
         if (fields.matches()) {
@@ -50,14 +50,18 @@ public record PeerRecord(int port, Optional<Origin> origin) {
                                     Integer.parseInt(fields.group(3)),
                                     UUID.fromString(fields.group(4)))));
             if (found.render().equals(text)) {
-                return Optional.of(found);
+                return found;
             }
         }
         throw new IOException(file + " is damaged or was written by a newer version");
     }
 
     public void write(Path directory) throws IOException {
-        DurableFiles.replace(directory.resolve(NAME), render().getBytes(StandardCharsets.UTF_8));
+        writeFile(directory.resolve(NAME));
+    }
+
+    void writeFile(Path file) throws IOException {
+        DurableFiles.replace(file, render().getBytes(StandardCharsets.UTF_8));
     }
 
     private String render() {

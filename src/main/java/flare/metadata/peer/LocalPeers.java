@@ -11,7 +11,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -121,22 +120,14 @@ final class LocalPeers implements Peers {
             noMajority = Optional.empty();
             return;
         }
-        Set<String> active = PeerPlan.ids(slots.states());
-        List<String> voters = node.members().voterIds();
-        long down = voters.stream()
-                .filter(id -> PeerIds.processOf(id).equals(process()) && !active.contains(id))
-                .count();
-        if (down > 0 && (overdue || 2 * down >= voters.size())) {
-            String problem = "the metadata has no Raft majority, and " + down + " of its " + voters.size()
-                    + " voters are on unavailable disks of this server (" + String.join("; ", slots.problems())
-                    + "). Bring the disks back. If they are gone, stop the server and run 'flare metadata recover'";
-            noMajority = Optional.of(problem);
-            if (now - nextLogNanos >= 0) {
-                nextLogNanos = now + LOG_INTERVAL.toNanos();
-                LOG.error("Waiting, because {}.", problem);
-            }
-        } else if (!overdue) {
-            noMajority = Optional.empty();
+        // Check the disks before the slots, so that a disk that becomes ready in between is not missed.
+        boolean hasSlowDisks = !slots.slowDisks().isEmpty();
+        noMajority = new Leaderless(
+                        process(), node.members().voterIds(), slots.states(), manager.origin(), hasSlowDisks)
+                .describe(slots.problems(), overdue);
+        if (noMajority.isPresent() && overdue && now - nextLogNanos >= 0) {
+            nextLogNanos = now + LOG_INTERVAL.toNanos();
+            LOG.error("Waiting, because {}.", noMajority.get());
         }
     }
 

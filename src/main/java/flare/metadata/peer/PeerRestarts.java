@@ -50,7 +50,7 @@ final class PeerRestarts {
         return states.stream().anyMatch(SlotState::acceptsNewPeer);
     }
 
-    private static boolean isIntact(FoundPeer found, Optional<Origin> origin) {
+    static boolean isIntact(FoundPeer found, Optional<Origin> origin) {
         return found.id().isPresent() && found.damage().isEmpty() && Ownership.of(found, origin) == Ownership.OWN;
     }
 }

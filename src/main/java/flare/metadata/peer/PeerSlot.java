@@ -6,6 +6,8 @@ import flare.io.IoReason;
 import flare.metadata.files.FoundPeer;
 import flare.metadata.files.PeerRecord;
 import flare.metadata.files.PeerRecord.Origin;
+import flare.metadata.files.RestoreRecord;
+import flare.metadata.files.RestoredGroup;
 import flare.metadata.group.GroupExistsException;
 import flare.metadata.raft.RatisNode;
 import flare.metadata.raft.RemovedPeerException;
@@ -13,6 +15,8 @@ import flare.model.FlareException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -56,12 +60,14 @@ final class PeerSlot {
     private boolean created;
     private boolean inspecting;
     private boolean dropped;
+    private boolean restoreRecorded;
     private int failures;
     private long retryNanos = System.nanoTime();
     private double freeShare = 1;
     private Optional<Throwable> lastFailure = Optional.empty();
     private volatile Optional<OpenPeer> peer = Optional.empty();
     private volatile @Nullable Throwable reported;
+    private volatile List<RestoreRecord> restores = List.of();
 
     private PeerSlot(Path directory, Optional<Disk> disk, DiskSet disks) {
         this.directory = directory;
@@ -72,7 +78,7 @@ final class PeerSlot {
     /** Creates a slot and starts to read its directory. */
     static PeerSlot open(Path directory, Optional<Disk> disk, DiskSet disks) {
         PeerSlot slot = new PeerSlot(directory, disk, disks);
-        slot.change(() -> {});
+        slot.change(() -> slot.restores = RestoreRecord.findIn(slot.parent()));
         return slot;
     }
 
@@ -234,6 +240,39 @@ final class PeerSlot {
                 inspecting = false;
             }
         });
+    }
+
+    /** Returns the restores that were recorded next to the directory when the slot was opened. */
+    List<RestoreRecord> restores() {
+        return restores;
+    }
+
+    /** Makes one attempt, in the background, to record that the group comes from a restore. */
+    synchronized void recordRestore(Origin origin) {
+        if (restoreRecorded || dropped || found.isEmpty() || RestoredGroup.restoredMillis(origin.group()) == 0) {
+            return;
+        }
+        restoreRecorded = true;
+        RestoreRecord restore = RestoreRecord.in(parent(), origin);
+        if (restores.stream().anyMatch(known -> known.equals(restore) || known.replaces(origin))) {
+            return;
+        }
+        spawn(() -> {
+            try {
+                if (disk().map(disks::isMounted).orElse(true)) {
+                    restore.write();
+                }
+            } catch (IOException e) {
+                LOG.warn(
+                        "Cannot record the metadata restore in {}: {}. Keep the disks that were lost before the restore disconnected, or wipe them.",
+                        restore.file(),
+                        IoReason.of(e));
+            }
+        });
+    }
+
+    private Path parent() {
+        return Objects.requireNonNull(directory.getParent());
     }
 
     synchronized Optional<Origin> origin() {

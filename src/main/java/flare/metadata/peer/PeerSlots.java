@@ -3,6 +3,7 @@ package flare.metadata.peer;
 import flare.io.DiskSet;
 import flare.io.DiskSet.Disk;
 import flare.metadata.files.PeerRecord.Origin;
+import flare.metadata.files.RestoreRecord;
 import flare.model.Durations;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -74,6 +75,19 @@ final class PeerSlots {
                 .toList();
     }
 
+    /** Returns the missing disks that are only slow: they are still being opened, or their metadata is being read. */
+    List<Path> slowDisks() {
+        // Read this first. A disk that finishes opening in the meantime is then found among the healthy ones.
+        List<Path> present = new ArrayList<>(disks.opening());
+        disks.healthy().forEach(disk -> present.add(disk.directory()));
+        return missingDisks().stream().filter(present::contains).toList();
+    }
+
+    /** Returns the restores that are recorded on the disks and in {@code flare.data-dir}. */
+    List<RestoreRecord> restores() {
+        return slots.stream().flatMap(slot -> slot.restores().stream()).toList();
+    }
+
     /** Starts {@link PeerSlot#inspect} on each slot whose disk may be used. */
     void inspect(Origin origin) {
         List<Disk> healthy = disks.healthy();
@@ -81,12 +95,18 @@ final class PeerSlots {
                 .filter(slot ->
                         slot.disk().map(healthy::contains).orElse(slot.peer().isPresent()))
                 .forEach(slot -> slot.inspect(origin));
+        slots.stream()
+                .filter(slot -> slot.disk().map(healthy::contains).orElse(true))
+                .forEach(slot -> slot.recordRestore(origin));
     }
 
     /** Describes each disk that is missing, and each directory whose peer has failed. */
     List<String> problems() {
         List<String> problems = new ArrayList<>();
-        missingDisks().forEach(directory -> problems.add(directory + " is missing or has failed"));
+        List<Path> slow = slowDisks();
+        missingDisks()
+                .forEach(directory -> problems.add(directory
+                        + (slow.contains(directory) ? " is still being opened" : " is missing or has failed")));
         for (PeerSlot slot : slots) {
             SlotState state = slot.state();
             state.found()

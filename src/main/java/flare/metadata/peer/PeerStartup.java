@@ -4,12 +4,14 @@ import flare.metadata.PeerIds;
 import flare.metadata.files.FoundPeer;
 import flare.metadata.files.MetaDirectory;
 import flare.metadata.files.PeerRecord.Origin;
+import flare.metadata.files.RestoreRecord;
 import flare.metadata.group.GroupExistsException;
 import flare.metadata.group.RaftMembers;
 import flare.metadata.raft.RatisNode;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
@@ -40,6 +42,8 @@ final class PeerStartup {
     private final RatisNode.Replicated replicated;
     private final PeerSlots slots;
     private long nextLogNanos = System.nanoTime();
+    /** The recorded restores that have replaced all peers on the present disks, latest first. */
+    private List<RestoreRecord> laterRestores = List.of();
 
     PeerStartup(
             RaftMetadata.Options options, RaftMetadata.Disks disks, RatisNode.Replicated replicated, PeerSlots slots) {
@@ -78,7 +82,13 @@ final class PeerStartup {
     }
 
     private Optional<Result> attempt(List<FoundPeer> used) throws IOException {
-        Optional<Origin> origin = Ownership.choose(used, disks.cluster());
+        Optional<Origin> newest = Ownership.choose(used, disks.cluster());
+        laterRestores = slots.restores().stream()
+                .filter(restore -> newest.filter(restore::replaces).isPresent())
+                .sorted(Comparator.comparing(RestoreRecord::time).reversed())
+                .toList();
+        Optional<Origin> origin =
+                laterRestores.stream().map(RestoreRecord::origin).findFirst().or(() -> newest);
         List<FoundPeer> own = used.stream()
                 .filter(found -> Ownership.of(found, origin) == Ownership.OWN)
                 .toList();
@@ -139,7 +149,18 @@ final class PeerStartup {
         return failure.isEmpty();
     }
 
+    private String describeOutdated() {
+        return "the metadata on the present disks was replaced by a restore at "
+                + laterRestores.get(0).time()
+                + ". Mount the disks that hold the restored metadata. If they are gone, import a backup with 'flare metadata"
+                + " import --replace'. To use the old metadata instead and lose all writes since the restore, delete "
+                + laterRestores.stream().map(RestoreRecord::file).toList() + " and restart the server";
+    }
+
     private String noMetadata() {
+        if (!laterRestores.isEmpty()) {
+            return "No disk holds usable metadata, because " + describeOutdated() + ".";
+        }
         return "No disk holds usable metadata"
                 + disks.cluster().map(id -> " of cluster " + id).orElse("") + " ("
                 + String.join("; ", slots.problems())
@@ -147,10 +168,20 @@ final class PeerStartup {
                 + " 'flare metadata import'.";
     }
 
+    private String describeWaiting() {
+        List<Path> slow = slots.slowDisks();
+        if (!slow.isEmpty()) {
+            return "is waiting for the disks " + slow + ", which are still being opened";
+        }
+        return "is waiting for the disks " + slots.missingDisks() + ", because "
+                + (laterRestores.isEmpty()
+                        ? "no other disk holds usable metadata. Mount them. If they are gone, restore the metadata"
+                                + " with 'flare metadata recover' or 'flare metadata import'"
+                        : describeOutdated());
+    }
+
     private void reportWaiting() {
-        String step = "is waiting for the disks " + slots.missingDisks()
-                + ", because no other disk holds usable metadata. Mount them. If they are gone, restore the metadata"
-                + " with 'flare metadata recover' or 'flare metadata import'";
+        String step = describeWaiting();
         disks.onStep().accept(step);
         if (System.nanoTime() - nextLogNanos >= 0) {
             nextLogNanos = System.nanoTime() + LOG_INTERVAL.toNanos();

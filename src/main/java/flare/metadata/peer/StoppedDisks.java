@@ -5,10 +5,14 @@ import flare.io.IoReason;
 import flare.metadata.FsckRepair;
 import flare.metadata.files.FoundPeer;
 import flare.metadata.files.MetaDirectory;
+import flare.metadata.files.PeerRecord.Origin;
+import flare.metadata.files.RestoreRecord;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.AccessDeniedException;
+import java.nio.file.DirectoryIteratorException;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -46,6 +50,7 @@ public final class StoppedDisks implements Closeable {
     private final List<Path> disks = new ArrayList<>();
     private final List<Closeable> locks = new ArrayList<>();
     private final List<String> warnings = new ArrayList<>();
+    private Optional<Origin> restored = Optional.empty();
 
     private StoppedDisks() {}
 
@@ -108,7 +113,7 @@ public final class StoppedDisks implements Closeable {
         }
         List<Path> retired = new ArrayList<>();
         retire(target).ifPresent(retired::add);
-        DurableFiles.rename(unpublished, target.resolve(META));
+        publish(target);
         for (Path disk : disks) {
             try {
                 if (!disk.equals(target)) {
@@ -126,11 +131,50 @@ public final class StoppedDisks implements Closeable {
     boolean publishInterrupted() throws IOException {
         for (Path disk : disks) {
             if (isInterrupted(disk)) {
-                DurableFiles.rename(disk.resolve(UNPUBLISHED), disk.resolve(META));
+                publish(disk);
                 return true;
             }
         }
         return false;
+    }
+
+    private void publish(Path target) throws IOException {
+        DurableFiles.rename(target.resolve(UNPUBLISHED), target.resolve(META));
+        restored = FoundPeer.in(target.resolve(META)).origin();
+        disks.stream().filter(disk -> Files.exists(disk.resolve("identity"))).forEach(this::recordRestore);
+    }
+
+    /**
+     * Records the completed restore in {@code flare.data-dir}, so that the server rejects the old peers even if none of
+     * these disks is present. Returns false if that fails, or if the directory does not belong to this cluster.
+     */
+    public boolean recordRestoreInDataDir(Path dataDir) {
+        if (restored.isEmpty() || !Files.isDirectory(dataDir)) {
+            return false;
+        }
+        String cluster = "\ncluster " + restored.get().cluster() + "\n";
+        try (DirectoryStream<Path> lists = Files.newDirectoryStream(dataDir, "disks-*")) {
+            for (Path list : lists) {
+                if (Files.readString(list).contains(cluster)) {
+                    return recordRestore(dataDir);
+                }
+            }
+        } catch (IOException | DirectoryIteratorException e) {
+            warn("Cannot read the list of disks in " + dataDir + ": " + e.getMessage());
+        }
+        return false;
+    }
+
+    private boolean recordRestore(Path directory) {
+        try {
+            if (restored.isPresent()) {
+                RestoreRecord.in(directory, restored.get()).write();
+            }
+            return restored.isPresent();
+        } catch (IOException e) {
+            warn("Cannot record the restore in " + directory + ": " + IoReason.of(e));
+            return false;
+        }
     }
 
     private static boolean isInterrupted(Path disk) {

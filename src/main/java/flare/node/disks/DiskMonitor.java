@@ -66,6 +66,7 @@ final class DiskMonitor {
     private volatile DiskState state;
     private volatile @Nullable OpenStore open;
     private volatile boolean locked;
+    private volatile boolean opening;
     private volatile boolean stopping;
     private long generation;
 
@@ -102,6 +103,10 @@ final class DiskMonitor {
 
     boolean isOnline() {
         return state.online().isPresent();
+    }
+
+    boolean isOpening() {
+        return opening;
     }
 
     /** Returns true if another process held the directory's lock at the last attempt to open it. */
@@ -155,6 +160,8 @@ final class DiskMonitor {
         } catch (RuntimeException | OutOfMemoryError e) {
             // An exception would cancel the schedule, and the disk would never be checked again.
             LOG.error("Cannot check the disk {}; will retry", path, e);
+        } finally {
+            opening = false;
         }
     }
 
@@ -186,6 +193,7 @@ final class DiskMonitor {
     }
 
     private void open(DiskContent content) {
+        opening = content.node().isPresent();
         FileChunkStore store;
         try {
             if (content.node().isEmpty()) {

@@ -160,6 +160,14 @@ public final class ManagedDisks implements DiskSet, AutoCloseable {
                 .toList();
     }
 
+    @Override
+    public List<Path> opening() {
+        return monitors.stream()
+                .filter(DiskMonitor::isOpening)
+                .map(DiskMonitor::path)
+                .toList();
+    }
+
     /** The listener also runs when only the reason for a disk's failure changes. */
     @Override
     public void onChange(Runnable listener) {

@@ -130,6 +130,27 @@ class LocalPeersTest {
     }
 
     @Test
+    void doesNotAdviseARecoveryWhileDisksAreStillBeingOpened() throws Exception {
+        try (DiskProcess process = started(3)) {
+            process.stop();
+            process.disks.delayOpening(1);
+            process.disks.delayOpening(2);
+            process.open();
+
+            // The advice would appear once the election is overdue.
+            await().atMost(LIMIT)
+                    .during(Duration.ofSeconds(7))
+                    .untilAsserted(
+                            () -> assertThat(String.join("", process.metadata().notReadyReasons()))
+                                    .contains("disk-1 is still being opened")
+                                    .doesNotContain("recover"));
+            process.disks.restore(1);
+            process.initialize();
+            assertThat(process.read("key")).isEqualTo(1);
+        }
+    }
+
+    @Test
     void waitsForMissingDisksAndNeverFoundsASecondGroup() throws Exception {
         try (DiskProcess process = started(2)) {
             process.stop();

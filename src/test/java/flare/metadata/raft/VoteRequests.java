@@ -5,7 +5,9 @@ import static org.awaitility.Awaitility.await;
 import flare.metadata.state.ReplicatedState.Position;
 import java.time.Duration;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftGroupIdProto;
@@ -15,11 +17,10 @@ import org.apache.ratis.proto.RaftProtos.TermIndexProto;
 import org.apache.ratis.proto.grpc.RaftServerProtocolServiceGrpc;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
-import org.apache.ratis.thirdparty.io.grpc.CallOptions;
 import org.apache.ratis.thirdparty.io.grpc.ManagedChannel;
 import org.apache.ratis.thirdparty.io.grpc.StatusRuntimeException;
 import org.apache.ratis.thirdparty.io.grpc.netty.NettyChannelBuilder;
-import org.apache.ratis.thirdparty.io.grpc.stub.ClientCalls;
+import org.apache.ratis.thirdparty.io.grpc.stub.StreamObserver;
 
 /** Sends vote requests to a peer over the network, as a candidate with a very long log. Can also send an entry. */
 final class VoteRequests implements AutoCloseable {
@@ -63,12 +64,26 @@ final class VoteRequests implements AutoCloseable {
                 .setLeaderCommit(previous.index())
                 .addEntries(entry)
                 .build();
-        return ClientCalls.futureUnaryCall(
-                        channel.newCall(RaftServerProtocolServiceGrpc.getAppendEntriesMethod(), CallOptions.DEFAULT),
-                        request)
-                .get(LIMIT_SECONDS, TimeUnit.SECONDS)
-                .getServerReply()
-                .getSuccess();
+        CompletableFuture<Boolean> appended = new CompletableFuture<>();
+        RaftServerProtocolServiceGrpc.newStub(channel)
+                .appendEntries(new StreamObserver<>() {
+                    @Override
+                    public void onNext(AppendEntriesReplyProto reply) {
+                        appended.complete(reply.getServerReply().getSuccess());
+                    }
+
+                    @Override
+                    public void onError(Throwable failure) {
+                        appended.completeExceptionally(failure);
+                    }
+
+                    @Override
+                    public void onCompleted() {
+                        appended.complete(false);
+                    }
+                })
+                .onNext(request);
+        return appended.get(LIMIT_SECONDS, TimeUnit.SECONDS);
     }
 
     private RaftRpcRequestProto.Builder header(String sender) {
