@@ -13,15 +13,30 @@ import sys
 import time
 from collections import Counter, defaultdict
 from collections.abc import Callable
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from typing import Any
 
-import bench_peers
-from bench_erasure_stores import CODED, DISKS, MINIO, REPLICAS, THROTTLED, Store, Stores, wait_until
+from bench_erasure_stores import CODED, DISKS, REPLICAS, THROTTLED, Store, Stores
 from bench_load import BUCKET, KIB, MIB, Load, Row, Sample
+from bench_options import Options, select, select_peers
+from bench_processes import Processes, wait_until
+from bench_servers import BASELINE, MINIO, Servers
 from bench_transfers import CONNECTIONS, OBJECT_BYTES, Transfers
 
-SECTIONS = ("space", "rebuild", "p99", "put", "get", "small", "memory", "degraded")
+RATE_ROWS = (
+    "put-64m",
+    "put-parts",
+    "put-1m",
+    "get-64m",
+    "get-1m",
+    "get-ranges",
+    "small-put-4k",
+    "small-get-4k",
+    "small-put-16k",
+    "small-get-16k",
+)
+SECTIONS = ("space", "rebuild", "p99", *RATE_ROWS, "memory", "degraded")
+PEERS = {"replicas": REPLICAS, "minio": MINIO}
 HEALTHY_REPLICAS = "Flare with 3 replicas and all disks"
 IDLE = "the same server without a rebuild"
 RANGE_BYTES = 64 * KIB
@@ -79,7 +94,9 @@ class Results:
         misses = 0
         for metric, values in self.values.items():
             table.fact(f"{metric.name}: {metric.subject}", self.describe(metric, metric.subject))
-            for baseline, target in metric.targets:
+            for baseline, target in (*metric.targets, (BASELINE, None)):
+                if baseline not in values:
+                    continue
                 pairs = zip(values[metric.subject], values[baseline], strict=True)
                 ratio = statistics.median(own / other if other else float("nan") for own, other in pairs)
                 wanted = ""
@@ -89,7 +106,7 @@ class Results:
                     wanted = f"{'≤' if metric.lower_is_better else '≥'} {target}{'' if reached else '  MISSED'}"
                 table.rows.append((f"  {baseline}", self.describe(metric, baseline), f"{ratio:.3f}", "", wanted))
         table.fact("missed targets", str(misses), "0")
-        for name in (CODED, THROTTLED, REPLICAS, MINIO):
+        for name in (CODED, THROTTLED, BASELINE, REPLICAS, MINIO):
             failed = sum(count for (_, server), count in self.failed.items() if server == name or (server, name) == (IDLE, THROTTLED))
             if any(name in values for values in self.values.values()):
                 table.fact(f"failed requests, including the warm-up: {name}", str(failed), "0  MISSED" if failed else "0")
@@ -128,7 +145,7 @@ class Rebuild:
 
 
 class Run:
-    def __init__(self, work: str, bench: Any, stores: Stores, rounds: int, effort: Effort) -> None:
+    def __init__(self, work: str, bench: Any, stores: Stores, rounds: int, effort: Effort, others: list[str]) -> None:
         self.stores, self.rounds, self.effort = stores, rounds, effort
         self.load, self.transfers, self.results = Load(work, bench), Transfers(), Results()
         os.makedirs(os.path.join(work, "second-load"))
@@ -136,8 +153,9 @@ class Run:
         self.large = Row("GET", OBJECT_BYTES, 32, effort.large_objects)
         self.large_paths = [path for path, _ in self.load.targets(self.large)]
         self.began = time.monotonic()
-        self.coded, self.replicas, self.minio = stores.start_flare(CODED), stores.start_flare(REPLICAS), stores.start_minio()
-        self.compared = [self.coded, self.replicas, self.minio]
+        self.compared = [stores.start(name) for name in (CODED, *others)]
+        self.by_name = {store.name: store for store in self.compared}
+        self.flares = [store for store in self.compared if store.name != MINIO]
 
     def announce(self, phase: str) -> None:
         print(f"bench: {time.monotonic() - self.began:4.0f} s  {phase}", file=sys.stderr, flush=True)
@@ -147,7 +165,7 @@ class Run:
             self.load.prepare(store.server, [])
         if "space" in sections:
             self.measure_space()
-        if {"rebuild", "get", "degraded"} & set(sections):
+        if {"rebuild", "get-64m", "get-ranges", "degraded"} & set(sections):
             self.announce("storing large objects")
             for store in self.compared:
                 self.load.prepare(store.server, [self.large])
@@ -158,7 +176,7 @@ class Run:
         if "memory" in sections:
             metric = Metric("resident memory after the rows above", "MiB", ((REPLICAS, None), (MINIO, None)))
             for store in self.compared:
-                self.results.add(metric, store.name, bench_peers.resident(store.server))
+                self.results.add(metric, store.name, store.server.resident_mib())
         if "degraded" in sections:
             self.measure_degraded()
         self.announce("done")
@@ -181,9 +199,11 @@ class Run:
         """Returns all workloads, and stores the objects that those of the given sections read."""
         small = self.effort.small_objects
         medium_get = Row("GET", MIB, 16, 64)
-        small_rows = [Row(method, size * KIB, 32, small) for size in (4, 16) for method in ("PUT", "GET")]
+        small_rows = {
+            f"small-{method.lower()}-{size}k": Row(method, size * KIB, 32, small) for size in (4, 16) for method in ("PUT", "GET")
+        }
         for store in self.compared:
-            self.load.prepare(store.server, ([medium_get] if "get" in sections else []) + (small_rows if "small" in sections else []))
+            self.load.prepare(store.server, [row for name, row in (small_rows | {"get-1m": medium_get}).items() if name in sections])
         seeded = random.Random(1)
         offsets = [seeded.randrange(OBJECT_BYTES - RANGE_BYTES) for _ in range(1000)]
         ranges = [f"bytes={offset}-{offset + RANGE_BYTES - 1}" for offset in offsets]
@@ -204,17 +224,17 @@ class Run:
             return run
 
         return [
-            Workload("put", rate_metric("PUT 64 MiB", "MiB/s", 1.1, 1.0), put),
-            Workload("put", rate_metric("PUT 64 MiB in parts of 8 MiB", "MiB/s", 1.1, 1.0), put_parts),
-            Workload("put", rate_metric("PUT 1 MiB", "MiB/s", 0.9, 1.0), wrk(Row("PUT", MIB, 16, 64))),
-            Workload("get", rate_metric("GET 64 MiB", "MiB/s", 0.9, 0.85), self.get_large),
-            Workload("get", rate_metric("GET 1 MiB", "MiB/s", 0.7, 0.85), wrk(medium_get)),
-            Workload("get", rate_metric("GET ranges of 64 KiB", "/s", 0.95, 1.0), wrk(self.large, ranges)),
+            Workload("put-64m", rate_metric("PUT 64 MiB", "MiB/s", 1.1, 1.0), put),
+            Workload("put-parts", rate_metric("PUT 64 MiB in parts of 8 MiB", "MiB/s", 1.1, 1.0), put_parts),
+            Workload("put-1m", rate_metric("PUT 1 MiB", "MiB/s", 0.9, 1.0), wrk(Row("PUT", MIB, 16, 64))),
+            Workload("get-64m", rate_metric("GET 64 MiB", "MiB/s", 0.9, 0.85), self.get_large),
+            Workload("get-1m", rate_metric("GET 1 MiB", "MiB/s", 0.7, 0.85), wrk(medium_get)),
+            Workload("get-ranges", rate_metric("GET ranges of 64 KiB", "/s", 0.95, 1.0), wrk(self.large, ranges)),
             *(
                 Workload(
-                    "small", rate_metric(f"{row.method} {row.size // KIB} KiB", "/s", 0.25 if row.method == "PUT" else 0.9, 1.5), wrk(row)
+                    name, rate_metric(f"{row.method} {row.size // KIB} KiB", "/s", 0.25 if row.method == "PUT" else 0.9, 1.5), wrk(row)
                 )
-                for row in small_rows
+                for name, row in small_rows.items()
             ),
         ]
 
@@ -232,7 +252,7 @@ class Run:
             self.announce("warm-up")
             for workload in workloads:
                 # MinIO has no JIT compiler, and needs only its data in the page cache.
-                for store in self.compared if number == 0 and workload.section != "small" else [self.coded, self.replicas]:
+                for store in self.compared if number == 0 and not workload.section.startswith("small") else self.flares:
                     self.results.failed[workload.metric, store.name] += workload.run(store)[1]
         for number in range(self.rounds if workloads else 0):
             self.announce(f"round {number + 1}")
@@ -245,13 +265,14 @@ class Run:
     def measure_degraded(self) -> None:
         for store in self.compared:
             store.set_repair_paused(True)
-        self.get_large(self.replicas)
-        healthy = [self.get_large(self.replicas) for _ in range(self.rounds)]
+        replicas = self.by_name.get(REPLICAS)
+        # The first download fills the page cache.
+        healthy = [self.get_large(replicas) for _ in range(self.rounds + 1)][1:] if replicas else []
         for gone, name, target in ((1, "one disk", 0.55), (2, "two disks", 0.4)):
             self.announce(f"{name} gone")
             for store in self.compared:
                 store.fail_disk(store.disks[gone])
-            for store in (self.coded, self.replicas):
+            for store in self.flares:
                 wait_until(lambda: len(store.usable_nodes()) == DISKS - gone, f"{store.name} has noticed the failed disk")
             metric = Metric(f"GET 64 MiB with {name} gone", "MiB/s", ((REPLICAS, target), (HEALTHY_REPLICAS, target), (MINIO, 0.6)))
             self.measure_rates([Workload("degraded", metric, self.get_large)], min(1, self.effort.warm_up_passes))
@@ -268,10 +289,13 @@ class Run:
                 self.record_latencies(throttled, IDLE)
             await_throttled = self.swap(throttled) if throttled else None
             if rates:
-                await_coded = self.swap(self.coded)
-                self.results.add(metric, MINIO, self.rebuild_minio())
-                self.results.add(metric, REPLICAS, self.rebuild_replicas(number))
-                self.results.add(metric, CODED, await_coded().measure())
+                await_coded = {name: self.swap(self.by_name[name]) for name in (BASELINE, CODED) if name in self.by_name}
+                if MINIO in self.by_name:
+                    self.results.add(metric, MINIO, self.rebuild_minio(self.by_name[MINIO]))
+                if REPLICAS in self.by_name:
+                    self.results.add(metric, REPLICAS, self.rebuild_replicas(self.by_name[REPLICAS], number))
+                for name, await_rebuild in await_coded.items():
+                    self.results.add(metric, name, await_rebuild().measure())
             if throttled and await_throttled:
                 rebuild = await_throttled()
                 rebuild.await_progress(0.01)
@@ -297,15 +321,14 @@ class Run:
 
         return start
 
-    def rebuild_minio(self) -> float:
-        disk = self.minio.disks[-1]
-        expected_bytes = self.minio.stored_bytes([disk])
-        self.minio.swap_disk(disk)
-        return Rebuild(self.minio, [disk], expected_bytes).measure()
+    def rebuild_minio(self, store: Store) -> float:
+        disk = store.disks[-1]
+        expected_bytes = store.stored_bytes([disk])
+        store.swap_disk(disk)
+        return Rebuild(store, [disk], expected_bytes).measure()
 
-    def rebuild_replicas(self, number: int) -> float:
+    def rebuild_replicas(self, store: Store, number: int) -> float:
         """A server with flare.data.dirs needs a restart for a new disk, so it rebuilds a lost node on its other disks."""
-        store = self.replicas
         nodes = sorted(store.admin("/admin/status")["nodes"], key=lambda node: int(node["url"].rsplit(":", 1)[1]))
         node, disk = nodes[number % DISKS]["id"], store.disks[number % DISKS]
         rebuild = Rebuild(store, [other for other in store.disks if other != disk], store.stored_bytes([disk]))
@@ -315,8 +338,8 @@ class Run:
         store.admin(f"/admin/nodes/{node}/active", "POST")
         wait_until(lambda: len(store.usable_nodes()) == DISKS, f"node {node} is active again")
         # The next rebuild could otherwise reuse the old copies.
-        store.admin("/admin/reclaim", "POST")
-        wait_until(lambda: store.stored_bytes([disk]) == 0, f"node {node} has deleted its old copies")
+        if remains := store.admin("/admin/reclaim", "POST")["left"]:
+            self.announce(f"node {node} may still have old copies, so the next rebuild may be too fast: {remains}")
         return rate
 
     def latency_rows(self) -> list[Row]:
@@ -341,19 +364,12 @@ class Run:
             self.results.add(metric, name, sample.slow * 1000, sample.refused)
 
 
-def bench(work: str, table: Any, rounds: int, bench: Any, sections: list[str], smoke: bool) -> None:
-    cleaner = bench_peers.Cleaner(work)
-    stores = Stores(work, bench, cleaner)
-    try:
-        run = Run(work, bench, stores, rounds, SMOKE if smoke else FULL)
+def bench(work: str, table: Any, bench: Any, options: Options) -> None:
+    sections, peers = select("--rows", options.rows, SECTIONS), [PEERS[peer] for peer in select_peers(options, PEERS)]
+    effort = SMOKE if options.smoke else FULL
+    effort = replace(effort, seconds=options.seconds or effort.seconds)
+    with Processes(work) as processes:
+        stores = Stores(Servers(processes, bench, options, [MINIO] if MINIO in peers else []), bench)
+        run = Run(work, bench, stores, options.rounds, effort, ([BASELINE] if options.baseline else []) + peers)
         run.measure(sections)
         run.results.report(table)
-    except BaseException:
-        for name in sorted(name for name in os.listdir(work) if name.endswith(".log")):
-            with open(os.path.join(work, name), errors="replace") as log:
-                print(f"bench: {name} ends with:\n{''.join(log.readlines()[-15:])}", file=sys.stderr)
-        raise
-    finally:
-        for store in list(stores.running):
-            stores.stop(store)
-        cleaner.clean()

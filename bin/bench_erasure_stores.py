@@ -4,31 +4,19 @@ from __future__ import annotations
 
 import base64
 import contextlib
-import json
 import os
-import shutil
 import time
-import urllib.request
 from collections.abc import Callable, Iterator
 from dataclasses import dataclass
 from typing import Any
 
-import bench_peers
-from bench_load import BUCKET, PAIR, ROOT
+from bench_load import BUCKET
+from bench_processes import Service, wait_until
+from bench_servers import BASELINE, FLARE, MINIO, Servers
 
-CODED, REPLICAS, MINIO, THROTTLED = "Flare 4+2", "Flare with 3 replicas", "MinIO", "Flare 4+2 at the default repair rate"
+CODED, REPLICAS, THROTTLED = "Flare 4+2", "Flare with 3 replicas", "Flare 4+2 at the default repair rate"
 DISKS = 6
 VOTERS = 5
-TIMEOUT_SECONDS = 180
-POLL_SECONDS = 0.05
-
-
-def wait_until(condition: Callable[[], object], description: str) -> None:
-    deadline = time.monotonic() + TIMEOUT_SECONDS
-    while not condition():
-        if time.monotonic() > deadline:
-            raise SystemExit(f"bench: waited {TIMEOUT_SECONDS} s in vain until {description}")
-        time.sleep(POLL_SECONDS)
 
 
 def file_stats(directory: str) -> Iterator[os.stat_result]:
@@ -44,7 +32,7 @@ class Store:
     """A running server. data_folder is the subdirectory of each disk that holds the data of large objects."""
 
     name: str
-    server: Any
+    server: Service
     disks: list[str]
     data_folder: str
 
@@ -63,8 +51,7 @@ class Store:
         return readings[-1]
 
     def admin(self, path: str, method: str = "GET") -> Any:
-        with urllib.request.urlopen(urllib.request.Request(self.server.admin + path, method=method), timeout=60) as response:
-            return json.loads(response.read() or "null")
+        return self.server.admin(path, method)
 
     def set_repair_paused(self, paused: bool) -> None:
         if self.name != MINIO:
@@ -90,59 +77,41 @@ class Store:
 
 
 class Stores:
-    """Starts and stops the servers, all on the file system of the working directory."""
+    """Starts the servers, all on the file system of the working directory."""
 
-    def __init__(self, work: str, bench: Any, cleaner: bench_peers.Cleaner) -> None:
-        self.work, self.bench, self.cleaner = work, bench, cleaner
-        self.running: list[Store] = []
+    def __init__(self, servers: Servers, bench: Any) -> None:
+        self.servers, self.bench = servers, bench
 
-    def make_disks(self, label: str) -> list[str]:
-        disks = [os.path.join(self.work, f"{label}-disks", f"disk{number}") for number in range(1, DISKS + 1)]
+    def make_disks(self) -> list[str]:
+        parent = self.servers.make_directory("disks")
+        disks = [os.path.join(parent, f"disk{number}") for number in range(1, DISKS + 1)]
         for disk in disks:
             os.makedirs(disk)
         return disks
 
+    def start(self, name: str) -> Store:
+        return self.start_minio() if name == MINIO else self.start_flare(name)
+
     def start_flare(self, name: str) -> Store:
-        label = {CODED: "coded", REPLICAS: "replicas", THROTTLED: "throttled"}[name]
-        disks = self.make_disks(label)
+        disks = self.make_disks()
         options = [self.bench.TRASH] + ([] if name == THROTTLED else ["-Dflare.repair.rate=100GiB"])
         if name == REPLICAS:
             options += ["-Dflare.copies=3", *(f"-Dflare.data.dirs.{index}={disk}" for index, disk in enumerate(disks))]
         else:
             options += ["-Dflare.coding=4+2", *disks]
-        # Data nodes and Raft peers use consecutive ports, and a peer that is replaced gets a new one.
-        port = self.bench.free_ports(30)
-        server = self.bench.start_flare(self.work, label, options, ROOT | {"FLARE_DATA_PORT": str(port), "FLARE_RAFT_PORT": str(port + 10)})
-        self.cleaner.knows(server.processes[0].pid)
-        server.name = name
-        store = Store(name, server, disks, "chunks")
-        self.running.append(store)
+        launcher = self.servers.launchers[BASELINE if name == BASELINE else FLARE]
+        store = Store(name, self.servers.start_flare(name, launcher, options), disks, "chunks")
         wait_until(lambda: len(store.usable_nodes()) == DISKS and store.has_all_voters(), f"{name} has all its data nodes and voters")
         return store
 
     def start_minio(self) -> Store:
-        peers = bench_peers.Peers(self.work, self.bench, self.cleaner)
-        program = shutil.which("minio")
-        if not program:
-            peers.install(("minio-server",))
-        disks = self.make_disks("minio")
-        address = f"127.0.0.1:{self.bench.free_ports(1)}"
+        disks = self.make_disks()
         environment = {
-            "MINIO_ROOT_USER": PAIR[0],
-            "MINIO_ROOT_PASSWORD": PAIR[1],
-            "MINIO_UPDATE": "off",
             "MINIO_BROWSER": "off",
             "MINIO_STORAGE_CLASS_STANDARD": "EC:2",
             "MINIO_KMS_SECRET_KEY": "bench:" + base64.b64encode(os.urandom(32)).decode(),
-            # Allows directories on the root file system.
-            "MINIO_CI_CD": "1",
         }
-        command = [os.path.abspath(program) if program else "minio", "server", *disks, "--address", address]
-        store = Store(MINIO, peers.run(MINIO, command, "http://" + address, environment), disks, BUCKET)
-        self.running.append(store)
-        self.bench.wait_for(f"http://{address}/minio/health/cluster")
-        return store
+        return Store(MINIO, self.servers.start_minio(disks, environment), disks, BUCKET)
 
     def stop(self, store: Store) -> None:
-        self.running.remove(store)
-        bench_peers.stop(store.server, self.cleaner)
+        self.servers.stop(store.server)

@@ -5,6 +5,7 @@ from __future__ import annotations
 import concurrent.futures
 import http.client
 import os
+import random
 import re
 import statistics
 import subprocess
@@ -14,6 +15,7 @@ from dataclasses import dataclass, field
 from typing import Any
 
 import bench_s3
+from bench_chunks import CHUNK_BYTES, ChunkedBody, hash_chunks
 
 KIB, MIB = 1 << 10, 1 << 20
 # Garage wants its key pairs to look so, and the others take them.
@@ -21,6 +23,8 @@ PAIR = ("GK" + "0123456789ab" * 2, "0123456789abcdef" * 4)
 BUCKET = "bench"
 LISTED = 10_000
 PAGE = 1_000
+# Each body starts at a random offset in the same random data, because Garage stores equal content only once.
+MAX_OFFSET = MIB
 ROOT = {"FLARE_ROOT_ACCESS_KEY": PAIR[0], "FLARE_ROOT_SECRET_KEY": PAIR[1]}
 
 
@@ -33,6 +37,7 @@ class Row:
     connections: int
     objects: int
     encrypted: bool = False
+    prefix: str = ""
 
     @property
     def headers(self) -> dict[str, str]:
@@ -64,6 +69,13 @@ class Sample:
     refused: int
 
 
+def summarize(row: Row, latencies: list[float], failed: int, seconds: float, cpu_seconds: float) -> Sample:
+    """latencies has the seconds of each successful request."""
+    ordered = sorted(latencies) or [seconds]
+    p50, p99 = (ordered[int(len(ordered) * share)] for share in (0.5, 0.99))
+    return Sample(len(latencies) * row.unit[1] / seconds, p50, p99, cpu_seconds / seconds, failed)
+
+
 @dataclass
 class Figures:
     samples: dict[tuple[str, Row], list[Sample]] = field(default_factory=dict)
@@ -87,25 +99,39 @@ local signatures = {{ {signatures} }}
 local dates = {{ {dates} }}
 local paths = {{ {paths} }}
 local ranges = {{ {ranges} }}
+local chunk_signatures = {{ {chunk_signatures} }}
+local offsets = {{ {offsets} }}
+local ports = {{ {ports} }}
 local threads = 0
 local requests = {{}}
-function setup(thread) thread:set("place", threads); threads = threads + 1 end
-function init(args)
-  at = place * math.floor(#paths / 2)
-  local body
-  if {size} > 0 and "{method}" == "PUT" then
-    local file = io.open("{body}", "rb"); body = file:read({size}); file:close()
+function setup(thread)
+  thread:set("place", threads)
+  thread.addr = wrk.lookup(wrk.host, ports[threads % #ports + 1])[1]
+  threads = threads + 1
+end
+local function encode(body, signed)
+  local pieces = {{}}
+  for n = 0, #signed / 64 - 1 do
+    local chunk = body:sub(n * {chunk_bytes} + 1, (n + 1) * {chunk_bytes})
+    pieces[n + 1] = string.format("%x;chunk-signature=%s\\r\\n", #chunk, signed:sub(n * 64 + 1, n * 64 + 64)) .. chunk .. "\\r\\n"
   end
-  wrk.headers["x-amz-content-sha256"] = "UNSIGNED-PAYLOAD"
-  if "{encryption}" ~= "" then wrk.headers["x-amz-server-side-encryption"] = "{encryption}" end
-  -- Made once: the load shares the processors with the server.
-  for n = 1, math.max(#paths, #ranges) do
+  return table.concat(pieces)
+end
+function init(args)
+  at = 0
+  local file = io.open("{body}", "rb")
+  {headers}
+  -- Made once: the load shares the processors with the server. Each thread has its own share of the requests.
+  for n = place + 1, math.max(#paths, #ranges, {threads}), {threads} do
     local i = (n - 1) % #paths + 1
+    local body
+    if "{method}" == "PUT" then file:seek("set", offsets[i]); body = file:read({size}) end
     wrk.headers["Range"] = ranges[n]
     wrk.headers["Authorization"] = signatures[i]
     wrk.headers["x-amz-date"] = dates[i]
-    requests[n] = wrk.format("{method}", paths[i], nil, body)
+    requests[#requests + 1] = wrk.format("{method}", paths[i], nil, chunk_signatures[i] and encode(body, chunk_signatures[i]) or body)
   end
+  file:close()
 end
 function request()
   at = at % #requests + 1
@@ -120,8 +146,12 @@ class Load:
     def __init__(self, work: str, bench: Any) -> None:
         self.work, self.bench = work, bench
         self.body = os.path.join(work, "body")
+        self.content = memoryview(os.urandom(64 * MIB + MAX_OFFSET))
         with open(self.body, "wb") as out:
-            out.write(os.urandom(64 * MIB))
+            out.write(self.content)
+
+    def random_body(self, size: int) -> bytes:
+        return bytes(self.content[random.randrange(MAX_OFFSET) :][:size])
 
     def ask(self, server: Any, path: str, body: bytes, headers: dict[str, str]) -> int:
         connection = http.client.HTTPConnection(server.url.removeprefix("http://"), timeout=60)
@@ -143,8 +173,6 @@ class Load:
         """Makes the bucket, and all that the rows read and list."""
         self.ask(server, f"/{BUCKET}", b"", {})
         self.put(server, f"/{BUCKET}/list/000000", b"x", {})
-        with open(self.body, "rb") as source:
-            content = source.read()
         paths: dict[str, Row] = {}
         for row in rows:
             if row.size:
@@ -152,35 +180,55 @@ class Load:
             else:
                 paths |= {f"/{BUCKET}/list/{i:06d}": row for i in range(LISTED)}
         with concurrent.futures.ThreadPoolExecutor(16) as pool:
-            list(pool.map(lambda path: self.put(server, path, content[: paths[path].size or 1], paths[path].headers), paths))
+            list(pool.map(lambda path: self.put(server, path, self.random_body(paths[path].size or 1), paths[path].headers), paths))
 
     def targets(self, row: Row) -> list[tuple[str, str]]:
         """Paths and queries."""
         if row.size:
             folder = f"{row.size}-encrypted" if row.encrypted else row.size
-            return [(f"/{BUCKET}/{folder}/{i:06d}", "") for i in range(row.objects)]
+            return [(f"/{BUCKET}/{row.prefix}{folder}/{i:06d}", "") for i in range(row.objects)]
         keys = (f"list%2F{i * PAGE:06d}" for i in range(row.objects))
         return [(f"/{BUCKET}", f"list-type=2&max-keys={PAGE}&prefix=list%2F&start-after={key}") for key in keys]
 
-    def run(self, server: Any, row: Row, seconds: int, may_refuse: bool = False, ranges: Sequence[str] = ()) -> Sample:
-        """If ranges has values for the Range header, the requests cycle through them."""
-        asked = row.headers if row.method == "PUT" else {}
-        signed = [(sign(server, row.method, target, asked), target) for target in self.targets(row)]
+    def write_script(self, server: Any, row: Row, threads: int, ranges: Sequence[str], chunked: bool) -> str:
+        targets = self.targets(row)
+        offsets = [random.randrange(MAX_OFFSET) for _ in targets]
+        if chunked:
+            bodies = [ChunkedBody(hash_chunks(self.content[offset : offset + row.size])) for offset in offsets]
+            signed = [body.sign(server, target, PAIR) for body, target in zip(bodies, targets)]
+        else:
+            signed = [(sign(server, row.method, target, row.headers if row.method == "PUT" else {}), []) for target in targets]
+        shared = {name: value for name, value in signed[0][0].items() if name not in ("authorization", "x-amz-date")}
         script = os.path.join(self.work, "signed.lua")
         with open(script, "w") as out:
             out.write(
                 SCRIPT.format(
                     signatures=",\n".join(f'"{headers["authorization"]}"' for headers, _ in signed),
-                    paths=",\n".join(f'"{path}{"?" if query else ""}{query}"' for _, (path, query) in signed),
+                    paths=",\n".join(f'"{path}{"?" if query else ""}{query}"' for path, query in targets),
                     dates=", ".join(f'"{headers["x-amz-date"]}"' for headers, _ in signed),
                     ranges=", ".join(f'"{value}"' for value in ranges),
+                    chunk_signatures=",\n".join(f'"{"".join(signatures)}"' for _, signatures in signed if signatures),
+                    offsets=", ".join(map(str, offsets)),
+                    chunk_bytes=CHUNK_BYTES,
+                    ports=", ".join(f'"{url.rpartition(":")[2]}"' for url in server.urls),
+                    threads=threads,
+                    headers="; ".join(f'wrk.headers["{name}"] = "{value}"' for name, value in shared.items()),
                     method=row.method,
                     size=row.size,
-                    encryption="".join(asked.values()),
                     body=self.body,
                 )
             )
-        threads = 1 if row.size >= 64 * MIB else 2
+        return script
+
+    def run(
+        self, server: Any, row: Row, seconds: int, may_refuse: bool = False, ranges: Sequence[str] = (), chunked: bool = False
+    ) -> Sample:
+        """If ranges has values for the Range header, the requests cycle through them. chunked signs each chunk of a body.
+
+        In a cluster, each thread of wrk connects to another process. All requests have the Host header of the first process.
+        """
+        threads = max(len(server.urls), 1 if row.size >= 64 * MIB or row.connections == 1 else 2)
+        script = self.write_script(server, row, threads, ranges, chunked)
         command = ["wrk", f"-t{threads}", f"-c{row.connections}", f"-d{seconds}s", "--latency", "--timeout", "60s"]
         before = self.bench.cpu_seconds(server.pids())
         out_text = subprocess.run([*command, "-s", script, server.url], capture_output=True, text=True, check=True).stdout

@@ -1,271 +1,172 @@
-"""The benchmark's group peers: Flare beside MinIO, SeaweedFS and Garage, by the same signed requests in turn.
+"""The benchmark groups peers and cluster-peers: Flare compared with other stores, as one server and as three processes.
 
-Each keeps one copy and syncs it before it answers, where it can. The servers are those of conda-forge, installed into a
-folder of this run by micromamba. Load and servers share the machine, so ratios of one run count, not figures.
+docs/performance.md describes the method.
 """
 
 from __future__ import annotations
 
-import http.client
-import os
-import shutil
-import statistics
-import subprocess
+import contextlib
+import dataclasses
+import sys
 import time
+from collections import defaultdict
 from typing import Any
 
-import bench_s3
-from bench_load import KIB, LISTED, MIB, PAGE, PAIR, ROOT, Figures, Load, Row
+from bench_clients import PLAIN, WARP, Clients, Workload
+from bench_load import KIB, LISTED, MIB, PAGE, Row, Sample
+from bench_options import Options, select, select_peers
+from bench_processes import Processes, Service, is_in_container, network_namespace
+from bench_report import Samples, report_costs, report_latency, report_rates
+from bench_servers import LOOPBACK, MINIO, PEERS, Servers
 
-PACKAGES = ("minio-server", "seaweedfs", "garage")
+LATENCY, MEMORY = "latency", "memory"
+# Each row has a goal for its ratio to the best peer.
+Rows = dict[str, tuple[Row, float | None]]
+SINGLE_ROWS: Rows = {
+    "put-64m": (Row("PUT", 64 * MIB, 4, 8), 1.2),
+    "get-64m": (Row("GET", 64 * MIB, 4, 8), 1.0),
+    "put-1m": (Row("PUT", MIB, 16, 64), 1.2),
+    "get-1m": (Row("GET", MIB, 16, 64), 1.1),
+    "put-64k": (Row("PUT", 64 * KIB, 32, 1000), 1.5),
+    "get-64k": (Row("GET", 64 * KIB, 32, 1000), 1.5),
+    "put-16k": (Row("PUT", 16 * KIB, 32, 1000), 1.5),
+    "get-16k": (Row("GET", 16 * KIB, 32, 1000), 1.5),
+    "put-4k": (Row("PUT", 4 * KIB, 32, 1000), None),
+    "get-4k": (Row("GET", 4 * KIB, 32, 1000), None),
+    "list": (Row("GET", 0, 4, LISTED // PAGE), 1.1),
+}
+# wrk opens the same number of connections to each of the three processes.
+CLUSTER_ROWS: Rows = {
+    "put-64m": (Row("PUT", 64 * MIB, 4, 8), 1.1),
+    "get-64m": (Row("GET", 64 * MIB, 4, 8), 1.0),
+    "put-1m": (Row("PUT", MIB, 15, 60), 1.1),
+    "put-16k": (Row("PUT", 16 * KIB, 33, 1000), 1.1),
+    "get-16k": (Row("GET", 16 * KIB, 33, 500), 1.5),
+}
+LATENCY_ROW = Row("PUT", 16 * KIB, 1, 1000)
+MANY_DOWNLOADS = Workload(Row("GET", MIB, 500, 64), PLAIN)
 SECONDS = 4
-FIRST_SECONDS = 10
-TRANSFERS = 500
+SINGLE_WARM_UP_SECONDS = 120
+CLUSTER_WARM_UP_SECONDS = 180
+WARM_UP_PASSES = 2
+# A measurement starts when all servers together use less than this share of one core, or after the limit.
+QUIET_CPU_SHARE = 0.25
+QUIET_SAMPLE_SECONDS = 0.2
+QUIET_LIMIT_SECONDS = 3
 
 
-ROWS = (
-    Row("PUT", 64 * MIB, 4, 8),
-    Row("GET", 64 * MIB, 4, 8),
-    Row("PUT", MIB, 16, 64),
-    Row("GET", MIB, 16, 64),
-    Row("PUT", 64 * KIB, 32, 1000),
-    Row("GET", 64 * KIB, 32, 1000),
-    Row("PUT", 16 * KIB, 32, 1000),
-    Row("GET", 16 * KIB, 32, 1000),
-    Row("PUT", 4 * KIB, 32, 1000),
-    Row("GET", 4 * KIB, 32, 1000),
-    Row("GET", 0, 4, LISTED // PAGE),
-)
-WANTED = {64 * MIB: "≥ 1.1", MIB: "≥ 1.1", 0: "≥ 1.1", 64 * KIB: "≥ 1.5", 16 * KIB: "≥ 1.5"}
+def shrink(row: Row) -> Row:
+    """Returns the row with few objects to read, for a smoke test."""
+    return dataclasses.replace(row, objects=min(row.objects, 1 if row.size > MIB else 16)) if row.method == "GET" else row
 
 
-class Cleaner:
-    """Ends processes and removes a folder when this process is gone, however that came."""
+class Comparison:
+    def __init__(self, bench: Any, options: Options, clients: Clients, services: list[Service]) -> None:
+        self.bench, self.options, self.clients, self.services = bench, options, clients, services
+        self.samples: dict[Workload, Samples] = defaultdict(lambda: {service.name: [] for service in services})
+        self.began = time.monotonic()
 
-    def __init__(self, folder: str) -> None:
-        self.pids = os.path.join(folder, "pids")
-        self.files = os.path.join(folder, "files")
-        for path in (self.pids, self.files):
-            open(path, "w").close()
-        script = (
-            'cat >/dev/null; for pid in $(cat "$1/pids"); do kill -9 "$pid" 2>/dev/null; done; '
-            'for file in $(cat "$1/files"); do rm -f "$file"; done; rm -rf "$1"'
-        )
-        self.process = subprocess.Popen(["sh", "-c", script, "sh", folder], stdin=subprocess.PIPE, start_new_session=True)
+    def announce(self, phase: str) -> None:
+        print(f"bench: {time.monotonic() - self.began:4.0f} s  {phase}", file=sys.stderr, flush=True)
 
-    def knows(self, pid: int) -> None:
-        with open(self.pids, "a") as out:
-            out.write(f"{pid}\n")
+    def measure(self, table: Any, rows: Rows, default_warm_up_seconds: int) -> None:
+        workloads = {name: self.clients.workloads(shrink(row) if self.options.smoke else row) for name, (row, _) in rows.items()}
+        every = [workload for of_row in workloads.values() for workload in of_row]
+        for service in self.services:
+            self.announce(f"storing objects in {service.name}")
+            self.clients.prepare(service, every)
+        if self.options.warm_up is not None:
+            self.warm_up(every, self.options.warm_up)
+        elif not self.options.smoke:
+            self.warm_up(every, default_warm_up_seconds)
+        for number in range(self.options.rounds):
+            self.announce(f"round {number + 1}")
+            first = number % len(self.services)
+            for workload in every:
+                for service in self.services[first:] + self.services[:first]:
+                    self.await_quiet()
+                    sample = self.run(service, workload, self.options.seconds or (1 if self.options.smoke else SECONDS))
+                    self.samples[workload][service.name].append(sample)
+        self.announce("done")
+        for name, (row, goal) in rows.items():
+            by_client = {workload.client: self.samples[workload] for workload in workloads[name]}
+            if name == LATENCY:
+                report_latency(table, "median latency of one client's PUT 16 KiB through a follower", row, by_client, 1.0)
+            else:
+                report_rates(table, row.name, row, by_client, goal)
 
-    def forgets(self, pid: int) -> None:
-        """Of one that has ended: its number may be given to another."""
-        with open(self.pids) as known:
-            left = [line for line in known if int(line) != pid]
-        with open(self.pids, "w") as out:
-            out.writelines(left)
+    def warm_up(self, workloads: list[Workload], total_seconds: int) -> None:
+        """Flare needs the time for its JIT compiler. The peers only need their data in the page cache."""
+        # warp pauses before each run, and the other clients send the same kinds of requests.
+        workloads = [workload for workload in workloads if workload.client != WARP] or workloads
+        for number in range(WARM_UP_PASSES if total_seconds else 0):
+            self.announce("warm-up")
+            for workload in workloads:
+                for service in self.services:
+                    if service.admins:
+                        self.run(service, workload, max(1, round(total_seconds / WARM_UP_PASSES / len(workloads))))
+                    elif number == WARM_UP_PASSES - 1:
+                        self.run(service, workload, 1)
 
-    def knows_files(self, pattern: str) -> None:
-        with open(self.files, "a") as out:
-            out.write(pattern + "\n")
+    def run(self, service: Service, workload: Workload, seconds: int) -> Sample:
+        sample = self.clients.run(one_follower(service) if workload.row.connections == 1 else service, workload, seconds)
+        result = f"{sample.rate:,.0f} {workload.row.unit[0]}" + (f", {sample.refused:,} FAILED" if sample.refused else "")
+        self.announce(f"  {workload.row.name}, {workload.client}, {service.name}: {result}")
+        return sample
 
-    def clean(self) -> None:
-        assert self.process.stdin
-        self.process.stdin.close()
-        self.process.wait()
+    def await_quiet(self) -> None:
+        """Keeps the background work of one server out of the measurement of the next."""
+        pids = [pid for service in self.services for pid in service.pids()]
+        deadline = time.monotonic() + (0 if self.options.smoke else QUIET_LIMIT_SECONDS)
+        while time.monotonic() < deadline:
+            before = self.bench.cpu_seconds(pids)
+            time.sleep(QUIET_SAMPLE_SECONDS)
+            if self.bench.cpu_seconds(pids) - before < QUIET_CPU_SHARE * QUIET_SAMPLE_SECONDS:
+                return
+
+    def report_memory(self, table: Any) -> None:
+        memory = {service.name: service.resident_mib() for service in self.services}
+        report_costs(table, "resident memory per process after the rows above", memory, "MiB")
+
+    def measure_many_downloads(self, table: Any) -> None:
+        memory, title = {}, f"resident memory after {MANY_DOWNLOADS.row.connections} concurrent downloads"
+        for service in self.services:
+            self.clients.prepare(service, [MANY_DOWNLOADS])
+            if failed := self.clients.run(service, MANY_DOWNLOADS, 1 if self.options.smoke else SECONDS).refused:
+                table.fact(f"rejected or failed concurrent downloads: {service.name}", f"{failed:,}")
+            memory[service.name] = service.resident_mib()
+        report_costs(table, title, memory, "MiB")
 
 
-class Peers:
-    """Starts the other servers on loopback."""
+def one_follower(service: Service) -> Service:
+    """Returns the service with one endpoint. In the other stores, all processes are equal."""
+    followers = (index for index in range(len(service.admins)) if not service.admin("/admin/status", index=index)["raft"]["leading"])
+    return dataclasses.replace(service, urls=[service.urls[next(followers, 0)]])
 
-    def __init__(self, work: str, bench: Any, cleaner: Cleaner) -> None:
-        self.work, self.bench, self.cleaner = work, bench, cleaner
-        self.programs = os.path.join(work, "programs")
 
-    def install(self, packages: tuple[str, ...] = PACKAGES) -> None:
-        micromamba = shutil.which("micromamba")
-        if not micromamba:
-            raise SystemExit(
-                "bench: micromamba is needed to install "
-                + ", ".join(packages)
-                + ": see https://mamba.readthedocs.io/en/latest/installation/micromamba-installation.html"
+def compare_servers(work: str, table: Any, bench: Any, options: Options) -> None:
+    names = select("--rows", options.rows, [*SINGLE_ROWS, MEMORY])
+    peers, clients = [PEERS[peer] for peer in select_peers(options, PEERS)], Clients(work, bench, options)
+    with Processes(work) as processes:
+        servers = Servers(processes, bench, options, peers)
+        comparison = Comparison(bench, options, clients, [servers.start_single(name, [bench.TRASH]) for name in servers.names])
+        comparison.measure(table, {name: row for name, row in SINGLE_ROWS.items() if name in names}, SINGLE_WARM_UP_SECONDS)
+        if MEMORY in names:
+            comparison.report_memory(table)
+            comparison.measure_many_downloads(table)
+
+
+def compare_clusters(work: str, table: Any, bench: Any, options: Options) -> None:
+    rows: Rows = CLUSTER_ROWS | {LATENCY: (LATENCY_ROW, None)}
+    names = select("--rows", options.rows, [*rows, MEMORY])
+    peers, clients = [PEERS[peer] for peer in select_peers(options, ("minio", "garage"))], Clients(work, bench, options)
+    with Processes(work) as processes:
+        servers = Servers(processes, bench, options, peers)
+        # Inside a container, MinIO does not form a cluster on loopback addresses.
+        with network_namespace() if MINIO in peers and is_in_container() else contextlib.nullcontext(LOOPBACK) as minio_host:
+            comparison = Comparison(
+                bench, options, clients, [servers.start_cluster(name, [bench.TRASH], minio_host) for name in servers.names]
             )
-        command = [micromamba, "create", "-y", "-q", "-p", self.programs, "-c", "conda-forge", "--no-rc", *packages]
-        done = subprocess.run(command, capture_output=True, text=True)
-        if done.returncode:
-            raise SystemExit("bench: the peers could not be installed:\n" + done.stderr[-2000:])
-
-    def folder(self, name: str) -> str:
-        path = os.path.join(self.work, name)
-        os.makedirs(path, exist_ok=True)
-        return path
-
-    def run(self, name: str, command: list[str], url: str, env: dict[str, str] | None = None) -> Any:
-        """The started server, once something answers at the address."""
-        command[0] = os.path.join(self.programs, "bin", command[0])
-        with open(os.path.join(self.work, name + ".log"), "w") as log:
-            process = subprocess.Popen(command, stdout=log, stderr=log, env={**os.environ, **(env or {})}, cwd=self.work)
-        self.cleaner.knows(process.pid)
-        deadline = time.time() + 60
-        while time.time() < deadline and process.poll() is None:
-            try:
-                connection = http.client.HTTPConnection(url.removeprefix("http://"), timeout=2)
-                connection.request("GET", "/")
-                connection.getresponse().read()
-                return self.bench.Server(name, url, [process])
-            except OSError:
-                time.sleep(0.1)
-        with open(os.path.join(self.work, name + ".log")) as log:
-            raise SystemExit(f"bench: {name} did not start:\n{log.read()[-2000:]}")
-
-    def minio(self) -> Any:
-        port = self.bench.free_ports(2)
-        address = f"127.0.0.1:{port}"
-        command = ["minio", "server", self.folder("minio"), "--address", address, "--console-address", f"127.0.0.1:{port + 1}"]
-        env = {"MINIO_ROOT_USER": PAIR[0], "MINIO_ROOT_PASSWORD": PAIR[1], "MINIO_UPDATE": "off"}
-        return self.run("MinIO", command, "http://" + address, env)
-
-    def seaweedfs(self) -> Any:
-        port = self.bench.free_ports(9)
-        config = os.path.join(self.work, "seaweedfs.json")
-        with open(config, "w") as out:
-            out.write(
-                '{"identities": [{"name": "bench", "actions": ["Admin", "Read", "Write", "List"], "credentials": '
-                f'[{{"accessKey": "{PAIR[0]}", "secretKey": "{PAIR[1]}"}}]}}]}}'
-            )
-        places = ("master.port", "master.port.grpc", "volume.port", "volume.port.grpc", "filer.port", "filer.port.grpc")
-        ports = [f"-{place}={port + i}" for i, place in enumerate((*places, "s3.port", "s3.port.grpc"))]
-        local = ["-ip=127.0.0.1", "-ip.bind=127.0.0.1", f"-dir={self.folder('seaweedfs')}", "-s3.port.iceberg=0"]
-        # A bucket takes several volumes, and by default there is room for few.
-        room = ["-master.volumeSizeLimitMB=1024", "-volume.max=100"]
-        command = ["weed", "server", "-s3", f"-s3.config={config}", *local, *room, *ports]
-        # Whatever it is told, it makes a socket in /tmp for some of its ports.
-        for number in range(port, port + 9):
-            self.cleaner.knows_files(f"/tmp/seaweedfs-*-{number}.sock")
-        server = self.run("SeaweedFS", command, f"http://127.0.0.1:{port + 6}")
-        # Without this rule an answered write may be in the page cache only.
-        shell = [os.path.join(self.programs, "bin", "weed"), "shell", f"-master=127.0.0.1:{port}.{port + 1}"]
-        rule = "fs.configure -locationPrefix=/buckets/ -fsync -apply\n"
-        for _ in range(20):
-            done = subprocess.run(shell, input=rule, capture_output=True, text=True, timeout=60)
-            if '"fsync"' in done.stdout:
-                return server
-            time.sleep(1)
-        raise SystemExit("bench: SeaweedFS takes no rule for fsync:\n" + done.stdout + done.stderr)
-
-    def garage(self) -> Any:
-        port = self.bench.free_ports(3)
-        folder = self.folder("garage")
-        config = os.path.join(self.work, "garage.toml")
-        with open(config, "w") as out:
-            out.write(
-                f'metadata_dir = "{folder}/meta"\ndata_dir = "{folder}/data"\ndb_engine = "lmdb"\n'
-                "replication_factor = 1\nmetadata_fsync = true\ndata_fsync = true\ncompression_level = 'none'\n"
-                f'rpc_bind_addr = "127.0.0.1:{port}"\nrpc_public_addr = "127.0.0.1:{port}"\nrpc_secret = "{PAIR[1]}"\n'
-                f'[s3_api]\ns3_region = "{bench_s3.REGION}"\napi_bind_addr = "127.0.0.1:{port + 1}"\n'
-            )
-        server = self.run("Garage", ["garage", "-c", config, "server"], f"http://127.0.0.1:{port + 1}")
-
-        def tell(*words: str) -> str:
-            command = [os.path.join(self.programs, "bin", "garage"), "-c", config, *words]
-            return subprocess.run(command, capture_output=True, text=True, check=True).stdout
-
-        node = tell("node", "id", "-q").split("@")[0].strip()
-        tell("layout", "assign", "-z", "here", "-c", "100G", node)
-        tell("layout", "apply", "--version", "1")
-        tell("key", "import", "--yes", "-n", "bench", *PAIR)
-        tell("key", "allow", "--create-bucket", PAIR[0])
-        return server
-
-
-def resident(server: Any) -> float:
-    """MiB of memory that the server's processes have."""
-    total = 0
-    for pid in server.pids():
-        with open(f"/proc/{pid}/status") as status:
-            total += next(int(line.split()[1]) for line in status if line.startswith("VmRSS"))
-    return total / 1024
-
-
-def start_flare(work: str, bench: Any, cleaner: Cleaner, warm_up: str = "never") -> Any:
-    server = bench.start_flare(work, "flare", [bench.TRASH], ROOT | {"FLARE_WARM_UP": warm_up})
-    server.name = "Flare"
-    cleaner.knows(server.processes[0].pid)
-    return server
-
-
-def stop(server: Any, cleaner: Cleaner) -> None:
-    server.stop()
-    cleaner.forgets(server.processes[0].pid)
-
-
-def first_seconds(work: str, bench: Any, cleaner: Cleaner, load: Load, warm_up: str) -> dict[Row, tuple[float, float, float]]:
-    """What a server does in its first seconds, started anew for each row, how long the start took, and its memory then."""
-    rates = {}
-    for row in ROWS:
-        server = start_flare(work, bench, cleaner, warm_up)
-        try:
-            memory = resident(server)
-            rates[row] = (load.run(server, row, FIRST_SECONDS).rate, server.ready_after, memory)
-        finally:
-            stop(server, cleaner)
-    return rates
-
-
-def bench(work: str, table: Any, rounds: int, bench: Any) -> None:
-    cleaner = Cleaner(work)
-    try:
-        measure(work, table, rounds, bench, cleaner)
-    finally:
-        cleaner.clean()
-
-
-def measure(work: str, table: Any, rounds: int, bench: Any, cleaner: Cleaner) -> None:
-    peers, load, figures = Peers(work, bench, cleaner), Load(work, bench), Figures()
-    peers.install()
-    # Rows are short, and it is the steady rates that are compared.
-    servers = [start_flare(work, bench, cleaner, "start"), peers.minio(), peers.seaweedfs(), peers.garage()]
-    try:
-        idle = {server.name: resident(server) for server in servers}
-        for server in servers:
-            load.prepare(server, ROWS)
-        for number in range(rounds + 1):
-            for row in ROWS:
-                for server in servers:
-                    sample = load.run(server, row, SECONDS)
-                    if number:  # The round before the first warms up.
-                        figures.add(server.name, row, sample)
-        busy = {}
-        for server in servers:
-            refused = load.run(server, Row("GET", MIB, TRANSFERS, 64), SECONDS, may_refuse=True).refused
-            busy[server.name] = f"{resident(server):,.0f} MiB" + (f", {refused:,} requests refused" if refused else "")
-    finally:
-        for server in servers:
-            stop(server, cleaner)
-    report(table, figures, [server.name for server in servers])
-    for warm_up, title in (("never", "without a warm-up"), ("start", "after a warm-up")):
-        first = first_seconds(work, bench, cleaner, load, warm_up)
-        took, memory = (statistics.median(start[i] for start in first.values()) for i in (1, 2))
-        table.fact(f"Flare's first {FIRST_SECONDS} s, {title}", f"ready after {took:.0f} s, with {memory:,.0f} MiB")
-        for row, (rate, _, _) in first.items():
-            share = rate / figures.median("Flare", row, lambda sample: sample.rate)
-            table.rows.append((f"  {row.name}", f"{rate:,.0f} {row.unit[0]}", f"{share:.2f} of its steady rate", "", "≥ 0.7"))
-    for server in servers:
-        memory = f"{idle[server.name]:,.0f} MiB; {busy[server.name]}"
-        table.fact(f"{server.name}: memory after its start; after {TRANSFERS} transfers at once", memory)
-
-
-def report(table: Any, figures: Figures, names: list[str]) -> None:
-    own, others = names[0], names[1:]
-    for row in ROWS:
-        for name in names:
-            rate = figures.median(name, row, lambda sample: sample.rate)
-            middle, slow = (figures.median(name, row, of) * 1000 for of in (lambda s: s.median, lambda s: s.slow))
-            table.rows.append(
-                (
-                    f"{row.name}: {name}" if name == own else f"  {name}",
-                    f"{rate:,.0f} {row.unit[0]}; p50 {middle:.1f} ms, p99 {slow:.1f} ms",
-                    f"{figures.ratio(own, others, row):.2f} of the best peer" if name == own else "",
-                    f"{figures.median(name, row, lambda sample: sample.cpu):.2f} s/s",
-                    WANTED.get(row.size, "") if name == own else "",
-                )
-            )
+            comparison.measure(table, {name: row for name, row in rows.items() if name in names}, CLUSTER_WARM_UP_SECONDS)
+            if MEMORY in names:
+                comparison.report_memory(table)

@@ -5,25 +5,33 @@ from __future__ import annotations
 import concurrent.futures
 import http.client
 import os
+import random
 import re
 import time
 import urllib.parse
-from collections.abc import Callable
+from collections.abc import Callable, Iterable
 from typing import Any
 
-from bench_load import MIB, sign
+from bench_chunks import CHUNK_BYTES, ChunkedBody, hash_chunks
+from bench_load import MAX_OFFSET, MIB, PAIR, sign
 
 CONNECTIONS = 4
 OBJECT_BYTES = 64 * MIB
+# The default of minio-go, which also sends four parts at a time.
+SIGNED_PART_BYTES = 16 * MIB
 
 
 class RequestFailed(Exception):
     pass
 
 
+TRANSFER_ERRORS = (RequestFailed, OSError, http.client.HTTPException)
+
+
 class Transfers:
     def __init__(self) -> None:
-        self.content = memoryview(os.urandom(OBJECT_BYTES))
+        self.content = memoryview(os.urandom(OBJECT_BYTES + MAX_OFFSET))
+        self.hashed_chunks = hash_chunks(self.content[:OBJECT_BYTES])
 
     def run(self, paths: list[str], transfer: Callable[[str], None]) -> tuple[float, list[str]]:
         """Transfers one object per path. Returns the rate of the successful transfers in MiB/s, and the errors of the others."""
@@ -32,7 +40,7 @@ class Transfers:
             try:
                 transfer(path)
                 return None
-            except (RequestFailed, OSError, http.client.HTTPException) as error:
+            except TRANSFER_ERRORS as error:
                 return f"{path}: {error!r}"
 
         begin = time.monotonic()
@@ -42,22 +50,36 @@ class Transfers:
 
     def put(self, server: Any, path: str) -> None:
         with Connection(server) as connection:
-            connection.send_signed("PUT", path, "", self.content).read()
+            offset = random.randrange(MAX_OFFSET)
+            connection.send_signed("PUT", path, "", self.content[offset : offset + OBJECT_BYTES]).read()
 
     def put_parts(self, server: Any, path: str, part_bytes: int, parts: int, headers: dict[str, str]) -> None:
         with Connection(server) as connection:
-            created = connection.send_signed("POST", path, "uploads=", b"", headers).read().decode()
-            upload = "uploadId=" + urllib.parse.quote(re.findall("<UploadId>(.+?)</UploadId>", created)[0], safe="")
-            listed = ""
+            upload, etags = connection.create_upload(path, headers), []
             for number in range(1, parts + 1):
                 part = self.content[(number - 1) * part_bytes : number * part_bytes]
-                response = connection.send_signed("PUT", path, f"partNumber={number}&{upload}", part)
-                response.read()
-                listed += f"<Part><PartNumber>{number}</PartNumber><ETag>{response.headers['ETag']}</ETag></Part>"
-            document = f"<CompleteMultipartUpload>{listed}</CompleteMultipartUpload>"
-            result = connection.send_signed("POST", path, upload, document.encode()).read()
-            if b"<Error>" in result:
-                raise RequestFailed(result[:300])
+                etags.append(read_etag(connection.send_signed("PUT", path, f"partNumber={number}&{upload}", part)))
+            connection.complete_upload(path, upload, etags)
+
+    def put_signed_parts(self, server: Any, path: str) -> None:
+        """Uploads the object as minio-go does over plain HTTP: in concurrent parts, with a signature for each chunk."""
+
+        def put_part(number: int, body: ChunkedBody) -> str:
+            query = f"partNumber={number}&{upload}"
+            headers, signatures = body.sign(server, (path, query), PAIR)
+            with Connection(server) as own:
+                return read_etag(
+                    own.exchange("PUT", f"{path}?{query}", body.encode(signatures), headers | {"content-length": str(body.encoded_size)})
+                )
+
+        chunks_per_part = SIGNED_PART_BYTES // CHUNK_BYTES
+        parts = [ChunkedBody(random.sample(self.hashed_chunks, chunks_per_part)) for _ in range(OBJECT_BYTES // SIGNED_PART_BYTES)]
+        with Connection(server) as connection:
+            upload = connection.create_upload(path, {})
+        with concurrent.futures.ThreadPoolExecutor(len(parts)) as pool:
+            etags = list(pool.map(put_part, range(1, len(parts) + 1), parts))
+        with Connection(server) as connection:
+            connection.complete_upload(path, upload, etags)
 
     def get(self, server: Any, path: str) -> None:
         buffer, received = bytearray(MIB), 0
@@ -83,8 +105,29 @@ class Connection(http.client.HTTPConnection):
     def send_signed(
         self, method: str, path: str, query: str, body: bytes | memoryview | None, headers: dict[str, str] | None = None
     ) -> http.client.HTTPResponse:
-        self.request(method, f"{path}?{query}" if query else path, body, sign(self.server, method, (path, query), headers or {}))
+        return self.exchange(method, f"{path}?{query}" if query else path, body, sign(self.server, method, (path, query), headers or {}))
+
+    def exchange(
+        self, method: str, target: str, body: bytes | memoryview | Iterable[bytes] | None, headers: dict[str, str]
+    ) -> http.client.HTTPResponse:
+        self.request(method, target, body, headers)
         response = self.getresponse()
         if response.status != 200:
             raise RequestFailed(f"{method} returned {response.status}: {response.read()[:300]!r}")
         return response
+
+    def create_upload(self, path: str, headers: dict[str, str]) -> str:
+        """Returns the query parameter that names the new multipart upload."""
+        created = self.send_signed("POST", path, "uploads=", b"", headers).read().decode()
+        return "uploadId=" + urllib.parse.quote(re.findall("<UploadId>(.+?)</UploadId>", created)[0], safe="")
+
+    def complete_upload(self, path: str, upload: str, etags: list[str]) -> None:
+        listed = "".join(f"<Part><PartNumber>{number}</PartNumber><ETag>{etag}</ETag></Part>" for number, etag in enumerate(etags, 1))
+        result = self.send_signed("POST", path, upload, f"<CompleteMultipartUpload>{listed}</CompleteMultipartUpload>".encode()).read()
+        if b"<Error>" in result:
+            raise RequestFailed(result[:300])
+
+
+def read_etag(response: http.client.HTTPResponse) -> str:
+    response.read()
+    return response.headers["ETag"]

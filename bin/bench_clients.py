@@ -1,0 +1,94 @@
+"""The kinds of client in a comparison with other stores. docs/performance.md describes how they differ."""
+
+from __future__ import annotations
+
+import concurrent.futures
+import dataclasses
+import itertools
+import os
+import shutil
+import time
+from collections.abc import Callable
+from dataclasses import dataclass
+from typing import Any
+
+from bench_load import Load, Row, Sample, summarize
+from bench_options import Options, select
+from bench_processes import Service
+from bench_transfers import OBJECT_BYTES, TRANSFER_ERRORS, Transfers
+from bench_warp import Warp
+
+PLAIN, CHUNKED, WARP = "plain", "chunked", "warp"
+
+
+@dataclass(frozen=True)
+class Workload:
+    row: Row
+    client: str
+
+    @property
+    def keys(self) -> Row:
+        """Returns the row with a key prefix of its own, so that no PUT replaces the objects that a GET reads."""
+        return dataclasses.replace(self.row, prefix=f"{self.client}-{self.row.method.lower()}-")
+
+
+class Clients:
+    def __init__(self, work: str, bench: Any, options: Options) -> None:
+        self.bench, self.load, self.transfers = bench, Load(work, bench), Transfers()
+        configured = os.environ.get("WARP", "")
+        self.names = select("--clients", options.clients or (None if configured else f"{PLAIN},{CHUNKED}"), (PLAIN, CHUNKED, WARP))
+        program = shutil.which(configured)
+        if WARP in self.names and not program:
+            raise SystemExit(f"bench: the client warp needs the path of the program warp in the variable WARP, which is '{configured}'")
+        self.warp = Warp(os.path.abspath(program or ""), work, bench)
+
+    def workloads(self, row: Row) -> list[Workload]:
+        """Returns one workload for each selected client that sends different requests for the row."""
+        if row.size == 0:
+            names = [PLAIN]
+        elif row.method == "GET" and row.size < OBJECT_BYTES:
+            names = [PLAIN if name == CHUNKED else name for name in self.names]
+        else:
+            names = self.names
+        return [Workload(row, name) for name in dict.fromkeys(names)]
+
+    def prepare(self, service: Service, workloads: list[Workload]) -> None:
+        """Creates the bucket and stores the objects that the workloads read. warp stores its own objects."""
+        reads = [workload for workload in workloads if workload.row.method == "GET"]
+        self.load.prepare(service, [workload.keys for workload in reads if workload.client == PLAIN])
+        for workload in reads:
+            if workload.client == CHUNKED:
+                paths = [path for path, _ in self.load.targets(workload.keys)]
+                if errors := self.transfers.run(paths, lambda path: self.transfers.put_signed_parts(service, path))[1]:
+                    raise SystemExit(f"bench: cannot store the objects for {workload.row.name} on {service.name}: {errors[0]}")
+
+    def run(self, service: Service, workload: Workload, seconds: int) -> Sample:
+        """The rate of the result includes only successful requests."""
+        row = workload.keys
+        if workload.client == WARP:
+            return self.warp.run(service, row, seconds)
+        if row.size == OBJECT_BYTES:
+            put = self.transfers.put_signed_parts if workload.client == CHUNKED else self.transfers.put
+            return self.run_transfers(service, row, seconds, put if row.method == "PUT" else self.transfers.get)
+        sample = self.load.run(service, row, seconds, may_refuse=True, chunked=workload.client == CHUNKED)
+        return dataclasses.replace(sample, rate=max(0, sample.rate - sample.refused / seconds * row.unit[1]))
+
+    def run_transfers(self, service: Service, row: Row, seconds: int, transfer: Callable[[Service, str], None]) -> Sample:
+        """Completes all transfers that have started. wrk would drop them, although they can be most of a short run."""
+        paths, numbers = [path for path, _ in self.load.targets(row)], itertools.count()
+        latencies: list[float] = []
+        errors: list[Exception] = []
+
+        def work(_: int) -> None:
+            while (start := time.monotonic()) < begin + seconds:
+                number = next(numbers)
+                try:
+                    transfer(dataclasses.replace(service, urls=[service.urls[number % len(service.urls)]]), paths[number % len(paths)])
+                    latencies.append(time.monotonic() - start)
+                except TRANSFER_ERRORS as error:
+                    errors.append(error)
+
+        before, begin = self.bench.cpu_seconds(service.pids()), time.monotonic()
+        with concurrent.futures.ThreadPoolExecutor(row.connections) as pool:
+            list(pool.map(work, range(row.connections)))
+        return summarize(row, latencies, len(errors), time.monotonic() - begin, self.bench.cpu_seconds(service.pids()) - before)
