@@ -19,6 +19,8 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.apache.pekko.Done;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.actor.ActorSystem;
@@ -334,14 +336,22 @@ final class HttpDataNode implements DataNode {
                                 Integer.toString(credentials.featureLevel().getAsInt())))));
     }
 
-    private static <T> CompletionStage<T> retryOnce(java.util.function.Supplier<CompletionStage<T>> attempt) {
+    /** Retries once after a stale connection and once after a rejected token. A restart of the node can cause both. */
+    private static <T> CompletionStage<T> retryOnce(Supplier<CompletionStage<T>> attempt) {
+        return retryIf(
+                () -> retryIf(
+                        attempt,
+                        failure -> failure instanceof NodeConnection.ClosedBeforeResponseException closed
+                                && closed.reused()),
+                failure -> failure instanceof ErrorResponseException rejected
+                        && rejected.error == NodeError.TOKEN_REFUSED);
+    }
+
+    private static <T> CompletionStage<T> retryIf(
+            Supplier<CompletionStage<T>> attempt, Predicate<Throwable> isTransient) {
         return attempt.get().exceptionallyCompose(failure -> {
-            boolean stale =
-                    FlareException.unwrap(failure) instanceof NodeConnection.ClosedBeforeResponseException closed
-                            && closed.reused();
-            boolean clockMoved = FlareException.unwrap(failure) instanceof ErrorResponseException rejected
-                    && rejected.error == NodeError.TOKEN_REFUSED;
-            return stale || clockMoved ? attempt.get() : CompletableFuture.failedFuture(FlareException.unwrap(failure));
+            Throwable cause = FlareException.unwrap(failure);
+            return isTransient.test(cause) ? attempt.get() : CompletableFuture.failedFuture(cause);
         });
     }
 

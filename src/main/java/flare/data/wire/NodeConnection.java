@@ -1,6 +1,8 @@
 package flare.data.wire;
 
+import flare.http.socket.SocketConnection;
 import flare.model.Durations;
+import flare.model.FlareException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -18,7 +20,6 @@ import org.apache.pekko.http.javadsl.model.RequestEntity;
 import org.apache.pekko.http.javadsl.settings.ClientConnectionSettings;
 import org.apache.pekko.stream.BoundedSourceQueue;
 import org.apache.pekko.stream.KillSwitches;
-import org.apache.pekko.stream.QueueOfferResult;
 import org.apache.pekko.stream.SharedKillSwitch;
 import org.apache.pekko.stream.javadsl.Flow;
 import org.apache.pekko.stream.javadsl.Keep;
@@ -38,7 +39,7 @@ final class NodeConnection {
     private final Duration stallTimeout;
     private final Owner owner;
     private final SharedKillSwitch transport = KillSwitches.shared("node-connection");
-    private final BoundedSourceQueue<HttpRequest> requests;
+    private final CompletionStage<BoundedSourceQueue<HttpRequest>> requests;
 
     private @Nullable Exchange exchange;
     private int exchanges;
@@ -99,28 +100,56 @@ final class NodeConnection {
         }
     }
 
-    /** @param stallTimeout the longest time without data in the middle of a response */
-    NodeConnection(ActorSystem system, Transport above, Duration stallTimeout, Owner owner) {
+    /**
+     * @param socket the TCP connection, which may still be connecting
+     * @param stallTimeout the longest time without data in the middle of a response
+     */
+    NodeConnection(
+            ActorSystem system,
+            CompletionStage<SocketConnection> socket,
+            Transport above,
+            Duration stallTimeout,
+            Owner owner) {
         this.system = system;
         this.stallTimeout = stallTimeout;
         this.owner = owner;
-        var running = Source.<HttpRequest>queue(1)
-                .via(above.over(new AbortableTransport()))
-                .toMat(Sink.foreach(this::onResponse), Keep.both())
-                .run(system);
-        this.requests = running.first();
-        running.second().whenComplete((done, failure) -> ended(failure));
+        this.requests = socket.thenApplyAsync(connected -> run(connected, above), system.dispatcher());
+    }
+
+    private BoundedSourceQueue<HttpRequest> run(SocketConnection socket, Transport above) {
+        try {
+            var running = Source.<HttpRequest>queue(1)
+                    .via(above.over(new AbortableTransport(socket)))
+                    .toMat(Sink.foreach(this::onResponse), Keep.both())
+                    .run(system);
+            running.second().whenComplete((done, failure) -> {
+                ended(failure);
+                transport.shutdown();
+            });
+            return running.first();
+        } catch (RuntimeException e) {
+            socket.abort();
+            throw e;
+        }
     }
 
     private final class AbortableTransport extends ClientTransport {
 
+        private final SocketConnection socket;
+
+        AbortableTransport(SocketConnection socket) {
+            this.socket = socket;
+        }
+
         @Override
         public Flow<ByteString, ByteString, CompletionStage<OutgoingConnection>> connectTo(
                 String host, int port, ClientConnectionSettings settings, ActorSystem connectingSystem) {
+            // Nothing uses the materialized addresses.
             return Flow.of(ByteString.class)
                     .via(transport.flow())
-                    .viaMat(ClientTransport.TCP().connectTo(host, port, settings, connectingSystem), Keep.right())
-                    .via(transport.flow());
+                    .via(socket.flow())
+                    .via(transport.flow())
+                    .mapMaterializedValue(none -> new CompletableFuture<>());
         }
     }
 
@@ -139,10 +168,14 @@ final class NodeConnection {
         if (request.entity().isStrict()) {
             onRequestSent(started);
         }
-        QueueOfferResult offered = requests.offer(request.withEntity(watched(request.entity(), started)));
-        if (!offered.isEnqueued()) {
-            ended(null);
-        }
+        HttpRequest watched = request.withEntity(watched(request.entity(), started));
+        requests.whenComplete((queue, failure) -> {
+            if (failure != null) {
+                ended(FlareException.unwrap(failure));
+            } else if (!queue.offer(watched).isEnqueued()) {
+                ended(null);
+            }
+        });
         return started.response;
     }
 
@@ -262,7 +295,7 @@ final class NodeConnection {
         synchronized (this) {
             closing = true;
         }
-        requests.complete();
+        requests.thenAccept(BoundedSourceQueue::complete);
     }
 
     private void ended(@Nullable Throwable failure) {

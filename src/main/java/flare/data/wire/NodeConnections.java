@@ -2,7 +2,10 @@ package flare.data.wire;
 
 import flare.config.DataSettings;
 import flare.data.DataNodeException;
+import flare.http.socket.Connector;
+import flare.http.socket.SocketConnection;
 import flare.http.tls.NodeCertificate;
+import java.net.InetSocketAddress;
 import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -14,11 +17,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.actor.Cancellable;
+import org.apache.pekko.dispatch.Dispatchers;
 import org.apache.pekko.http.javadsl.ConnectionContext;
 import org.apache.pekko.http.javadsl.Http;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.javadsl.settings.ClientConnectionSettings;
+import scala.jdk.javaapi.DurationConverters;
 
 /**
  * The connection pool for one data node. It reuses the most recently used connection, closes connections that stay
@@ -31,6 +36,9 @@ final class NodeConnections implements NodeConnection.Owner {
 
     /** The idle timeout. It is much shorter than the server's, so that the client closes idle connections first. */
     private static final Duration IDLE_TIMEOUT = Duration.ofSeconds(30);
+
+    /** This timeout is only a safeguard, because each call has shorter timeouts of its own. */
+    private static final Duration WRITE_TIMEOUT = Duration.ofMinutes(10);
 
     private final ActorSystem system;
     private final URI url;
@@ -100,12 +108,22 @@ final class NodeConnections implements NodeConnection.Owner {
             if (last != null) {
                 connection = last.connection;
             } else {
-                // Count the connection only after creating it, because the constructor throws for an invalid URL.
-                connection = new NodeConnection(system, flow(), stallTimeout, this);
+                connection = connect();
                 open++;
             }
         }
         return connection.send(request, responseTimeout);
+    }
+
+    private NodeConnection connect() {
+        NodeConnection.Transport http = flow();
+        // Resolving a host name can block.
+        CompletionStage<SocketConnection> socket = CompletableFuture.supplyAsync(
+                        () -> new InetSocketAddress(url.getHost(), url.getPort()),
+                        system.dispatchers().lookup(Dispatchers.DefaultBlockingDispatcherId()))
+                .thenCompose(address -> Connector.connect(
+                        address, DurationConverters.toJava(settings.getConnectingTimeout()), WRITE_TIMEOUT));
+        return new NodeConnection(system, socket, http, stallTimeout, this);
     }
 
     private NodeConnection.Transport flow() {

@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.StandardSocketOptions;
 import java.net.UnknownHostException;
-import java.nio.channels.CancelledKeyException;
 import java.nio.channels.SelectionKey;
 import java.nio.channels.Selector;
 import java.nio.channels.ServerSocketChannel;
@@ -143,15 +142,7 @@ public final class Listener {
 
     private void ready(SelectionKey ready) {
         if (ready.attachment() instanceof SocketConnection socket) {
-            try {
-                socket.ready(ready.readyOps());
-            } catch (CancelledKeyException e) {
-                LOG.trace("The connection from {} was closed concurrently", socket.remoteAddress());
-            } catch (RuntimeException | OutOfMemoryError e) {
-                // Do not rethrow, because all other connections depend on this thread. Fail only this connection.
-                LOG.warn("Resetting the connection from {}", socket.remoteAddress(), e);
-                socket.fail(new IOException(e));
-            }
+            socket.onSelected();
         } else {
             acceptSome();
         }

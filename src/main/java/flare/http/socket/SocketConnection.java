@@ -18,7 +18,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * An accepted socket, shared by its stream and the selector thread. No method blocks, and nothing is read without
+ * A connected socket, shared by its stream and the selector thread. No method blocks, and nothing is read without
  * demand.
  *
  * <p>The stream reads and writes directly until the socket would block. If the stream is waiting for input, the
@@ -79,8 +79,8 @@ public final class SocketConnection {
     }
 
     /**
-     * Returns the socket as a flow, which may be run only once. It reads one element ahead in order to detect a client
-     * that disconnects while its request is being handled.
+     * Returns the socket as a flow, which may be run only once. It reads one element ahead in order to detect a peer
+     * that disconnects while nothing is being read.
      */
     public Flow<ByteString, ByteString, NotUsed> flow() {
         return Flow.fromGraph(new SocketStage(this, writeTimeout)).detach();
@@ -139,7 +139,19 @@ public final class SocketConnection {
     }
 
     /** Handles the operations that the selector reports as ready. Called on the selector thread. */
-    void ready(int operations) {
+    void onSelected() {
+        try {
+            ready(key.readyOps());
+        } catch (CancelledKeyException e) {
+            LOG.trace("The connection with {} was closed concurrently", remoteAddress);
+        } catch (RuntimeException | OutOfMemoryError e) {
+            // Do not rethrow, because all other connections depend on this thread. Fail only this connection.
+            LOG.warn("Resetting the connection with {}", remoteAddress, e);
+            fail(new IOException(e));
+        }
+    }
+
+    private void ready(int operations) {
         if ((operations & SelectionKey.OP_WRITE) != 0) {
             key.interestOpsAnd(~SelectionKey.OP_WRITE);
             deliver(Signal.WRITABLE);

@@ -1,4 +1,4 @@
-/** Server sockets as byte streams. Replaces Pekko's TCP server, which puts an actor between stream and socket. */
+/** Sockets as byte streams. Replaces Pekko's TCP stage, which puts an actor between stream and socket. */
 @NullMarked
 package flare.http.socket;
 

@@ -154,7 +154,7 @@ class DataNodeHopTest {
     void doesNotCountAConnectionThatCouldNotBeCreated() {
         NodeConnections nowhere = new NodeConnections(
                 port.system.classicSystem(), URI.create("http://127.0.0.1:70000"), port.settings, Optional.empty());
-        assertThatThrownBy(() -> nowhere.call(HttpRequest.GET("/health"), Duration.ofSeconds(1)))
+        assertThatThrownBy(() -> get(nowhere.call(HttpRequest.GET("/health"), Duration.ofSeconds(1))))
                 .isInstanceOf(RuntimeException.class);
         assertThat(nowhere.open()).isZero();
         nowhere.close();
