@@ -2,6 +2,7 @@ package flare.metadata.raft;
 
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
+import java.util.concurrent.atomic.AtomicReference;
 import org.apache.ratis.server.RaftServer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -29,8 +30,11 @@ final class FailedApplier {
         try {
             Object updater = invoke(invoke(division, "getState"), "getStateMachineUpdater");
             Thread thread = (Thread) read(updater, "updater");
+            // The index is set only while another thread waits for this one. Otherwise, the thread closes the peer
+            // itself.
+            AtomicReference<?> stopIndex = (AtomicReference<?>) read(updater, "stopIndex");
             while (thread.isAlive()) {
-                if (read(updater, "state").toString().equals("EXCEPTION")) {
+                if (stopIndex.get() != null && read(updater, "state").toString().equals("EXCEPTION")) {
                     // In this state, the method stops the thread at once instead of waiting for the remaining entries.
                     method(updater, "stopAndJoin").invoke(updater);
                 }
