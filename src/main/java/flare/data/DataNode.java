@@ -24,7 +24,7 @@ import org.apache.pekko.util.ByteString;
  *
  * <p>Operations fail with {@link DataNodeException}, whose kind determines how the caller can react.
  */
-public interface DataNode {
+public interface DataNode extends CopyProvider {
 
     /** Returns the expected identity of the node. Calls fail with REFUSED if a different node responds. */
     UUID uuid();
@@ -41,9 +41,6 @@ public interface DataNode {
     default CompletionStage<CopyReceipt> put(ChunkId chunk, ByteString whole, Materializer materializer) {
         return Source.single(whole).runWith(put(chunk, whole.size()), materializer);
     }
-
-    /** Reads up to {@code blocks} whole blocks, starting at {@code firstBlock} and stopping at the end of the chunk. */
-    CompletionStage<CopyContent> get(ChunkId chunk, int firstBlock, int blocks);
 
     /** Verifies every byte of the copy on the node, without transferring the data. */
     CompletionStage<CopyReceipt> verify(ChunkId chunk);

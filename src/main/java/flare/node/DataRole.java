@@ -3,6 +3,7 @@ package flare.node;
 import flare.StartFailedException;
 import flare.admin.doctor.CheckedDirectory;
 import flare.config.Settings;
+import flare.data.CopyProvider;
 import flare.data.DataNode;
 import flare.data.DataNodeException;
 import flare.data.store.ChunkStore;
@@ -12,6 +13,7 @@ import flare.data.store.StoreIdentity;
 import flare.data.wire.DataNodeClients;
 import flare.data.wire.DataNodeServer;
 import flare.data.wire.DiskPort;
+import flare.data.wire.TimeLimitedProvider;
 import flare.http.server.HttpServer;
 import flare.http.token.ClusterSecret;
 import flare.http.token.SteadyClock;
@@ -113,9 +115,11 @@ final class DataRole {
         }
 
         /** Returns the node from which a copy is fetched. A node in this process is called without HTTP. */
-        private DataNode source(DataNode.PullRequest request) {
+        private CopyProvider source(DataNode.PullRequest request) {
             DataNode node = local.get(request.sourceUuid());
-            return node == null ? peers.at(request.sourceUuid(), request.sourceUrl()) : node;
+            return node == null
+                    ? peers.at(request.sourceUuid(), request.sourceUrl())
+                    : new TimeLimitedProvider(node, settings.data().stallTimeout());
         }
 
         DataNodeServer server(LocalDataNode node) {

@@ -1,6 +1,7 @@
 package flare.data.store;
 
 import flare.chunk.BlockCrcs;
+import flare.data.CopyProvider;
 import flare.data.DataNode;
 import flare.data.DataNodeException;
 import flare.data.DataNodeException.Kind;
@@ -25,11 +26,11 @@ import org.apache.pekko.util.ByteString;
 public final class LocalDataNode implements DataNode, AutoCloseable {
 
     private final ChunkStore store;
-    private final Function<PullRequest, DataNode> sources;
+    private final Function<PullRequest, CopyProvider> sources;
     private final Materializer materializer;
 
     /** @param sources returns a client for a node from which {@link #pull} or {@link #reconstruct} fetches a copy */
-    public LocalDataNode(ChunkStore store, Function<PullRequest, DataNode> sources, Materializer materializer) {
+    public LocalDataNode(ChunkStore store, Function<PullRequest, CopyProvider> sources, Materializer materializer) {
         this.store = store;
         this.sources = sources;
         this.materializer = materializer;
