@@ -41,7 +41,7 @@ final class LinearizableReads {
         if (serving.node().confirmed()) {
             return moveOnFailure(serving.queryNow(query), serving, query, movesLeft);
         }
-        return confirm().thenCompose(peer -> moveOnFailure(peer.queryNow(query), peer, query, movesLeft));
+        return confirm().thenCompose(peer -> moveOnFailure(peer.queryWithoutBlocking(query), peer, query, movesLeft));
     }
 
     /** Completes with a peer that has applied everything that was committed before the call. */

@@ -74,12 +74,21 @@ final class OpenPeer implements Closeable {
 
     /** Runs a query on this peer's state, on the caller's thread if that is quick. */
     <R> CompletionStage<R> queryNow(Query<R> query) {
+        return query(query, !replaceable);
+    }
+
+    /** Runs a query on this peer's state, on the caller's thread if that needs no disk access. */
+    <R> CompletionStage<R> queryWithoutBlocking(Query<R> query) {
+        return query(query, false);
+    }
+
+    private <R> CompletionStage<R> query(Query<R> query, boolean mayBlock) {
         if (!LOOKUPS.contains(query.getClass())) {
             return queryAsync(query);
         }
         try {
             return CompletableFuture.completedFuture(
-                    replaceable ? node.live().read(state -> state.queryInMemory(query)) : query(query));
+                    mayBlock ? query(query) : node.live().read(state -> state.queryInMemory(query)));
         } catch (UncheckedIOException notInMemory) {
             return queryAsync(query);
         } catch (RuntimeException e) {

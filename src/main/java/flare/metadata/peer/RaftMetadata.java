@@ -242,7 +242,7 @@ public final class RaftMetadata implements Metadata, AutoCloseable {
 
     @Override
     public <R> CompletionStage<R> readStale(Query<R> query) {
-        return peers.serving().queryNow(query);
+        return peers.serving().queryWithoutBlocking(query);
     }
 
     @Override

@@ -30,7 +30,7 @@ final class ReadIndex {
     static final Duration TIMEOUT = Duration.ofMillis(500);
 
     private static final Message TERM = Message.valueOf("term");
-    /** The start of a follower's request. The follower's term and id follow, except in older versions. */
+    /** The start of a follower's request. The term and id are appended, except in older versions. */
     private static final ByteString INDEX = ByteString.copyFromUtf8("read index");
 
     interface Group {
@@ -98,7 +98,7 @@ final class ReadIndex {
                 .orElseGet(() -> CompletableFuture.completedFuture(Message.EMPTY));
     }
 
-    /** @param callerTerm the encoded term and id of the follower that asks, or empty if there is none */
+    /** @param callerTerm the encoded term and id of the requesting follower, or empty if there is none */
     private CompletionStage<Long> confirmed(Leading leading, ByteString callerTerm) {
         List<RaftPeer> unconfirmed = leading.others().stream()
                 .filter(peer -> decode(callerTerm, peer.getId()).orElse(Long.MAX_VALUE) > leading.term())
