@@ -48,7 +48,7 @@ import org.reactivestreams.Publisher;
 
 /**
  * The HTTP client for a remote data node. All failures are {@link DataNodeException}s, of kind UNREACHABLE if the
- * outcome is unknown. PUTs, pulls and reconstructions are never retried. Other calls are retried once if the connection
+ * outcome is unknown. PUTs, pulls and reconstructions are never retried. Other calls are retried if the connection
  * was stale or the token was rejected, because both happen after the node restarts.
  */
 final class HttpDataNode implements DataNode {
@@ -267,7 +267,7 @@ final class HttpDataNode implements DataNode {
         NodeCall call = NodeCall.HEALTH;
         return translateErrors(
                 call,
-                retryOnce(() -> signed(call, request(call)).thenCompose(this::requestHealth))
+                retryAfterRestart(() -> signed(call, request(call)).thenCompose(this::requestHealth))
                         .thenApply(response -> checkIdentity(response).health));
     }
 
@@ -290,7 +290,7 @@ final class HttpDataNode implements DataNode {
     }
 
     private CompletionStage<HealthResponse> unsignedHealth() {
-        return retryOnce(() -> requestHealth(request(NodeCall.HEALTH)));
+        return retryAfterRestart(() -> requestHealth(request(NodeCall.HEALTH)));
     }
 
     /** @param offsetMillis the node's monotonic clock minus the local one */
@@ -313,9 +313,9 @@ final class HttpDataNode implements DataNode {
                 .withMethod(HttpMethods.lookup(call.method()).orElseThrow());
     }
 
-    /** Sends an idempotent request, and retries it once after a stale connection or a rejected token. */
+    /** Sends an idempotent request, and retries it after a stale connection or a rejected token. */
     private CompletionStage<HttpResponse> sendWithRetry(NodeCall call, HttpRequest request, Duration timeout) {
-        return retryOnce(() -> sendOnce(call, request, timeout));
+        return retryAfterRestart(() -> sendOnce(call, request, timeout));
     }
 
     private CompletionStage<HttpResponse> sendOnce(NodeCall call, HttpRequest request, Duration timeout) {
@@ -337,7 +337,7 @@ final class HttpDataNode implements DataNode {
     }
 
     /** Retries once after a stale connection and once after a rejected token. A restart of the node can cause both. */
-    private static <T> CompletionStage<T> retryOnce(Supplier<CompletionStage<T>> attempt) {
+    private static <T> CompletionStage<T> retryAfterRestart(Supplier<CompletionStage<T>> attempt) {
         return retryIf(
                 () -> retryIf(
                         attempt,

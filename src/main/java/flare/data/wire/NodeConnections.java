@@ -15,14 +15,15 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
 import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.actor.Cancellable;
-import org.apache.pekko.dispatch.Dispatchers;
 import org.apache.pekko.http.javadsl.ConnectionContext;
 import org.apache.pekko.http.javadsl.Http;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.javadsl.settings.ClientConnectionSettings;
+import org.jspecify.annotations.Nullable;
 import scala.jdk.javaapi.DurationConverters;
 
 /**
@@ -49,6 +50,7 @@ final class NodeConnections implements NodeConnection.Owner {
     private final Cancellable sweep;
 
     private final Deque<Idle> idle = new ArrayDeque<>();
+    private @Nullable CompletableFuture<InetSocketAddress> lookup;
     private int open;
     private boolean closed;
 
@@ -117,13 +119,27 @@ final class NodeConnections implements NodeConnection.Owner {
 
     private NodeConnection connect() {
         NodeConnection.Transport http = flow();
-        // Resolving a host name can block.
-        CompletionStage<SocketConnection> socket = CompletableFuture.supplyAsync(
-                        () -> new InetSocketAddress(url.getHost(), url.getPort()),
-                        system.dispatchers().lookup(Dispatchers.DefaultBlockingDispatcherId()))
-                .thenCompose(address -> Connector.connect(
-                        address, DurationConverters.toJava(settings.getConnectingTimeout()), WRITE_TIMEOUT));
+        Duration timeout = DurationConverters.toJava(settings.getConnectingTimeout());
+        CompletionStage<SocketConnection> socket = resolve()
+                .copy()
+                .completeOnTimeout(
+                        InetSocketAddress.createUnresolved(url.getHost(), 0), timeout.toMillis(), TimeUnit.MILLISECONDS)
+                .thenCompose(address -> Connector.connect(address, timeout, WRITE_TIMEOUT));
         return new NodeConnection(system, socket, http, stallTimeout, this);
+    }
+
+    /** Resolves the host on a thread of its own. Connections share a pending lookup, so a DNS outage blocks one thread. */
+    private synchronized CompletableFuture<InetSocketAddress> resolve() {
+        CompletableFuture<InetSocketAddress> current = lookup;
+        if (current == null || current.isDone()) {
+            current = CompletableFuture.supplyAsync(() -> new InetSocketAddress(url.getHost(), url.getPort()), task -> {
+                Thread thread = new Thread(task, "resolve-" + url.getHost());
+                thread.setDaemon(true);
+                thread.start();
+            });
+            lookup = current;
+        }
+        return current;
     }
 
     private NodeConnection.Transport flow() {

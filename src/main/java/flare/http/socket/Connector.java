@@ -32,7 +32,11 @@ public final class Connector {
             .limit(Math.max(1, Runtime.getRuntime().availableProcessors() / 2))
             .toList();
 
-    private static final ReadSizes SIZES = new ReadSizes();
+    /** Outgoing connections need no budget, because each transfer has already reserved memory for its buffers. */
+    private static final ReadSizes SIZES = new ReadSizes(Long.MAX_VALUE / 2);
+
+    /** A wakeup can be lost when the last socket closes, so the thread also checks periodically whether to end. */
+    private static final long SELECT_MILLIS = 5000;
 
     /** The selector of the running thread, or null if there is no thread. */
     private @Nullable Selector selector;
@@ -61,8 +65,8 @@ public final class Connector {
             attempt.result.completeExceptionally(e);
         }
         CompletableFuture.delayedExecutor(connectTimeout.toMillis(), TimeUnit.MILLISECONDS, Runnable::run)
-                .execute(() -> attempt.result.completeExceptionally(
-                        new SocketTimeoutException("No connection within " + connectTimeout.toMillis() + " ms")));
+                .execute(() -> attempt.result.completeExceptionally(new SocketTimeoutException(
+                        "Cannot connect to " + address + " within " + connectTimeout.toMillis() + " ms")));
         return attempt.result.minimalCompletionStage();
     }
 
@@ -103,7 +107,7 @@ public final class Connector {
         try (own) {
             try {
                 do {
-                    own.select(this::ready);
+                    own.select(this::ready, SELECT_MILLIS);
                 } while (!stopIfUnused(own));
             } finally {
                 failRemaining(own);

@@ -53,7 +53,7 @@ public final class SocketConnection {
     record Failed(IOException cause) implements Event {}
 
     enum Signal implements Event {
-        /** The client has closed its side of the connection. */
+        /** The peer has closed its side of the connection. */
         ENDED,
         WRITABLE
     }
@@ -133,7 +133,7 @@ public final class SocketConnection {
         return left;
     }
 
-    /** Returns true while a write is waiting for the client to read earlier data. */
+    /** Returns true while a write is waiting for the peer to read earlier data. */
     public boolean isWriteBlocked() {
         return writeBlocked;
     }
@@ -156,7 +156,7 @@ public final class SocketConnection {
             key.interestOpsAnd(~SelectionKey.OP_WRITE);
             deliver(Signal.WRITABLE);
         }
-        if ((operations & SelectionKey.OP_READ) != 0 && takeTurnToRead()) {
+        if ((operations & SelectionKey.OP_READ) != 0 && claimRead()) {
             Event event = read();
             if (event == null) {
                 synchronized (this) {
@@ -172,7 +172,7 @@ public final class SocketConnection {
      * Returns true if the stream is waiting for input, in which case the selector thread must do the read. Otherwise
      * clears the interest in OP_READ.
      */
-    private synchronized boolean takeTurnToRead() {
+    private synchronized boolean claimRead() {
         if (!awaited) {
             key.interestOpsAnd(~SelectionKey.OP_READ);
             return false;
@@ -237,12 +237,12 @@ public final class SocketConnection {
         deliver(new Failed(cause));
     }
 
-    /** Half-closes the connection. The client may continue to send. */
+    /** Half-closes the connection. The peer may continue to send. */
     void endOutput() throws IOException {
         channel.shutdownOutput();
     }
 
-    /** Resets the connection, so that the client does not mistake a partial response for a complete one. */
+    /** Resets the connection, so that the peer does not mistake a partial response for a complete one. */
     public void abort() {
         try {
             if (channel.isOpen()) {

@@ -29,8 +29,8 @@ import org.apache.pekko.util.ByteString;
  * The directions end independently, and the socket closes when both have ended. Any failure resets the connection.
  *
  * <p>A blocked write is also retried on a timer. Linux reports a full socket as writable only when a third of its send buffer is
- * free, which can take many minutes with a slow client. A write succeeds as soon as any space is free, so the retry
- * detects that the client is still reading.
+ * free, which can take many minutes with a slow peer. A write succeeds as soon as any space is free, so the retry
+ * detects that the peer is still reading.
  */
 final class SocketStage extends GraphStage<FlowShape<ByteString, ByteString>> {
 
@@ -43,7 +43,7 @@ final class SocketStage extends GraphStage<FlowShape<ByteString, ByteString>> {
     private final SocketConnection socket;
     private final Duration writeTimeout;
 
-    /** @param writeTimeout the connection is reset when the client accepts none of the pending bytes for this long */
+    /** @param writeTimeout the connection is reset when the peer accepts none of the pending bytes for this long */
     SocketStage(SocketConnection socket, Duration writeTimeout) {
         this.writeTimeout = writeTimeout;
         this.socket = socket;
@@ -68,7 +68,7 @@ final class SocketStage extends GraphStage<FlowShape<ByteString, ByteString>> {
         /** The time of the last write progress: when new bytes arrived or the socket accepted some pending bytes. */
         private long lastProgressNanos;
 
-        private boolean clientEnded;
+        private boolean peerEnded;
         private boolean closed;
 
         Logic() {
@@ -117,7 +117,7 @@ final class SocketStage extends GraphStage<FlowShape<ByteString, ByteString>> {
             if (event instanceof SocketConnection.Received received) {
                 readPending = false;
                 if (isClosed(out)) {
-                    // Read and discard the data, to detect a broken connection and to avoid blocking the client.
+                    // Read and discard the data, to detect a broken connection and to avoid blocking the peer.
                     read();
                 } else {
                     push(out, received.bytes());
@@ -130,20 +130,20 @@ final class SocketStage extends GraphStage<FlowShape<ByteString, ByteString>> {
                     write();
                 }
             } else {
-                clientEnded = true;
+                peerEnded = true;
                 complete(out);
                 closeIfDone();
             }
         }
 
         private void read() {
-            if (clientEnded) {
+            if (peerEnded) {
                 return;
             }
             readPending = true;
             Event next = socket.next();
             if (next != null && isClosed(out)) {
-                // Handle the event asynchronously, so that a client that keeps sending cannot monopolize the thread.
+                // Handle the event asynchronously, so that a peer that keeps sending cannot monopolize the thread.
                 events.invoke(next);
             } else if (next != null) {
                 on(next);
@@ -178,7 +178,7 @@ final class SocketStage extends GraphStage<FlowShape<ByteString, ByteString>> {
             }
             write();
             if (!unwritten.isEmpty() && System.nanoTime() - lastProgressNanos > writeTimeout.toNanos()) {
-                onSocketError(new IOException("the client accepted no data for " + writeTimeout.toMillis() + " ms"));
+                onSocketError(new IOException("the peer accepted no data for " + writeTimeout.toMillis() + " ms"));
             }
         }
 

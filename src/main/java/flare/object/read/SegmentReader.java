@@ -47,7 +47,7 @@ final class SegmentReader {
 
     private static final int MAX_BUFFERED_BYTES = 1024 * 1024;
     private static final int MAX_BUFFERED_RANGES = 8;
-    /** The most bytes to return without a stream. Only a stream keeps the memory reserved while a slow client reads. */
+    /** The size limit for a result without a stream. Only a stream keeps memory reserved while a slow client reads. */
     private static final int MAX_UNRESERVED_BYTES = 256 * 1024;
 
     private final ObjectEnvironment environment;

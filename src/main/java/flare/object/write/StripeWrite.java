@@ -34,6 +34,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Writes one stripe. The data shards stream to their nodes one after another, and then all parity shards at once.
+ * The shards of a short body are passed to their nodes whole instead ({@link BufferedFanOut}).
  *
  * <pre>
  *                            ┌─► ChunkFanOut ─► node ─► receipt ─► StripeQuorum ─► Stripe

@@ -32,7 +32,7 @@ final class StripeWriter {
 
     /**
      * Bodies of known length up to this size are collected before they are written, because a stream for each short
-     * shard costs more than its bytes. The upload's admission has reserved this much memory.
+     * shard costs more CPU time than sending the data. The upload's admission has reserved this much memory.
      */
     static final int BUFFERED_BODY_BYTES = 1024 * 1024;
 
