@@ -48,7 +48,7 @@ class Row:
         if self.size == 0:
             return f"LIST {LISTED:,} keys, {self.connections} connections"
         size = f"{self.size // MIB} MiB" if self.size >= MIB else f"{self.size // KIB} KiB"
-        return f"{self.method} {size}, {self.connections} connections"
+        return f"{self.method} {size}, {self.connections} connection" + ("s" if self.connections > 1 else "")
 
     @property
     def unit(self) -> tuple[str, float]:
@@ -238,11 +238,13 @@ class Load:
         if (refused or socket_errors) and not may_refuse:
             raise SystemExit(f"bench: {server.name} did not take {row.name}:\n{out_text}")
         requests = float(found(r"Requests/sec: +([0-9.]+)", out_text))
+        # On a busy machine, wrk runs longer than it was asked to.
+        elapsed = int(found(r"(\d+) requests in", out_text)) / requests if requests else seconds
         return Sample(
             requests * row.unit[1],
             span(found(r"50% +(\S+)", out_text)),
             span(found(r"99% +(\S+)", out_text)),
-            used / seconds,
+            used / elapsed,
             sum(int(count) for match in (refused, socket_errors) if match for count in re.findall(r"\d+", match[1])),
         )
 
