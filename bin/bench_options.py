@@ -21,6 +21,7 @@ class Options:
     seconds: int | None
     warm_up: int | None
     smoke: bool
+    objects: int | None
 
     @staticmethod
     def of(arguments: argparse.Namespace) -> Options:
