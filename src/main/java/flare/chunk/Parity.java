@@ -1,6 +1,7 @@
 package flare.chunk;
 
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import org.apache.pekko.util.ByteString;
 
@@ -13,7 +14,7 @@ import org.apache.pekko.util.ByteString;
  */
 public final class Parity {
 
-    private final byte[][] sums;
+    private final ShardBuffer[] sums;
     /** The length of the first data shard, or 0 until that shard has ended. */
     private int length;
 
@@ -21,18 +22,19 @@ public final class Parity {
 
     /** Allocates {@code count} parity shards for data shards of at most {@code maxShardBytes}. */
     public Parity(int count, int maxShardBytes) {
-        sums = new byte[count][maxShardBytes];
+        sums = new ShardBuffer[count];
+        Arrays.setAll(sums, parity -> new ShardBuffer(maxShardBytes));
     }
 
     /** Adds the next bytes of the current data shard. No shard may be longer than the first. */
     public void update(ByteString bytes) {
-        int limit = length == 0 ? sums[0].length : length;
+        int limit = length == 0 ? sums[0].capacity() : length;
         if (bytes.size() > limit - offset) {
             throw new IllegalStateException("A data shard is longer than " + limit + " bytes");
         }
         scale(bytes.size());
-        for (byte[] sum : sums) {
-            GaloisField.multiplyAdd(1, bytes, sum, offset);
+        for (ShardBuffer sum : sums) {
+            sum.multiplyAdd(1, bytes, offset);
         }
         offset += bytes.size();
     }
@@ -53,7 +55,7 @@ public final class Parity {
     private void scale(int bytes) {
         for (int parity = 1; parity < sums.length && length > 0; parity++) {
             for (int doubling = 0; doubling < parity; doubling++) {
-                GaloisField.timesTwo(sums[parity], offset, bytes);
+                sums[parity].timesTwo(offset, bytes);
             }
         }
     }
@@ -64,8 +66,8 @@ public final class Parity {
             throw new IllegalStateException("The last data shard has not ended");
         }
         List<ByteString> shards = new ArrayList<>();
-        for (byte[] sum : sums) {
-            shards.add(ByteString.fromArrayUnsafe(sum, 0, length));
+        for (ShardBuffer sum : sums) {
+            shards.add(sum.toByteString().take(length));
         }
         return shards;
     }

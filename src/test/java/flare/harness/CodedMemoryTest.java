@@ -108,8 +108,8 @@ class CodedMemoryTest {
     }
 
     private static void startWithOneObject(ServerProcess server) throws Exception {
-        // The launcher's garbage collector leaves less of the heap usable than the one that other tests use.
-        server.jvm("-Xmx512m", "-XX:-UseSerialGC", "-XX:+UseParallelGC")
+        // Use the launcher's garbage collector, which needs more heap for large arrays than the one in other tests.
+        server.jvm("-Xmx512m", "-XX:-UseSerialGC", "-XX:+UseG1GC", "-XX:G1HeapRegionSize=4m")
                 .set("flare.etag", "fast")
                 .set("flare.coding", "4+2")
                 .set("flare.data.nodes", 6)

@@ -4,9 +4,9 @@ import flare.chunk.BlockCrcs;
 import flare.chunk.BlockVerifier;
 import flare.chunk.CorruptBlockException;
 import flare.chunk.CrcCombiner;
-import flare.chunk.GaloisField;
 import flare.chunk.ParityMatrix;
 import flare.chunk.RunningCrc;
+import flare.chunk.ShardBuffer;
 import flare.model.ByteRange;
 import flare.model.layout.ChunkRecord;
 import flare.model.layout.Stripe;
@@ -40,7 +40,7 @@ final class ShardDecoder {
     private final ByteRange computed;
 
     private final int[] addedBytes;
-    private byte[] sum = new byte[0];
+    private ShardBuffer sum = new ShardBuffer(0);
 
     ShardDecoder(Stripe stripe, ChunkRange range, List<ChunkRecord> sources) {
         this.target = range.chunk();
@@ -75,11 +75,11 @@ final class ShardDecoder {
 
     /** Adds the next bytes of a source's {@link #rangeOf range}. */
     void add(int source, ByteString bytes) {
-        if (sum.length == 0) {
-            sum = new byte[Math.toIntExact(computed.length())];
+        if (sum.capacity() == 0) {
+            sum = new ShardBuffer(Math.toIntExact(computed.length()));
         }
         if (sources.get(source).length() > computed.offset()) {
-            GaloisField.multiplyAdd(factors[source], bytes, sum, addedBytes[source]);
+            sum.multiplyAdd(factors[source], bytes, addedBytes[source]);
             addedBytes[source] += bytes.size();
         }
     }
@@ -91,8 +91,8 @@ final class ShardDecoder {
      * @param tables the block checksums of each source
      */
     ByteString verify(List<BlockCrcs> tables) {
-        ByteString all = ByteString.fromArrayUnsafe(sum);
-        sum = new byte[0];
+        ByteString all = sum.toByteString();
+        sum = new ShardBuffer(0);
         if (partial) {
             int paddedCrc = appendZeros(target.crc32c(), paddedLength - target.length());
             return BlockVerifier.of(xor(tables), paddedLength, paddedCrc, wanted)

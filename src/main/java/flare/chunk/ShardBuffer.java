@@ -1,0 +1,60 @@
+package flare.chunk;
+
+import java.util.Objects;
+import org.apache.pekko.util.ByteString;
+
+/**
+ * The bytes of a shard that is being computed, initially zeros. They are kept in small arrays, because the G1 collector
+ * rounds a large array up to whole heap regions. A shard would then take up to twice the memory that its budget allows.
+ * Not thread-safe.
+ */
+public final class ShardBuffer {
+
+    static final int SEGMENT_BYTES = 256 * 1024;
+
+    private final byte[][] segments;
+    private final int capacity;
+
+    public ShardBuffer(int capacity) {
+        this.capacity = capacity;
+        this.segments = new byte[(capacity + SEGMENT_BYTES - 1) / SEGMENT_BYTES][];
+        for (int i = 0; i < segments.length; i++) {
+            segments[i] = new byte[Math.min(SEGMENT_BYTES, capacity - i * SEGMENT_BYTES)];
+        }
+    }
+
+    public int capacity() {
+        return capacity;
+    }
+
+    /** Adds the product of the factor and the source to the bytes from the offset on, in {@link GaloisField}. */
+    public void multiplyAdd(int factor, ByteString source, int offset) {
+        Objects.checkFromIndexSize(offset, source.size(), capacity);
+        for (int done = 0; done < source.size(); ) {
+            int at = offset + done;
+            int count = Math.min(source.size() - done, SEGMENT_BYTES - at % SEGMENT_BYTES);
+            GaloisField.multiplyAdd(
+                    factor, source.slice(done, done + count), segments[at / SEGMENT_BYTES], at % SEGMENT_BYTES);
+            done += count;
+        }
+    }
+
+    /** Multiplies a range of the bytes by 2, in {@link GaloisField}. */
+    void timesTwo(int offset, int length) {
+        Objects.checkFromIndexSize(offset, length, capacity);
+        for (int at = offset; at < offset + length; ) {
+            int count = Math.min(offset + length - at, SEGMENT_BYTES - at % SEGMENT_BYTES);
+            GaloisField.timesTwo(segments[at / SEGMENT_BYTES], at % SEGMENT_BYTES, count);
+            at += count;
+        }
+    }
+
+    /** Returns the bytes without copying them. The buffer must not be changed afterward. */
+    public ByteString toByteString() {
+        ByteString all = ByteString.emptyByteString();
+        for (byte[] segment : segments) {
+            all = all.concat(ByteString.fromArrayUnsafe(segment));
+        }
+        return all;
+    }
+}
