@@ -37,7 +37,9 @@ public final class Flare implements AutoCloseable {
 
     /** Runs the command line. */
     public static void main(String[] arguments) {
-        System.exit(FlareCommand.create(new ServerCommand()).execute(arguments));
+        ServerCommand server = new ServerCommand();
+        boolean isServer = arguments.length > 0 && arguments[0].equals("server");
+        System.exit((isServer ? FlareCommand.createWithOnly(server) : FlareCommand.create(server)).execute(arguments));
     }
 
     /**

@@ -88,6 +88,15 @@ public final class FlareCommand implements Runnable {
                 .addSubcommand(EncryptionCommand.class)
                 .addSubcommand(VersionCommand.class)
                 .addSubcommand(HelpCommand.class);
+        return configure(line);
+    }
+
+    /** Builds a parser for one command. It saves the time that picocli needs to inspect all other commands. */
+    public static CommandLine createWithOnly(Object command) {
+        return configure(new CommandLine(new FlareCommand()).addSubcommand(command));
+    }
+
+    private static CommandLine configure(CommandLine line) {
         everyCommand(line).forEach(command -> command.getCommandSpec().versionProvider(new Version()));
         line.setParameterExceptionHandler((error, words) -> report(error));
         line.setExecutionExceptionHandler((failure, command, parsed) -> report(failure, command.getErr()));

@@ -110,6 +110,7 @@ final class ApiRole {
      * The parts of a started API node that the rest of the process uses.
      *
      * @param level returns true once a new cluster has reached its initial feature level
+     * @param refreshNodes loads the data nodes of a new cluster as soon as they are registered
      */
     record Started(
             String peer,
@@ -121,6 +122,7 @@ final class ApiRole {
             Doctor doctor,
             Supplier<ClusterSettings> settings,
             BooleanSupplier level,
+            Runnable refreshNodes,
             boolean createdCluster) {
 
         /** Waits until writes are possible. On timeout it only warns, because data nodes may start later. */
@@ -128,6 +130,7 @@ final class ApiRole {
             long deadline = System.nanoTime() + READY_LIMIT.toNanos();
             List<String> reasons = notReadyReasons();
             while (!reasons.isEmpty() && System.nanoTime() < deadline) {
+                refreshNodes.run();
                 Await.pause(RETRY_PAUSE);
                 reasons = notReadyReasons();
             }
@@ -232,6 +235,12 @@ final class ApiRole {
                 doctor,
                 nodes::clusterSettings,
                 opened::hasInitialLevel,
+                () -> {
+                    // An earlier refresh could report a ready cluster that lacks nodes or storage formats.
+                    if (repair.hasRegisteredNodes() && opened.hasInitialLevel()) {
+                        nodes.refresh();
+                    }
+                },
                 opened.createdCluster());
     }
 

@@ -16,7 +16,6 @@ import flare.model.layout.CodingPolicy;
 import flare.model.layout.FailureDomain;
 import flare.repair.Repair;
 import flare.worker.BlockingMetadata;
-import flare.worker.Progress;
 import java.time.Duration;
 import java.util.Optional;
 import org.apache.pekko.actor.Cancellable;
@@ -128,9 +127,7 @@ final class InitialCoding {
      * cluster also waits until this process has registered its configured nodes.
      */
     private boolean areNodesProbed(boolean newCluster) {
-        boolean registered = repair.progress().stream()
-                .anyMatch(report -> report.worker().equals("node-sync") && report.state() == Progress.State.IDLE);
-        return (registered || !newCluster)
+        return (repair.hasRegisteredNodes() || !newCluster)
                 && metadata.read(new Query.ListNodes()).stream()
                         .map(Query.NodeUsage::node)
                         .filter(node -> node.state() == NodeState.ACTIVE)

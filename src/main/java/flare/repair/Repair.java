@@ -177,6 +177,12 @@ public final class Repair {
                 .admit(url, zone, weight);
     }
 
+    /** Returns true if this process has finished a round of registering its configured data nodes. */
+    public boolean hasRegisteredNodes() {
+        return progress().stream()
+                .anyMatch(report -> report.worker().equals("node-sync") && report.state() == Progress.State.IDLE);
+    }
+
     public Rebalance rebalance() {
         return new Rebalance(dependencies.metadata());
     }
