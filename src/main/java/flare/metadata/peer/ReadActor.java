@@ -64,10 +64,7 @@ final class ReadActor<P> extends AbstractBehavior<ReadActor.Message<P>> {
 
     static <P> Behavior<Message<P>> create(
             Supplier<CompletionStage<P>> confirm, Duration timeout, LongSupplier nanoTime) {
-        return Behaviors.setup(context -> Behaviors.withTimers(timers -> {
-            timers.startTimerWithFixedDelay(new Tick<>(), RETRY_AFTER);
-            return new ReadActor<>(context, confirm, timeout, nanoTime);
-        }));
+        return Behaviors.setup(context -> new ReadActor<>(context, confirm, timeout, nanoTime));
     }
 
     @Override
@@ -108,6 +105,7 @@ final class ReadActor<P> extends AbstractBehavior<ReadActor.Message<P>> {
         waiting = all;
         confirming = List.of();
         failTimedOut(failed.cause);
+        var unused = getContext().scheduleOnce(RETRY_AFTER, getContext().getSelf(), new Tick<>());
         return this;
     }
 
