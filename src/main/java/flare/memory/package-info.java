@@ -1,4 +1,4 @@
-/** Memory budgets, which bound the heap that requests may hold. */
+/** Memory budgets, which bound the heap that requests may hold, and the release of unused memory. */
 @NullMarked
 package flare.memory;
 

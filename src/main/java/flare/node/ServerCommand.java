@@ -7,6 +7,7 @@ import flare.config.DiskList;
 import flare.config.InvalidSettingException;
 import flare.config.Settings;
 import flare.config.SettingsFile;
+import flare.memory.MemoryTrimmer;
 import flare.telemetry.Logging;
 import java.io.PrintWriter;
 import java.time.Duration;
@@ -95,6 +96,7 @@ public final class ServerCommand implements Callable<Integer> {
                         settings, shutdown, ServerCommand::halt, metrics -> WarmUp.begin(settings, metrics, shutdown));
                 RequiredFiles.addSettingsFile(node.requiredFiles(), settings, overrides);
                 Banner.print(out, settings, node, Duration.ofNanos(System.nanoTime() - begin));
+                shutdown.add("memory trimmer", MemoryTrimmer.start());
             } catch (RuntimeException | Error e) {
                 if (removeHook(stop)) {
                     throw e;
