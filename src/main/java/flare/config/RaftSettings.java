@@ -1,5 +1,6 @@
 package flare.config;
 
+import flare.memory.NativeBudget;
 import flare.model.ByteSize;
 import java.time.Duration;
 import java.util.List;
@@ -37,6 +38,8 @@ public record RaftSettings(
     /** The minimum memory for RocksDB. With less, it would constantly flush and reread the same blocks. */
     private static final ByteSize MIN_STATE_MEMORY = ByteSize.mebibytes(1);
 
+    private static final ByteSize DEFAULT_STATE_MEMORY = ByteSize.mebibytes(64);
+
     public RaftSettings {
         Allowed.port("port", port);
         if (join && (peers.isEmpty() || peer.isEmpty())) {
@@ -61,14 +64,28 @@ public record RaftSettings(
         Allowed.positive("snapshot-bytes", snapshotBytes);
         Allowed.positive("segment-size", segmentSize);
         Allowed.share("reserve", reserve);
-        if (stateWriteBuffer.bytes() < MIN_STATE_MEMORY.bytes()) {
+        if (stateWriteBuffer.bytes() != 0 && stateWriteBuffer.bytes() < MIN_STATE_MEMORY.bytes()) {
             throw new NotAllowedException(
-                    "state-write-buffer", stateWriteBuffer, "at least " + MIN_STATE_MEMORY.format());
+                    "state-write-buffer", stateWriteBuffer, "0 (automatic) or at least " + MIN_STATE_MEMORY.format());
         }
-        if (stateBlockCache.bytes() < MIN_STATE_MEMORY.bytes()) {
+        if (stateBlockCache.bytes() != 0 && stateBlockCache.bytes() < MIN_STATE_MEMORY.bytes()) {
             throw new NotAllowedException(
-                    "state-block-cache", stateBlockCache, "at least " + MIN_STATE_MEMORY.format());
+                    "state-block-cache", stateBlockCache, "0 (automatic) or at least " + MIN_STATE_MEMORY.format());
         }
+    }
+
+    /** Returns {@code state-write-buffer}, whose default depends on the heap size. */
+    public long stateWriteBufferBytes() {
+        return orDefault(stateWriteBuffer);
+    }
+
+    /** Returns {@code state-block-cache}, whose default depends on the heap size. */
+    public long stateBlockCacheBytes() {
+        return orDefault(stateBlockCache);
+    }
+
+    private static long orDefault(ByteSize memory) {
+        return memory.bytes() > 0 ? memory.bytes() : NativeBudget.scale(DEFAULT_STATE_MEMORY.bytes());
     }
 
     /** Returns true if this process bootstraps a single-peer Raft group when its directory is empty. */

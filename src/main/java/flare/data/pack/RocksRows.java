@@ -1,5 +1,6 @@
 package flare.data.pack;
 
+import flare.memory.NativeBudget;
 import flare.rocksdb.RocksLibrary;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
@@ -40,12 +41,12 @@ public final class RocksRows implements IndexRows {
 
     private static final double FILTER_BITS_PER_KEY = 10;
     /** The memtable size. It limits how many rows (about 30 bytes each) must be recovered after a crash. */
-    private static final long WRITE_BUFFER_BYTES = 8L * 1024 * 1024;
+    private static final long WRITE_BUFFER_BYTES = NativeBudget.scale(8L * 1024 * 1024);
 
     /** The fraction of the memtable used for a Bloom filter. It speeds up the check that a new chunk does not exist. */
     private static final double MEMORY_FILTER_SHARE = 0.02;
 
-    private static final long CACHE_BYTES = 32L * 1024 * 1024;
+    private static final long CACHE_BYTES = NativeBudget.scale(32L * 1024 * 1024);
     /** To keep scans fast, RocksDB compacts a file if a window of this many keys has DELETES_TRIGGER deletes. */
     private static final long DELETES_WINDOW = 16_384;
 

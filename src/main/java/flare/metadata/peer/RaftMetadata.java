@@ -152,9 +152,7 @@ public final class RaftMetadata implements Metadata, AutoCloseable {
             RocksLibrary.load(options.directory.resolve("native"));
             return RocksState.open(
                     directory,
-                    new Store.Memory(
-                            options.raft.stateWriteBuffer().bytes(),
-                            options.raft.stateBlockCache().bytes()));
+                    new Store.Memory(options.raft.stateWriteBufferBytes(), options.raft.stateBlockCacheBytes()));
         };
         return start(system, options, new RatisNode.Replicated(opener, clock, options.transport), onFailure);
     }
@@ -177,11 +175,11 @@ public final class RaftMetadata implements Metadata, AutoCloseable {
             throws IOException {
         RocksLibrary.load(options.directory.resolveSibling("native"));
         Store.SharedCache cache = new Store.SharedCache();
-        long total = options.raft.stateWriteBuffer().bytes();
+        long total = options.raft.stateWriteBufferBytes();
         long share = total / Math.min(disks.set.directories().size(), MAX_LOCAL_PEERS);
         Store.Memory memory = new Store.Memory(
                 Math.max(share, Math.min(total, MIN_WRITE_BUFFER_BYTES)),
-                options.raft.stateBlockCache().bytes(),
+                options.raft.stateBlockCacheBytes(),
                 Optional.of(cache));
         RatisNode.Replicated replicated =
                 new RatisNode.Replicated(directory -> RocksState.open(directory, memory), clock, options.transport);
