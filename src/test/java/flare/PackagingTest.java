@@ -46,6 +46,37 @@ class PackagingTest {
         assertThat(arguments.contains("--enable-native-access=ALL-UNNAMED")).isEqualTo(atLeast24);
     }
 
+    @Test
+    void theLauncherReadsTheJavaVersionWithoutStartingJava() throws Exception {
+        write("runtime/release", "IMPLEMENTOR=\"17\"\nJAVA_VERSION=\"25.0.3\"\n");
+
+        assertThat(javaArguments("FLARE_JAVA_OPTS=")).contains("--enable-native-access=ALL-UNNAMED");
+    }
+
+    /** The JVM refuses to start with two collectors, or with an AOT cache and another option for class data sharing. */
+    @ParameterizedTest
+    @CsvSource({
+        "FLARE_JAVA_OPTS=-Xss1m -XX:+UseZGC, -XX:+UseG1GC",
+        "JAVA_TOOL_OPTIONS=-XX:+UseSerialGC, -XX:+UseG1GC",
+        "FLARE_JAVA_OPTS=@options, -XX:+UseG1GC",
+        "FLARE_JAVA_OPTS=-Xmx8g, -XX:ErgoHeapSizeLimit",
+        "FLARE_JAVA_OPTS=-XX:InitialRAMPercentage=50, -Xms",
+        "FLARE_JAVA_OPTS=-Xshare:off, -XX:AOTCache",
+        "JDK_JAVA_OPTIONS=-XX:SharedArchiveFile=mine.jsa, -XX:AOTCache",
+    })
+    void theLauncherOmitsDefaultsThatConflictWithTheOptionsOfTheUser(String variable, String omitted) throws Exception {
+        write("flare.aot", "");
+
+        assertThat(javaArguments("FLARE_JAVA_OPTS=")).contains(omitted);
+        assertThat(javaArguments(variable)).doesNotContain(omitted);
+    }
+
+    @Test
+    void theOptionsOfTheUserComeAfterTheDefaults() throws Exception {
+        assertThat(javaArguments("FLARE_JAVA_OPTS=-XX:GCTimeRatio=19"))
+                .containsSubsequence("-XX:GCTimeRatio=", "-XX:GCTimeRatio=19 -cp");
+    }
+
     @ParameterizedTest
     @CsvSource({"etc/flare/flare.conf", "etc/default/flare"})
     void theDebianPackageStartsTheServiceAlthoughAConffileWasRemoved(String remaining) throws Exception {
@@ -89,6 +120,13 @@ class PackagingTest {
                         .getStringList("flare.http.trusted-proxies"))
                 .hasSize(1)
                 .isEqualTo(fixedAddresses);
+    }
+
+    /** Runs the launcher of a package with the environment variable, and returns the arguments that Java receives. */
+    private String javaArguments(String variable) throws IOException, InterruptedException {
+        write("runtime/bin/java", "#!/bin/sh\necho \"$@\"\n");
+        Path launcher = write("bin/flare", Files.readString(Path.of("flare")));
+        return run("env", "FLARE_JAVA_OPTS=", variable, "bash", launcher.toString(), "status");
     }
 
     private Path write(String name, String text) throws IOException {

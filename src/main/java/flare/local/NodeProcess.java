@@ -30,6 +30,27 @@ final class NodeProcess {
 
     private static final String OWN_VARIABLES = "FLARE_";
     private static final String COLLECTOR = "-XX:\\+Use\\w+GC";
+
+    /** The same options as in the launcher, which explains them. */
+    static final List<String> DEFAULT_COLLECTOR = List.of(
+            "-XX:+UseG1GC",
+            "-XX:G1HeapRegionSize=4m",
+            "-XX:GCTimeRatio=2",
+            "-XX:+ExplicitGCInvokesConcurrent",
+            "-Xms32m");
+
+    /** The launcher's options for class data sharing and native libraries. They depend on the installation. */
+    private static final List<String> INHERITED_PREFIXES = List.of(
+            "-XX:SharedArchiveFile=",
+            "-XX:AOTCache=",
+            "-XX:+UnlockDiagnosticVMOptions",
+            "-XX:ArchiveRelocationMode=",
+            "-XX:GCLockerRetryAllocationCount=",
+            "-Xlog:cds",
+            "-Xlog:aot",
+            "-Djava.library.path=",
+            "--enable-native-access=",
+            "--sun-misc-unsafe-memory-access=");
     /** The prefix of the JVM option that names the configuration file. This option identifies a node's process. */
     private static final String MARK = "-Dconfig.file=";
 
@@ -115,23 +136,23 @@ final class NodeProcess {
         command.add(MARK + directory.config(node));
         command.add("-Xmx" + plan.heapMebibytes() + "m");
         if (plan.jvmOptions().stream().noneMatch(option -> option.matches(COLLECTOR))) {
-            command.add("-XX:+UseParallelGC");
+            command.addAll(DEFAULT_COLLECTOR);
         }
         command.addAll(List.of(
                 "-XX:MetaspaceSize=128m",
                 "-XX:+ExitOnOutOfMemoryError",
                 "-Djava.util.concurrent.ForkJoinPool.common.parallelism="
                         + Math.max(2, Runtime.getRuntime().availableProcessors())));
-        command.addAll(sharedClasses());
+        command.addAll(inherited(ManagementFactory.getRuntimeMXBean().getInputArguments()));
         command.addAll(plan.jvmOptions());
         command.addAll(List.of("-cp", System.getProperty("java.class.path"), "flare.Flare", "server"));
         return command;
     }
 
-    /** Returns this JVM's class data sharing options. The nodes can reuse them, as their class path is the same. */
-    private static List<String> sharedClasses() {
-        return ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
-                .filter(option -> option.startsWith("-XX:SharedArchiveFile=") || option.startsWith("-Xlog:cds"))
+    /** Returns the options of this JVM that the nodes need too, because they use the same runtime and class path. */
+    static List<String> inherited(List<String> options) {
+        return options.stream()
+                .filter(option -> INHERITED_PREFIXES.stream().anyMatch(option::startsWith))
                 .toList();
     }
 
