@@ -1,6 +1,5 @@
 package flare.config;
 
-import flare.memory.NativeBudget;
 import flare.model.ByteSize;
 import java.time.Duration;
 import java.util.List;
@@ -38,8 +37,6 @@ public record RaftSettings(
     /** The minimum memory for RocksDB. With less, it would constantly flush and reread the same blocks. */
     private static final ByteSize MIN_STATE_MEMORY = ByteSize.mebibytes(1);
 
-    private static final ByteSize DEFAULT_STATE_MEMORY = ByteSize.mebibytes(64);
-
     public RaftSettings {
         Allowed.port("port", port);
         if (join && (peers.isEmpty() || peer.isEmpty())) {
@@ -72,20 +69,6 @@ public record RaftSettings(
             throw new NotAllowedException(
                     "state-block-cache", stateBlockCache, "0 (automatic) or at least " + MIN_STATE_MEMORY.format());
         }
-    }
-
-    /** Returns {@code state-write-buffer}, whose default depends on the heap size. */
-    public long stateWriteBufferBytes() {
-        return orDefault(stateWriteBuffer);
-    }
-
-    /** Returns {@code state-block-cache}, whose default depends on the heap size. */
-    public long stateBlockCacheBytes() {
-        return orDefault(stateBlockCache);
-    }
-
-    private static long orDefault(ByteSize memory) {
-        return memory.bytes() > 0 ? memory.bytes() : NativeBudget.scale(DEFAULT_STATE_MEMORY.bytes());
     }
 
     /** Returns true if this process bootstraps a single-peer Raft group when its directory is empty. */

@@ -42,8 +42,9 @@ class SmallHeapTest {
     private void assertRejectsExcessClients(int heapMebibytes, int readerCount, int idleCount) throws Exception {
         byte[] large = new byte[32 * 1024 * 1024];
         new Random(1).nextBytes(large);
-        try (ServerProcess server =
-                new ServerProcess("small", directory.resolve("data")).jvm("-Xmx" + heapMebibytes + "m")) {
+        // Use the launcher's garbage collector, which cannot fill the heap as tightly as the one in other tests.
+        try (ServerProcess server = new ServerProcess("small", directory.resolve("data"))
+                .jvm("-Xmx" + heapMebibytes + "m", "-XX:-UseSerialGC", "-XX:+UseG1GC", "-XX:G1HeapRegionSize=4m")) {
             server.start().awaitReady();
             ObjectClient client = new ObjectClient(() -> server.object("/"));
             assertThat(client.put("large", large)).isEqualTo(200);

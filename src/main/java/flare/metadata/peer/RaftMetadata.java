@@ -152,7 +152,9 @@ public final class RaftMetadata implements Metadata, AutoCloseable {
             RocksLibrary.load(options.directory.resolve("native"));
             return RocksState.open(
                     directory,
-                    new Store.Memory(options.raft.stateWriteBufferBytes(), options.raft.stateBlockCacheBytes()));
+                    new Store.Memory(
+                            Store.Memory.orDefault(options.raft.stateWriteBuffer()),
+                            Store.Memory.orDefault(options.raft.stateBlockCache())));
         };
         return start(system, options, new RatisNode.Replicated(opener, clock, options.transport), onFailure);
     }
@@ -175,11 +177,11 @@ public final class RaftMetadata implements Metadata, AutoCloseable {
             throws IOException {
         RocksLibrary.load(options.directory.resolveSibling("native"));
         Store.SharedCache cache = new Store.SharedCache();
-        long total = options.raft.stateWriteBufferBytes();
+        long total = Store.Memory.orDefault(options.raft.stateWriteBuffer());
         long share = total / Math.min(disks.set.directories().size(), MAX_LOCAL_PEERS);
         Store.Memory memory = new Store.Memory(
                 Math.max(share, Math.min(total, MIN_WRITE_BUFFER_BYTES)),
-                options.raft.stateBlockCacheBytes(),
+                Store.Memory.orDefault(options.raft.stateBlockCache()),
                 Optional.of(cache));
         RatisNode.Replicated replicated =
                 new RatisNode.Replicated(directory -> RocksState.open(directory, memory), clock, options.transport);

@@ -1,5 +1,7 @@
 package flare.metadata.rows;
 
+import flare.memory.NativeBudget;
+import flare.model.ByteSize;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -54,8 +56,15 @@ public final class Store implements AutoCloseable {
     /** The sizes of the write buffer and the block cache, which are shared by all column families. */
     public record Memory(long writeBufferBytes, long blockCacheBytes, Optional<SharedCache> shared) {
 
+        private static final ByteSize DEFAULT_SIZE = ByteSize.mebibytes(64);
+
         public Memory(long writeBufferBytes, long blockCacheBytes) {
             this(writeBufferBytes, blockCacheBytes, Optional.empty());
+        }
+
+        /** Returns the configured size in bytes, or a default that depends on the heap size if the setting is 0. */
+        public static long orDefault(ByteSize configured) {
+            return configured.bytes() > 0 ? configured.bytes() : NativeBudget.scale(DEFAULT_SIZE.bytes());
         }
     }
 
