@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import flare.testing.Results;
+import flare.testing.Seed;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -13,13 +14,13 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Random;
 import java.util.SplittableRandom;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.CyclicBarrier;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
@@ -33,6 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("full")
 class CodedMemoryTest {
 
+    private static final Random JITTER = new Random(Seed.VALUE);
     private static final int MIB = 1024 * 1024;
     private static final int CLIENTS = 200;
     /** One 4+2 stripe with the largest shards. Without a limit, each download would allocate a shard of 4 MiB. */
@@ -140,7 +142,7 @@ class CodedMemoryTest {
                     throw e;
                 }
                 rejected.incrementAndGet();
-                Thread.sleep(ThreadLocalRandom.current().nextLong(1000L * attempt, 2000L * attempt));
+                Thread.sleep(JITTER.nextLong(1000L * attempt, 2000L * attempt));
             }
         }
     }
