@@ -6,7 +6,7 @@ package flare.memory;
  */
 public final class NativeBudget {
 
-    /** The smallest heap with which caches and buffers get their full size. */
+    /** The minimum heap size at which caches and buffers get their full size. */
     private static final double FULL_SIZE_HEAP_BYTES = 768 << 20;
 
     private static final long MIN_BYTES = 1 << 20;

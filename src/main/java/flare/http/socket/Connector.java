@@ -47,7 +47,7 @@ public final class Connector {
 
     /**
      * Connects without blocking. The stage completes on a selector or timer thread, so its callbacks must not block.
-     * The caller must run or abort the connection.
+     * The caller must either materialize the connection's flow or abort the connection, or the socket leaks.
      *
      * @param writeTimeout the connection is reset when the server accepts none of the pending bytes for this long
      */

@@ -81,7 +81,7 @@ final class CommandGate {
         return peers.serving().node().lostFiles();
     }
 
-    /** Adapts the command to the cluster's feature level, because an older peer stops on a command it does not know. */
+    /** Adapts the command to the cluster's feature level, because an unknown command stops an older peer. */
     private <R> Command<R> allowed(Command<R> command) {
         CommandSpec<R, ?> spec = CommandSpecs.of(command);
         if (spec.level(command) > featureLevel) {
