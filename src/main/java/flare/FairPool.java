@@ -25,6 +25,12 @@ public final class FairPool extends ExecutorServiceConfigurator {
     /** The average number of tasks that a thread runs between checks for external tasks. Local work has priority. */
     private static final int EXTERNAL_TASK_INTERVAL = 4;
 
+    /**
+     * A check runs one more external task for each multiple of this number that is waiting, and at most this number
+     * more. Otherwise timers can expire faster than they run, and the closed connections that they refer to fill the heap.
+     */
+    private static final int BACKLOG_BATCH = 64;
+
     private final int parallelism;
 
     public FairPool(Config dispatcher, DispatcherPrerequisites prerequisites) {
@@ -64,15 +70,24 @@ public final class FairPool extends ExecutorServiceConfigurator {
         @Override
         protected boolean exec() {
             run();
-            if (ThreadLocalRandom.current().nextInt(EXTERNAL_TASK_INTERVAL) == 0) {
-                ForkJoinTask<?> waiting = pollSubmission();
-                if (waiting instanceof Task task) {
-                    task.run();
-                } else if (waiting != null) {
-                    waiting.quietlyInvoke();
+            if (ThreadLocalRandom.current().nextInt(EXTERNAL_TASK_INTERVAL) == 0 && runExternalTask()) {
+                int more = Math.min(BACKLOG_BATCH, getPool().getQueuedSubmissionCount() / BACKLOG_BATCH);
+                while (more > 0 && runExternalTask()) {
+                    more--;
                 }
             }
             return true;
+        }
+
+        /** Returns false if no external task was waiting. */
+        private static boolean runExternalTask() {
+            ForkJoinTask<?> waiting = pollSubmission();
+            if (waiting instanceof Task task) {
+                task.run();
+            } else if (waiting != null) {
+                waiting.quietlyInvoke();
+            }
+            return waiting != null;
         }
 
         /**

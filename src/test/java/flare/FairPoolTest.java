@@ -8,6 +8,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.pekko.actor.ActorSystem;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -25,6 +26,7 @@ class FairPoolTest {
             ConfigFactory.parseString("""
                             pekko.actor.default-dispatcher.fork-join-executor.parallelism-max = %1$d
                             pekko.actor.internal-dispatcher.fork-join-executor.parallelism-max = %1$d
+                            one-thread.fork-join-executor { parallelism-min = 1, parallelism-max = 1 }
                             """.formatted(THREADS))
                     .withFallback(ConfigFactory.parseResources("flare-pekko.conf"))
                     .withFallback(ConfigFactory.load())
@@ -61,6 +63,37 @@ class FairPoolTest {
         if (!over.get()) {
             dispatcher.execute(() -> againAndAgain(dispatcher));
         }
+    }
+
+    @Test
+    void catchesUpWithABacklogOfExternalTasks() {
+        Executor dispatcher = system.dispatchers().lookup("one-thread");
+        AtomicInteger externalRuns = new AtomicInteger();
+        CompletableFuture<Boolean> begun = new CompletableFuture<>();
+        CompletableFuture<Boolean> submitted = new CompletableFuture<>();
+        CompletableFuture<Integer> runsAfterLocalWork = new CompletableFuture<>();
+        dispatcher.execute(() -> {
+            begun.complete(true);
+            // A plain wait, because join() would let the pool start a second thread.
+            while (!submitted.isDone()) {
+                Thread.onSpinWait();
+            }
+            repeat(dispatcher, 4_000, () -> runsAfterLocalWork.complete(externalRuns.get()));
+        });
+        assertThat(begun).succeedsWithin(LIMIT);
+
+        for (int i = 0; i < 10_000; i++) {
+            dispatcher.execute(externalRuns::incrementAndGet);
+        }
+        submitted.complete(true);
+
+        assertThat(runsAfterLocalWork)
+                .succeedsWithin(LIMIT)
+                .satisfies(runs -> assertThat(runs).isGreaterThan(9_000));
+    }
+
+    private static void repeat(Executor dispatcher, int times, Runnable atEnd) {
+        dispatcher.execute(times == 0 ? atEnd : () -> repeat(dispatcher, times - 1, atEnd));
     }
 
     @Test
