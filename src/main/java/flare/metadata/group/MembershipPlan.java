@@ -5,6 +5,7 @@ import flare.metadata.RaftPeerView;
 import flare.model.Fault;
 import flare.model.FlareException;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -99,7 +100,29 @@ record MembershipPlan(List<List<String>> steps, List<String> listeners) {
                     "Remove two voters at once, or replace this one (raft add --replace)");
             requireMajority(voters, members);
         }
-        return new MembershipPlan(List.of(voters), listeners);
+        return new MembershipPlan(removalSteps(voters, members), listeners);
+    }
+
+    /**
+     * Splits a removal so that each step keeps a majority of the voters, or one of two. Otherwise, an election after a
+     * crash would need the vote of a leaving voter, which may have the longest log but cannot be elected.
+     */
+    private static List<List<String>> removalSteps(List<String> goal, List<RaftPeerView> members) {
+        // The voters that work leave last, so that each step has a working majority.
+        List<String> order = new ArrayList<>(goal);
+        members.stream()
+                .filter(peer -> peer.voter() && !goal.contains(peer.id()))
+                .sorted(Comparator.comparing((RaftPeerView peer) -> !keepsUp(peer))
+                        .thenComparing(peer -> !peer.isReachable()))
+                .forEach(peer -> order.add(peer.id()));
+        List<List<String>> steps = new ArrayList<>();
+        int size = order.size();
+        while (size > 2 && size >= 2 * goal.size()) {
+            size = size / 2 + 1;
+            steps.add(order.subList(0, size));
+        }
+        steps.add(goal);
+        return steps;
     }
 
     /**
@@ -116,7 +139,7 @@ record MembershipPlan(List<List<String>> steps, List<String> listeners) {
         }
         return members.stream()
                 .filter(peer -> peer.voter() && peer.isReachable() && !peer.isLeader() && among.contains(peer.id()))
-                .max(java.util.Comparator.comparingLong(RaftPeerView::appliedIndex))
+                .max(Comparator.comparingLong(RaftPeerView::appliedIndex))
                 .orElseThrow(() -> conflict("No other voter is reachable to take over as leader"));
     }
 

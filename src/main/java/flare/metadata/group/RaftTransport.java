@@ -5,12 +5,14 @@ import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.LongPredicate;
+import java.util.function.UnaryOperator;
 import javax.net.ssl.X509ExtendedKeyManager;
 import javax.net.ssl.X509ExtendedTrustManager;
 import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.grpc.GrpcConfigKeys;
 import org.apache.ratis.grpc.GrpcTlsConfig;
 import org.apache.ratis.grpc.GrpcUtil;
+import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.thirdparty.io.grpc.netty.NettyServerBuilder;
@@ -69,14 +71,19 @@ public final class RaftTransport {
     /**
      * @param isDurable tests whether the peer may acknowledge the log up to an index
      * @param abstains tests whether the peer must not respond to a request for its vote
+     * @param adjustVote returns the vote request that Ratis is to decide on
      */
-    public Parameters parameters(RaftPeerId own, LongPredicate isDurable, BooleanSupplier abstains) {
+    public Parameters parameters(
+            RaftPeerId own,
+            LongPredicate isDurable,
+            BooleanSupplier abstains,
+            UnaryOperator<RequestVoteRequestProto> adjustVote) {
         Parameters parameters = parameters();
         GrpcConfigKeys.Server.setServicesCustomizer(
                 parameters,
                 (server, services) -> server.intercept(new PeerIdInterceptor(own))
                         .intercept(new DurableReplies(isDurable))
-                        .intercept(new ListenerVotes(abstains)));
+                        .intercept(new VoteInterceptor(abstains, adjustVote)));
         return parameters;
     }
 

@@ -91,14 +91,18 @@ final class RequestedChanges {
                     : view.listenerIds().stream()
                             .filter(id -> !voters.contains(id))
                             .toList();
-            view = step(view, voters, listeners);
+            // Transfer leadership before the first step of a removal, because this process may stop after that step.
+            List<String> leaders = view.voterIds().containsAll(plan.goal()) ? plan.goal() : voters;
+            view = step(view, voters, listeners, leaders);
         }
     }
 
     /**
      * Applies one step of a plan. Retries after leader changes, but fails if the membership was changed concurrently.
+     *
+     * @param leaders the voters that may lead the step
      */
-    private GroupView step(GroupView decidedFor, List<String> voters, List<String> listeners) {
+    private GroupView step(GroupView decidedFor, List<String> voters, List<String> listeners, List<String> leaders) {
         long deadline = System.nanoTime() + STEP_TIMEOUT.toNanos();
         GroupView view = decidedFor;
         while (true) {
@@ -110,7 +114,7 @@ final class RequestedChanges {
                     if (!view.hasMembers(decidedFor.voterIds(), decidedFor.listenerIds())) {
                         throw new FlareException(Fault.CONFLICT, "The membership was changed concurrently");
                     }
-                    view = client.transferIfLeaderLeaves(view, voters);
+                    view = client.transferIfLeaderLeaves(view, leaders);
                     if (view.leader().isEmpty()) {
                         view = client.pollForLeader(deadline);
                     }

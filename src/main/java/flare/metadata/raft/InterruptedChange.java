@@ -4,10 +4,12 @@ import java.lang.reflect.Method;
 import java.util.Collection;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
+import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.util.LifeCycle;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -51,6 +53,37 @@ final class InterruptedChange {
                         e);
             }
         }
+    }
+
+    /**
+     * Makes this peer vote for the other of two voters while this peer is being removed, even if that candidate's log is
+     * shorter. A leader sends entries before it has synced them, so a crash can leave the longer log with this peer,
+     * which Ratis never elects.
+     *
+     * <p>The candidate lacks no committed entry, because every majority of the two voters includes the candidate. That
+     * does not hold for three voters, so a removal of more voters is split into steps ({@code MembershipPlan}).
+     */
+    static RequestVoteRequestProto favorRemainingVoter(RaftServer.Division division, RequestVoteRequestProto request) {
+        // Read the log first. Ratis changes the configuration before it appends, and rejects if the log has grown.
+        TermIndex last = division.getRaftLog().getLastEntryTermIndex();
+        RaftConfiguration conf = division.getRaftConf();
+        RaftPeerId candidate = RaftPeerId.valueOf(request.getServerRequest().getRequestorId());
+        boolean isLeaving = conf.getPreviousPeers().size() == 2
+                && contains(conf.getPreviousPeers(), division.getId())
+                && contains(conf.getPreviousPeers(), candidate)
+                && conf.getCurrentPeers().size() == 1
+                && contains(conf.getCurrentPeers(), candidate);
+        // A candidate without a committed entry has lost files, or was restored from an older copy.
+        boolean hasLostEntries = request.getCandidateLastEntry().getIndex()
+                < division.getRaftLog().getLastCommittedIndex();
+        if (last == null || !isLeaving || hasLostEntries) {
+            return request;
+        }
+        // Report a longer log, because Ratis compares the peers' priorities if the logs are equal.
+        return request.toBuilder()
+                .setCandidateLastEntry(
+                        TermIndex.valueOf(last.getTerm(), last.getIndex() + 1).toProto())
+                .build();
     }
 
     private static boolean contains(Collection<RaftPeer> peers, RaftPeerId id) {

@@ -22,6 +22,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import org.apache.ratis.conf.RaftProperties;
+import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.Message;
 import org.apache.ratis.protocol.RaftGroup;
@@ -115,7 +116,8 @@ public final class RatisNode implements CommandLog, AutoCloseable {
                                 .map(replicated.transport()::resolve)
                                 .toList()))
                 .setProperties(properties)
-                .setParameters(replicated.transport().parameters(own, this::isDurable, () -> !prepareVote()))
+                .setParameters(
+                        replicated.transport().parameters(own, this::isDurable, () -> !prepareVote(), this::adjustVote))
                 // RECOVER formats the directory only if it is new. The default option would always format it.
                 .setOption(RaftStorage.StartupOption.RECOVER)
                 .setStateMachine(stateMachine)
@@ -158,6 +160,10 @@ public final class RatisNode implements CommandLog, AutoCloseable {
             InterruptedChange.resumeVoting(division.get());
         }
         return !division.info().isListener();
+    }
+
+    private RequestVoteRequestProto adjustVote(RequestVoteRequestProto request) {
+        return started ? InterruptedChange.favorRemainingVoter(division.get(), request) : request;
     }
 
     private void stopListenerTimer() throws IOException {

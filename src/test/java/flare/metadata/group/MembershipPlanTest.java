@@ -89,6 +89,17 @@ class MembershipPlanTest {
     }
 
     @Test
+    void splitsARemovalThatKeepsNoMajorityAndRemovesFailedVotersFirst() {
+        voters("a");
+        silent("b", true);
+        member("c", "follower", true, MembershipPlan.MAX_LAG + 1);
+        voters("d", "e");
+
+        assertThat(MembershipPlan.of(remove("b", "c", "d", "e"), members).steps())
+                .containsExactly(List.of("a", "d", "e"), List.of("a", "d"), List.of("a"));
+    }
+
+    @Test
     void aLaggingVoterDoesNotCountTowardTheMajority() {
         voters("a");
         member("b", "follower", true, MembershipPlan.MAX_LAG + 1);

@@ -135,6 +135,20 @@ class MembershipTest {
         await().atMost(LIMIT).until(() -> cluster.failures.containsKey("b"));
     }
 
+    @Test
+    @Tag("full")
+    void aLeaderShrinksTheGroupToOneVoterAlthoughItLeavesInTheFirstStep() throws Exception {
+        cluster.close();
+        cluster = new RaftCluster(root, 3);
+        cluster.startAll(List.of("a", "b", "c"));
+        change("c", new RaftChange.Transfer(Optional.of("c")));
+
+        change("c", new Remove(List.of("b", "c"), false));
+
+        assertThat(voters("a")).containsExactly("a");
+        create("a", 1).get(20, SECONDS);
+    }
+
     /** Ratis logs the role change while holding the server lock. The test holds it until the timer wakes up. */
     @Test
     void aListenerIsMadeAVoterEvenIfItsElectionTimerWakesJustThen() throws Exception {

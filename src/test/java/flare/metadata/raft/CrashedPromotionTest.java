@@ -21,6 +21,7 @@ import java.util.Objects;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.proto.RaftProtos.MetadataProto;
 import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
 import org.apache.ratis.proto.RaftProtos.RaftPeerProto;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
@@ -31,7 +32,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Creates the states that a crash leaves while 'flare raft add' makes the listener b the second voter after a. */
+/** Creates the states that a crash leaves while the listener b becomes the second voter after a, or is removed again. */
 @Tag("full")
 class CrashedPromotionTest {
 
@@ -86,16 +87,68 @@ class CrashedPromotionTest {
     /** The listener has the longer log here, so it must become the leader itself. */
     @Test
     void electsALeaderIfTheRunningListenerHasTheJointConfiguration() throws Exception {
-        StoppedPeer voter = read("a");
-        Position last = voter.last();
+        Position last = read("a").last();
         store("a", configuration(last, false));
-        try (VoteRequests requests = new VoteRequests(
-                listener, node("b").address().getPort(), voter.identity().group())) {
+        try (VoteRequests requests = requestsToB()) {
             assertThat(requests.append("a", last, configuration(new Position(last.term(), last.index() + 1), true)))
                     .isTrue();
         }
 
         assertCompletesTheChange();
+    }
+
+    /** The new leader undoes the removal, which was never committed. */
+    @Test
+    void electsTheRemainingVoterIfOnlyTheLeavingVoterHasStoredTheRemoval() throws Exception {
+        storeRemovalOnlyOnTheLeavingVoter();
+
+        assertCompletesTheChange();
+    }
+
+    @Test
+    void theLeavingVoterRejectsACandidateThatHasLostACommittedEntry() throws Exception {
+        storeRemovalOnlyOnTheLeavingVoter();
+        StoppedPeer voter = read("a");
+
+        try (VoteRequests requests = requestsToB()) {
+            assertThat(requests.wouldGrant("a", new Position(voter.last().term(), 1)))
+                    .isFalse();
+        }
+    }
+
+    /** Gives b the higher priority, so that b would also reject a candidate whose log is equal to its own. */
+    private void storeRemovalOnlyOnTheLeavingVoter() throws Exception {
+        stop("b");
+        Position last = read("a").last();
+        store("a", configuration(last, false));
+        store("b", configuration(last, false));
+        LogEntryProto removal = LogEntryProto.newBuilder()
+                .setTerm(last.term())
+                .setIndex(last.index() + 1)
+                .setConfigurationEntry(RaftConfigurationProto.newBuilder()
+                        .addPeers(peer("a"))
+                        .addOldPeers(peer("a"))
+                        .addOldPeers(peer(listener).toBuilder().setPriority(1)))
+                .build();
+        LogEntryProto later = LogEntryProto.newBuilder()
+                .setTerm(last.term())
+                .setIndex(last.index() + 2)
+                .setMetadataEntry(MetadataProto.newBuilder().setCommitIndex(last.index()))
+                .build();
+        start("b");
+        try (VoteRequests requests = requestsToB()) {
+            assertThat(requests.append("a", last, removal, later)).isTrue();
+        }
+        stop("b");
+        assertThat(read("b").last().index()).isEqualTo(later.getIndex());
+        // Ratis closes b if its election timer expires before the test stops it.
+        failures.clear();
+        start("b");
+    }
+
+    private VoteRequests requestsToB() throws IOException {
+        return new VoteRequests(
+                listener, node("b").address().getPort(), read("a").identity().group());
     }
 
     private void assertCompletesTheChange() throws Exception {

@@ -4,6 +4,7 @@ import static org.awaitility.Awaitility.await;
 
 import flare.metadata.state.ReplicatedState.Position;
 import java.time.Duration;
+import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -22,7 +23,7 @@ import org.apache.ratis.thirdparty.io.grpc.StatusRuntimeException;
 import org.apache.ratis.thirdparty.io.grpc.netty.NettyChannelBuilder;
 import org.apache.ratis.thirdparty.io.grpc.stub.StreamObserver;
 
-/** Sends vote requests to a peer over the network, as a candidate with a very long log. Can also send an entry. */
+/** Sends vote requests to a peer over the network, as a candidate with a very long log. Can also send entries. */
 final class VoteRequests implements AutoCloseable {
 
     private static final long LIMIT_SECONDS = 10;
@@ -47,22 +48,27 @@ final class VoteRequests implements AutoCloseable {
         await().atMost(Duration.ofSeconds(LIMIT_SECONDS))
                 .pollInterval(Duration.ofMillis(5))
                 .ignoreExceptionsInstanceOf(StatusRuntimeException.class)
-                .untilAsserted(() -> ask(voter, 0, true));
+                .untilAsserted(() -> ask(voter, new Position(0, LONG_LOG), true));
     }
 
     boolean isGranted(String candidate, long term) {
-        return ask(candidate, term, false);
+        return ask(candidate, new Position(term, LONG_LOG), false);
     }
 
-    /** Sends one log entry as the leader of the entry's term. Returns true if the peer has appended it. */
-    boolean append(String leader, Position previous, LogEntryProto entry) throws Exception {
+    /** Sends a pre-vote request for a candidate whose log ends at the given position. */
+    boolean wouldGrant(String candidate, Position last) {
+        return ask(candidate, last, true);
+    }
+
+    /** Sends log entries as the leader of their term. Returns true if the peer has appended them. */
+    boolean append(String leader, Position previous, LogEntryProto... entries) throws Exception {
         AppendEntriesRequestProto request = AppendEntriesRequestProto.newBuilder()
                 .setServerRequest(header(leader))
-                .setLeaderTerm(entry.getTerm())
+                .setLeaderTerm(entries[0].getTerm())
                 .setPreviousLog(
                         TermIndexProto.newBuilder().setTerm(previous.term()).setIndex(previous.index()))
                 .setLeaderCommit(previous.index())
-                .addEntries(entry)
+                .addAllEntries(List.of(entries))
                 .build();
         CompletableFuture<Boolean> appended = new CompletableFuture<>();
         RaftServerProtocolServiceGrpc.newStub(channel)
@@ -94,11 +100,12 @@ final class VoteRequests implements AutoCloseable {
                 .setCallId(calls++);
     }
 
-    private boolean ask(String candidate, long term, boolean preVote) {
+    private boolean ask(String candidate, Position last, boolean preVote) {
         RequestVoteRequestProto request = RequestVoteRequestProto.newBuilder()
                 .setServerRequest(header(candidate))
-                .setCandidateTerm(term)
-                .setCandidateLastEntry(TermIndexProto.newBuilder().setTerm(term).setIndex(LONG_LOG))
+                .setCandidateTerm(last.term())
+                .setCandidateLastEntry(
+                        TermIndexProto.newBuilder().setTerm(last.term()).setIndex(last.index()))
                 .setPreVote(preVote)
                 .build();
         return RaftServerProtocolServiceGrpc.newBlockingStub(channel)
