@@ -11,7 +11,7 @@ import java.util.UUID;
 import java.util.regex.Pattern;
 
 /**
- * Metadata, or a list of disks, in a directory that has no data node. The directory may be the {@code flare.data-dir}
+ * Metadata, a list of disks or a cluster secret in a directory that has no data node. The directory may be the {@code flare.data-dir}
  * of another server, a disk that was wiped incompletely, or the target of an import (invariant D1).
  *
  * @param name the entry in the directory
@@ -20,13 +20,14 @@ import java.util.regex.Pattern;
 record ServerTrace(String name, Kind kind, Optional<UUID> cluster) {
 
     private static final Pattern META = Pattern.compile("meta([.-].*)?");
+    private static final String SECRET = "cluster-secret";
 
     enum Kind {
         /** An imported peer that no server has started yet. */
         IMPORTED,
         /** A peer that a server has used, or a list of disks from a data directory. */
         USED,
-        /** Files that may remain of a local peer after a wipe. */
+        /** Files that may remain of a local peer or a disk after a wipe. */
         INCOMPLETE
     }
 
@@ -43,6 +44,10 @@ record ServerTrace(String name, Kind kind, Optional<UUID> cluster) {
                         .ifPresent(peer -> traces.add(new ServerTrace(name, kindOf(peer, names), peer.cluster())));
             }
         }
+        // A secret does not record its cluster, so any other trace decides who owns it.
+        if (traces.isEmpty() && names.contains(SECRET)) {
+            traces.add(new ServerTrace(SECRET, Kind.INCOMPLETE, Optional.empty()));
+        }
         return List.copyOf(traces);
     }
 
@@ -51,7 +56,7 @@ record ServerTrace(String name, Kind kind, Optional<UUID> cluster) {
             return Kind.INCOMPLETE;
         }
         // A server without disks leaves no mark in an imported peer, but creates a secret next to it.
-        return peer.imported() && !names.contains("cluster-secret") ? Kind.IMPORTED : Kind.USED;
+        return peer.imported() && !names.contains(SECRET) ? Kind.IMPORTED : Kind.USED;
     }
 
     /** Returns an entry that belongs to another server than the one with this record. */
@@ -71,6 +76,10 @@ record ServerTrace(String name, Kind kind, Optional<UUID> cluster) {
     }
 
     String describe() {
+        if (name.equals(SECRET)) {
+            return "the directory contains '" + SECRET + "', which may belong to another Flare server. List an empty"
+                    + " directory instead, or move the file away. To use that secret, move it to flare.data-dir";
+        }
         return "the directory contains '" + name + "', which belongs to another Flare server"
                 + cluster.map(id -> " (cluster " + id + ")").orElse("")
                 + ". Keep it, and list an empty directory instead. To convert that server, set flare.data-dir to this"

@@ -88,6 +88,20 @@ class ForeignServerTest {
     }
 
     @Test
+    void acceptsASecretOnlyAtARecordedPathInTheDataDirectoryOrWithOwnMetadata() throws IOException {
+        Files.writeString(disk.resolve("cluster-secret"), "secret");
+        assertRefused(FIRST_START, STORE);
+        assertAccepted(withDisk(STORE));
+        DiskContent dataDir = DiskContent.of(disk, Mount::of).acceptingDataDir(disk);
+        assertThat(DiskRules.findRefusal(disk, FIRST_START, Map.of(disk, dataDir)))
+                .isEmpty();
+
+        writePeer("meta", "api-1");
+        writeOrigin("meta", 8010, OWN);
+        assertAccepted(STORE);
+    }
+
+    @Test
     void acceptsTheOwnDataDirectory(@TempDir Path other) throws IOException {
         writePeer("meta", "api-1");
         DiskContent content = DiskContent.of(disk, Mount::of);
