@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -58,13 +59,22 @@ final class RecoverCommand implements Runnable {
         }
         PrintWriter out = spec.commandLine().getOut();
         try (StoppedDisks disks = StoppedDisks.lock(MetadataCommand.disks(directories))) {
-            recover(MetadataRecovery.inspect(disks), out);
+            recover(MetadataRecovery.inspect(disks, findDataDir(out)), out);
             recordInDataDir(disks, out);
             printNextSteps(out);
         } catch (IOException e) {
             throw new CommandFailedException(ExitCode.FAILURE, "Nothing was recovered: " + IoReason.of(e));
         } finally {
             out.flush();
+        }
+    }
+
+    private static Optional<Path> findDataDir(PrintWriter out) {
+        try {
+            return Optional.of(Settings.load().node().dataDir());
+        } catch (InvalidSettingException e) {
+            out.println("warning   Cannot check flare.data-dir for an earlier restore: " + e.getMessage());
+            return Optional.empty();
         }
     }
 

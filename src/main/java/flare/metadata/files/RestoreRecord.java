@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -48,6 +49,28 @@ public record RestoreRecord(Path file, Origin origin) {
             LOG.warn("Ignoring the record of a restore in {}: {}", file, e.getMessage());
             return Optional.empty();
         }
+    }
+
+    /** Returns the records of the restores that have replaced a Raft log, latest first. */
+    public static List<RestoreRecord> replacing(Origin origin, List<RestoreRecord> records) {
+        return records.stream()
+                .filter(restore -> restore.replaces(origin))
+                .sorted(Comparator.comparing(RestoreRecord::time).reversed())
+                .toList();
+    }
+
+    /**
+     * Explains why the present metadata is not used, and how to continue.
+     *
+     * @param later the result of {@link #replacing}, which must not be empty
+     * @param retry the action that uses the old metadata once the records are deleted
+     */
+    public static String describeOutdated(List<RestoreRecord> later, String retry) {
+        return "the metadata on the present disks was replaced by a restore at "
+                + later.get(0).time()
+                + ". Mount the disks that hold the restored metadata. If they are gone, import a backup with 'flare metadata"
+                + " import --replace'. To use the old metadata instead and lose all writes since the restore, delete "
+                + later.stream().map(RestoreRecord::file).distinct().toList() + " and " + retry;
     }
 
     public Instant time() {

@@ -1,6 +1,7 @@
 package flare.metadata.peer;
 
 import flare.metadata.PeerIds;
+import flare.metadata.files.RestoreRecord;
 import flare.metadata.raft.PeerCondition;
 import flare.metadata.raft.PeerStart;
 import flare.metadata.raft.RatisNode;
@@ -66,7 +67,7 @@ final class LocalPeers implements Peers {
     /**
      * Returns once a peer is running, which may not have a leader yet.
      *
-     * @param onFailure called once if no local peer can run any more
+     * @param onFailure called once if no local peer can run any more, or if a disk shows that the metadata is outdated
      */
     static LocalPeers start(
             RaftMetadata.Options options,
@@ -92,16 +93,24 @@ final class LocalPeers implements Peers {
     private void check() {
         try {
             slots.update();
+            Optional<RestoreRecord> restore = manager.origin().flatMap(slots::findLaterRestore);
+            if (restore.isPresent()) {
+                stop("The metadata in use was replaced by a restore at "
+                        + restore.get().time() + ", as "
+                        + restore.get().file() + " shows. The server started before that disk was present. Restart the"
+                        + " server with all disks mounted to use the restored metadata. The writes since this start are"
+                        + " only in the old metadata, which is then kept in meta.retired-TIME.");
+                return;
+            }
             RatisNode node = choose().node();
             boolean hasLeader = !node.failed() && node.condition().follows();
             Optional<List<String>> members =
                     hasLeader ? Optional.of(node.members().ids()) : Optional.empty();
             leaderSeenNanos = hasLeader ? System.nanoTime() : leaderSeenNanos;
             boolean overdue = System.nanoTime() - leaderSeenNanos > ELECTION_LIMIT.toNanos();
-            if (!PeerRestarts.run(slots, launcher, manager.origin(), members, overdue, reserve) && !closed) {
-                monitor.shutdown();
-                onFailure.accept(new IllegalStateException("No Raft peer of this process can run ("
-                        + String.join("; ", slots.problems()) + "). Repair the disks and restart the process."));
+            if (!PeerRestarts.run(slots, launcher, manager.origin(), members, overdue, reserve)) {
+                stop("No Raft peer of this process can run (" + String.join("; ", slots.problems())
+                        + "). Repair the disks and restart the process.");
                 return;
             }
             if (overdue) {
@@ -111,6 +120,13 @@ final class LocalPeers implements Peers {
             checkMajority(node, hasLeader, overdue);
         } catch (RuntimeException e) {
             LOG.warn("Cannot check the local Raft peers, retrying", e);
+        }
+    }
+
+    private void stop(String reason) {
+        if (!closed) {
+            monitor.shutdown();
+            onFailure.accept(new IllegalStateException(reason));
         }
     }
 

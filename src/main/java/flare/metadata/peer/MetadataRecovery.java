@@ -6,6 +6,7 @@ import flare.metadata.PeerIds;
 import flare.metadata.files.FoundPeer;
 import flare.metadata.files.MetaDirectory;
 import flare.metadata.files.PeerRecord.Origin;
+import flare.metadata.files.RestoreRecord;
 import flare.metadata.files.StoppedPeer;
 import flare.rocksdb.RocksLibrary;
 import java.io.IOException;
@@ -21,6 +22,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.stream.Stream;
 
 /**
  * Restores the metadata of a stopped server that has lost the majority of its voters, from the most advanced surviving
@@ -40,16 +42,32 @@ public final class MetadataRecovery {
     private final StoppedDisks disks;
     /** The peers of the newest group, most advanced first. */
     private final List<StoppedPeer> peers;
+    /** The recorded restores of this cluster. */
+    private final List<RestoreRecord> restores;
 
-    private MetadataRecovery(StoppedDisks disks, List<StoppedPeer> peers) {
+    private MetadataRecovery(StoppedDisks disks, List<RestoreRecord> restores, List<StoppedPeer> peers) {
         this.disks = disks;
+        this.restores = restores;
         this.peers = peers;
     }
 
-    /** Reads the peers on the disks without changing them. Throws if the disks belong to several clusters. */
-    public static MetadataRecovery inspect(StoppedDisks disks) throws IOException {
+    /**
+     * Reads the peers on the disks without changing them. Throws if the disks belong to several clusters.
+     *
+     * @param dataDir the server's {@code flare.data-dir}, if it is known
+     */
+    public static MetadataRecovery inspect(StoppedDisks disks, Optional<Path> dataDir) throws IOException {
+        List<FoundPeer> directories = disks.disks().stream()
+                .map(disk -> FoundPeer.in(disk.resolve(StoppedDisks.META)))
+                .toList();
+        Map<Path, String> clusters = findClusters(disks, directories);
+        List<RestoreRecord> restores = Stream.concat(dataDir.stream(), disks.disks().stream())
+                .flatMap(directory -> RestoreRecord.findIn(directory).stream())
+                .filter(restore ->
+                        clusters.containsValue(restore.origin().cluster().toString()))
+                .toList();
         List<StoppedPeer> found = new ArrayList<>();
-        for (FoundPeer own : ownDirectories(disks)) {
+        for (FoundPeer own : ownDirectories(disks, directories, clusters)) {
             try {
                 StoppedPeer.read(own.directory()).ifPresent(peer -> found.add(withStartupDamage(peer, own)));
             } catch (IOException e) {
@@ -62,14 +80,15 @@ public final class MetadataRecovery {
                 .map(peer -> peer.identity().group());
         return new MetadataRecovery(
                 disks,
+                restores,
                 found.stream()
                         .filter(peer -> group.equals(Optional.of(peer.identity().group())))
                         .sorted(Comparator.comparing(StoppedPeer::last, StoppedPeer.LOG_ORDER.reversed()))
                         .toList());
     }
 
-    /** Returns the metadata directories, except for those that belong to a different cluster than the data nodes. */
-    private static List<FoundPeer> ownDirectories(StoppedDisks disks) throws IOException {
+    /** Returns the cluster of each data node, or of each peer if there are no data nodes. Throws if they differ. */
+    private static Map<Path, String> findClusters(StoppedDisks disks, List<FoundPeer> found) throws IOException {
         Map<Path, String> clusters = new TreeMap<>();
         for (Path disk : disks.disks()) {
             try {
@@ -78,9 +97,6 @@ public final class MetadataRecovery {
                 disks.warn("Cannot read the data node's identity in " + disk + ": " + IoReason.of(e));
             }
         }
-        List<FoundPeer> found = disks.disks().stream()
-                .map(disk -> FoundPeer.in(disk.resolve(StoppedDisks.META)))
-                .toList();
         if (clusters.isEmpty()) {
             found.forEach(peer -> peer.origin()
                     .ifPresent(origin ->
@@ -90,6 +106,12 @@ public final class MetadataRecovery {
             throw new IOException("The directories belong to different clusters: " + clusters
                     + ". Run the command again without those that do not belong to this server.");
         }
+        return clusters;
+    }
+
+    /** Returns the metadata directories, except for those that belong to a different cluster. */
+    private static List<FoundPeer> ownDirectories(
+            StoppedDisks disks, List<FoundPeer> found, Map<Path, String> clusters) {
         Optional<Origin> ownOrigin = found.stream()
                 .flatMap(peer -> peer.origin().stream())
                 .filter(origin -> clusters.containsValue(origin.cluster().toString()))
@@ -144,7 +166,7 @@ public final class MetadataRecovery {
 
     /** Completes a recovery that was interrupted while no other peer was left. Returns false if there is none. */
     public boolean completeInterrupted() throws IOException {
-        return peers.isEmpty() && disks.publishInterrupted();
+        return peers.isEmpty() && disks.publishInterrupted(restores);
     }
 
     /**
@@ -157,6 +179,7 @@ public final class MetadataRecovery {
             throw new IOException("None of the directories contains a metadata peer. Check that the disks are mounted."
                     + " If all peers are lost, restore a backup with 'flare metadata import'.");
         }
+        rejectOutdated();
         List<String> intact = peers.stream()
                 .filter(peer -> peer.damage().isEmpty())
                 .map(peer -> peer.identity().peer())
@@ -178,6 +201,22 @@ public final class MetadataRecovery {
             throw new IOException("A majority may still exist, because the voters " + remote + " belong to other"
                     + " processes. Start those processes if you can. Otherwise make sure that they are stopped, and name"
                     + " the ones whose metadata is lost, as in --lost " + String.join(",", processes));
+        }
+    }
+
+    /** Takes the group from the peer's identity, because the record of its origin may be missing or damaged. */
+    private void rejectOutdated() throws IOException {
+        List<RestoreRecord> later = restores.isEmpty()
+                ? List.of()
+                : RestoreRecord.replacing(
+                        new Origin(
+                                restores.get(0).origin().cluster(),
+                                0,
+                                peers.get(0).identity().group()),
+                        restores);
+        if (!later.isEmpty()) {
+            throw new IOException("The surviving peers are outdated, because "
+                    + RestoreRecord.describeOutdated(later, "run this command again") + ".");
         }
     }
 

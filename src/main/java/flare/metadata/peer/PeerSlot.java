@@ -60,6 +60,7 @@ final class PeerSlot {
     private boolean created;
     private boolean inspecting;
     private boolean dropped;
+    private long droppedNanos;
     private boolean restoreRecorded;
     private int failures;
     private long retryNanos = System.nanoTime();
@@ -308,6 +309,7 @@ final class PeerSlot {
      * @return the thread that is closing the peer, if there is one
      */
     synchronized Optional<Thread> drop() {
+        droppedNanos = dropped ? droppedNanos : System.nanoTime();
         dropped = true;
         if (phase == SlotState.Phase.STARTING) {
             worker.ifPresent(Thread::interrupt);
@@ -315,6 +317,11 @@ final class PeerSlot {
             closePeer();
         }
         return worker;
+    }
+
+    /** Returns true if a thread still uses the directory of this dropped slot, and the limit has not passed. */
+    synchronized boolean isClosing(Duration limit) {
+        return worker.filter(Thread::isAlive).isPresent() && System.nanoTime() - droppedNanos < limit.toNanos();
     }
 
     private synchronized boolean isDropped() {

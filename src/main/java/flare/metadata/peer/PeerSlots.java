@@ -27,6 +27,9 @@ final class PeerSlots {
 
     private final DiskSet disks;
     private final List<PeerSlot> slots = new CopyOnWriteArrayList<>();
+    /** The slots of failed disks that may still hold the lock on their directory. */
+    private final List<PeerSlot> dropped = new ArrayList<>();
+
     private boolean closed;
 
     PeerSlots(DiskSet disks, Path former) {
@@ -88,6 +91,16 @@ final class PeerSlots {
         return slots.stream().flatMap(slot -> slot.restores().stream()).toList();
     }
 
+    /** Returns a restore that has replaced a Raft log. An idle restored peer counts, even if its disk has no record. */
+    Optional<RestoreRecord> findLaterRestore(Origin origin) {
+        List<RestoreRecord> known = new ArrayList<>(restores());
+        states().stream()
+                .flatMap(state -> state.idle().stream())
+                .forEach(found ->
+                        found.origin().ifPresent(its -> known.add(new RestoreRecord(found.directory(), its))));
+        return RestoreRecord.replacing(origin, known).stream().findFirst();
+    }
+
     /** Starts {@link PeerSlot#inspect} on each slot whose disk may be used. */
     void inspect(Origin origin) {
         List<Disk> healthy = disks.healthy();
@@ -140,10 +153,16 @@ final class PeerSlots {
                 });
                 slots.remove(slot);
                 slot.drop();
+                dropped.add(slot);
             }
         }
+        // The wait is limited, because a thread that hangs on the old disk must not block its replacement.
+        dropped.removeIf(slot -> !slot.isClosing(CLOSE_LIMIT));
         for (Disk disk : healthy) {
             Path directory = disk.directory().resolve(META);
+            if (dropped.stream().anyMatch(slot -> slot.directory().equals(directory))) {
+                continue;
+            }
             slots.stream()
                     .filter(slot -> slot.directory().equals(directory))
                     .findAny()

@@ -11,7 +11,6 @@ import flare.metadata.raft.RatisNode;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
@@ -83,10 +82,8 @@ final class PeerStartup {
 
     private Optional<Result> attempt(List<FoundPeer> used) throws IOException {
         Optional<Origin> newest = Ownership.choose(used, disks.cluster());
-        laterRestores = slots.restores().stream()
-                .filter(restore -> newest.filter(restore::replaces).isPresent())
-                .sorted(Comparator.comparing(RestoreRecord::time).reversed())
-                .toList();
+        laterRestores = newest.map(present -> RestoreRecord.replacing(present, slots.restores()))
+                .orElse(List.of());
         Optional<Origin> origin =
                 laterRestores.stream().map(RestoreRecord::origin).findFirst().or(() -> newest);
         List<FoundPeer> own = used.stream()
@@ -150,11 +147,7 @@ final class PeerStartup {
     }
 
     private String describeOutdated() {
-        return "the metadata on the present disks was replaced by a restore at "
-                + laterRestores.get(0).time()
-                + ". Mount the disks that hold the restored metadata. If they are gone, import a backup with 'flare metadata"
-                + " import --replace'. To use the old metadata instead and lose all writes since the restore, delete "
-                + laterRestores.stream().map(RestoreRecord::file).toList() + " and restart the server";
+        return RestoreRecord.describeOutdated(laterRestores, "restart the server");
     }
 
     private String noMetadata() {

@@ -170,7 +170,7 @@ public final class RaftMetadata implements Metadata, AutoCloseable {
      * Starts the peers on the disks, and the one in the options' directory if it still exists. The peers share the block
      * cache and divide the write buffer.
      *
-     * @param onFailure called once if no peer can run any more; the process must then stop
+     * @param onFailure called once if no peer can or may run any more; the process must then stop
      */
     public static RaftMetadata start(
             ActorSystem<?> system, Options options, Disks disks, Clock clock, Consumer<Throwable> onFailure)

@@ -127,10 +127,17 @@ public final class StoppedDisks implements Closeable {
         return new Replaced(imported, target, retired, warnings);
     }
 
-    /** Completes a restore that crashed after it had retired the target disk's peer. Returns false if there is none. */
-    boolean publishInterrupted() throws IOException {
+    /**
+     * Completes a restore that crashed after it had retired the target disk's peer. Returns false if there is none, or if
+     * one of the recorded restores is later.
+     */
+    boolean publishInterrupted(List<RestoreRecord> recorded) throws IOException {
         for (Path disk : disks) {
-            if (isInterrupted(disk)) {
+            boolean outdated = FoundPeer.in(disk.resolve(UNPUBLISHED))
+                    .origin()
+                    .filter(origin -> !RestoreRecord.replacing(origin, recorded).isEmpty())
+                    .isPresent();
+            if (isInterrupted(disk) && !outdated) {
                 publish(disk);
                 return true;
             }

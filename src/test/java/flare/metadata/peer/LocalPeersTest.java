@@ -7,11 +7,15 @@ import static org.awaitility.Awaitility.await;
 import flare.io.DiskSet.Disk;
 import flare.metadata.PeerIds;
 import flare.metadata.files.FoundPeer;
+import flare.metadata.files.PeerRecord.Origin;
+import flare.metadata.files.RestoreRecord;
+import flare.metadata.files.RestoredGroup;
 import flare.metadata.group.RaftMembers.Member;
 import flare.testing.FreePorts;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -174,6 +178,25 @@ class LocalPeersTest {
             process.wipe(1);
             assertThatThrownBy(process::open).hasMessageContaining("No disk holds usable metadata");
             assertThat(process.meta(0)).doesNotExist();
+        }
+    }
+
+    @Test
+    void stopsTheProcessWhenALateDiskShowsALaterRestore() throws Exception {
+        try (DiskProcess process = started(3)) {
+            process.stop();
+            process.failDisk(2);
+            Origin restored = new Origin(process.cluster.orElseThrow(), 1, RestoredGroup.newId(Instant.now()));
+            RestoreRecord record = RestoreRecord.in(process.disks.directories().get(2), restored);
+            record.write();
+            process.start();
+            assertThat(process.failures).isEmpty();
+
+            process.disks.restore(2);
+            await().atMost(LIMIT).until(() -> !process.failures.isEmpty());
+            assertThat(process.failures.get(0))
+                    .hasMessageContainingAll(
+                            "was replaced by a restore", record.file().toString());
         }
     }
 

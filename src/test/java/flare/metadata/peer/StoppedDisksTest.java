@@ -9,6 +9,8 @@ import flare.metadata.files.MetaDirectory;
 import flare.metadata.files.MetaDirectory.Identity;
 import flare.metadata.files.PeerRecord;
 import flare.metadata.files.PeerRecord.Origin;
+import flare.metadata.files.RestoreRecord;
+import flare.metadata.files.RestoredGroup;
 import flare.metadata.state.ReplicatedState.Position;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -16,6 +18,7 @@ import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -51,10 +54,11 @@ class StoppedDisksTest {
         Path own = diskWithPeer("a", CLUSTER, 10);
         Path foreign = diskWithPeer("b", OTHER_CLUSTER, 99);
         try (StoppedDisks disks = StoppedDisks.lock(List.of(own, foreign))) {
-            assertThatThrownBy(() -> MetadataRecovery.inspect(disks)).hasMessageContaining("different clusters");
+            assertThatThrownBy(() -> MetadataRecovery.inspect(disks, Optional.empty()))
+                    .hasMessageContaining("different clusters");
 
             Files.writeString(own.resolve("identity"), "cluster " + CLUSTER + "\n");
-            MetadataRecovery recovery = MetadataRecovery.inspect(disks);
+            MetadataRecovery recovery = MetadataRecovery.inspect(disks, Optional.empty());
             assertThat(recovery.survivors())
                     .extracting(MetadataRecovery.Survivor::id)
                     .containsExactly("a");
@@ -67,14 +71,52 @@ class StoppedDisksTest {
         for (String file : List.of("local-peer", "expected-index")) {
             Path disk = diskWithPeer(file, CLUSTER, 10);
             try (StoppedDisks disks = StoppedDisks.lock(List.of(disk))) {
-                assertThatThrownBy(() -> MetadataRecovery.inspect(disks).check(Set.of()))
+                assertThatThrownBy(() -> MetadataRecovery.inspect(disks, Optional.empty())
+                                .check(Set.of()))
                         .hasMessageContaining("no recovery is needed");
 
                 Files.writeString(disk.resolve("meta").resolve(file), "99\n");
-                MetadataRecovery recovery = MetadataRecovery.inspect(disks);
+                MetadataRecovery recovery = MetadataRecovery.inspect(disks, Optional.empty());
                 recovery.check(Set.of());
                 assertThat(recovery.survivors().get(0).damage().orElseThrow()).contains(file);
             }
+        }
+    }
+
+    @Test
+    void refusesPeersFromBeforeARecordedRestoreUntilTheRecordsAreDeleted() throws IOException {
+        Path disk = diskWithPeer("a", CLUSTER, 10);
+        // The damage leaves no majority, and hides the peer's origin.
+        Files.writeString(disk.resolve("meta/local-peer"), "damaged");
+        Files.writeString(disk.resolve("identity"), "cluster " + CLUSTER + "\n");
+        Path dataDir = Files.createDirectory(root.resolve("data"));
+        recordRestore(dataDir, OTHER_CLUSTER);
+        try (StoppedDisks disks = StoppedDisks.lock(List.of(disk))) {
+            for (Path directory : List.of(disk, dataDir)) {
+                Path record = recordRestore(directory, CLUSTER);
+                assertThatThrownBy(() -> MetadataRecovery.inspect(disks, Optional.of(dataDir))
+                                .check(Set.of()))
+                        .hasMessageContainingAll("was replaced by a restore", record.toString());
+
+                Files.delete(record);
+                MetadataRecovery.inspect(disks, Optional.of(dataDir)).check(Set.of());
+            }
+        }
+    }
+
+    @Test
+    void doesNotCompleteAnInterruptedRecoveryAfterALaterRestore() throws IOException {
+        Path disk = diskWithPeer("a", CLUSTER, 10);
+        Files.move(disk.resolve("meta"), disk.resolve("meta.restoring"));
+        Files.writeString(disk.resolve("identity"), "cluster " + CLUSTER + "\n");
+        Path record = recordRestore(root, CLUSTER);
+        try (StoppedDisks disks = StoppedDisks.lock(List.of(disk))) {
+            assertThat(MetadataRecovery.inspect(disks, Optional.of(root)).completeInterrupted())
+                    .isFalse();
+
+            Files.delete(record);
+            assertThat(MetadataRecovery.inspect(disks, Optional.of(root)).completeInterrupted())
+                    .isTrue();
         }
     }
 
@@ -100,6 +142,12 @@ class StoppedDisksTest {
                 .execute("metadata", "import", backup.toString(), disk.toString());
         assertThat(status).isEqualTo(1);
         assertThat(errors.toString()).contains(disk.resolve("meta").toString(), "add --replace");
+    }
+
+    private static Path recordRestore(Path directory, UUID cluster) throws IOException {
+        RestoreRecord record = RestoreRecord.in(directory, new Origin(cluster, 1, RestoredGroup.newId(Instant.now())));
+        record.write();
+        return record.file();
     }
 
     private Path diskWithPeer(String id, UUID cluster, long index) throws IOException {
