@@ -19,6 +19,16 @@ public final class NodeMap {
     private volatile List<NodeView> views = List.of();
 
     private final Map<NodeId, Instant> failures = new ConcurrentHashMap<>();
+    private final Runnable onChange;
+
+    public NodeMap() {
+        this(() -> {});
+    }
+
+    /** @param onChange runs after the nodes have changed in any respect other than their disk usage */
+    public NodeMap(Runnable onChange) {
+        this.onChange = onChange;
+    }
 
     /** Returns a consistent snapshot of all nodes, including REMOVED ones, sorted by id. */
     public List<NodeView> nodes() {
@@ -53,6 +63,14 @@ public final class NodeMap {
         }
         List<NodeView> ordered = new ArrayList<>(latest);
         ordered.sort(Comparator.comparing(view -> view.node().id()));
+        List<NodeView> before = views;
         views = List.copyOf(ordered);
+        boolean changed = before.size() != ordered.size();
+        for (int i = 0; i < ordered.size() && !changed; i++) {
+            changed = !ordered.get(i).hasSameCondition(before.get(i));
+        }
+        if (changed) {
+            onChange.run();
+        }
     }
 }

@@ -50,6 +50,16 @@ public record NodeView(
                 + "'; if copies remain, add a node that can store them";
     }
 
+    /** Compares everything that is not a measure of disk usage. */
+    boolean hasSameCondition(NodeView other) {
+        return node.equals(other.node)
+                && health == other.health
+                && responding == other.responding
+                && disk == other.disk
+                && reason.equals(other.reason)
+                && space.replaces().equals(other.space.replaces());
+    }
+
     Candidate candidate() {
         return new Candidate(node.id(), node.zone(), node.weight(), usable());
     }

@@ -66,7 +66,8 @@ public final class SessionExpiry implements Worker {
         }
         seen = latest;
         live = sessions.size();
-        return new Step.Idle(pollInterval());
+        // A sole session is this process's own, and opening another one is a change.
+        return live > 1 ? new Step.Idle(pollInterval()) : Step.Idle.untilChange(pollInterval());
     }
 
     /**

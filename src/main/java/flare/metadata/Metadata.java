@@ -67,6 +67,11 @@ public interface Metadata {
     /** Returns this process's view of the Raft group, which may be stale. */
     RaftStatus status();
 
+    /** Returns the signal that wakes this process's sleeping background tasks. */
+    default ChangeSignal changes() {
+        return ChangeSignal.NEVER_QUIET;
+    }
+
     /**
      * Checks the consistency of this process's current state without changing it. Fails with SLOW_DOWN if another check
      * is running, and with INTERNAL if rows cannot be read.

@@ -66,6 +66,11 @@ public final class MeteredMetadata implements Metadata {
     }
 
     @Override
+    public ChangeSignal changes() {
+        return delegate.changes();
+    }
+
+    @Override
     public RaftStatus status() {
         return delegate.status();
     }

@@ -18,6 +18,7 @@ import flare.repair.Repair;
 import flare.worker.BlockingMetadata;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import org.apache.pekko.actor.Cancellable;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.DispatcherSelector;
@@ -43,6 +44,7 @@ final class InitialCoding {
     private final KnownNodes nodes;
     private final Repair repair;
     private volatile Optional<String> notReadyReason;
+    private final CompletableFuture<Boolean> ready = new CompletableFuture<>();
     private int lastNodeCount = -1;
     private long nodeCountSinceNanos;
 
@@ -69,6 +71,7 @@ final class InitialCoding {
                             POLL_INTERVAL,
                             () -> poll(administration),
                             system.dispatchers().lookup(DispatcherSelector.blocking()));
+            var unused = ready.thenRun(polls::cancel);
             shutdown.add("initial coding", polls::cancel);
         }
     }
@@ -80,6 +83,8 @@ final class InitialCoding {
             } catch (RuntimeException e) {
                 notReadyReason = waitingFor(String.valueOf(e.getMessage()));
             }
+        } else {
+            ready.complete(true);
         }
     }
 

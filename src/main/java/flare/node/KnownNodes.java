@@ -11,6 +11,7 @@ import flare.config.Settings;
 import flare.data.DataNode;
 import flare.data.DiskOfflineException;
 import flare.data.wire.ConnectedDataNodes;
+import flare.metadata.ChangeSignal;
 import flare.metadata.ClusterSettings;
 import flare.metadata.ClusterState;
 import flare.metadata.Metadata;
@@ -24,9 +25,12 @@ import flare.placement.SlowNodeTracker;
 import flare.repair.nodes.NodeMapFeed;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.IntConsumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -44,7 +48,7 @@ final class KnownNodes {
 
     private final ActorSystem<?> system;
     private final ConnectedDataNodes connected;
-    private final NodeMap map = new NodeMap();
+    private final NodeMap map;
     private final SlowNodeTracker reads = new SlowNodeTracker("reads", System::nanoTime);
     private final SlowNodeTracker writes = new SlowNodeTracker("writes", System::nanoTime);
     private volatile ClusterSettings clusterSettings;
@@ -63,10 +67,13 @@ final class KnownNodes {
         this.system = system;
         this.connected = connected;
         this.clusterSettings = initial;
+        this.map = new NodeMap(metadata.changes()::raise);
         ActorRef<PlacementActor.Command> placing =
                 spawn("placement", PlacementActor.create(settings.placement().strategy(), writes));
         this.placement = new ActorPlacement(placing, system);
-        this.probing = spawn("node-map", NodeMapActor.create(map, placing, prober(connected), settings.health()));
+        this.probing = spawn(
+                "node-map",
+                NodeMapActor.create(map, placing, prober(connected, metadata.changes()), settings.health()));
         this.feed = spawn(
                 "node-map-feed",
                 NodeMapFeed.create(
@@ -147,12 +154,19 @@ final class KnownNodes {
         return system.systemActorOf(behavior, name, Props.empty());
     }
 
-    private static Prober prober(ConnectedDataNodes dataNodes) {
+    /** Returns a prober that also signals restarts, because a quick restart does not change a node's health. */
+    private static Prober prober(ConnectedDataNodes dataNodes, ChangeSignal changes) {
+        Map<NodeId, UUID> processes = new ConcurrentHashMap<>();
         return node -> dataNodes
                 .findToProbe(node.id())
                 .orElseThrow(() -> new IllegalStateException("Node " + node.id() + " is not connected"))
                 .health()
-                .thenApply(KnownNodes::probe)
+                .thenApply(health -> {
+                    if (!health.process().equals(processes.put(node.id(), health.process()))) {
+                        changes.raise();
+                    }
+                    return probe(health);
+                })
                 .exceptionallyCompose(failure -> CompletableFuture.failedStage(
                         FlareException.unwrap(failure) instanceof DiskOfflineException offline
                                 ? new Prober.OfflineException(String.valueOf(offline.getMessage()))

@@ -162,6 +162,7 @@ public final class Repair {
     public Behavior<?> coordinator() {
         return Coordinator.create(
                 dependencies.metadata()::status,
+                dependencies.metadata().changes(),
                 new Coordinator.Workers(
                         this::localWorkers,
                         this::leaderWorkers,

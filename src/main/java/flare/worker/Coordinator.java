@@ -1,5 +1,6 @@
 package flare.worker;
 
+import flare.metadata.ChangeSignal;
 import flare.metadata.RaftStatus;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -10,6 +11,7 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.PostStop;
 import org.apache.pekko.actor.typed.SupervisorStrategy;
 import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
@@ -33,10 +35,16 @@ public final class Coordinator extends AbstractBehavior<Coordinator.Command> {
     /** The interval between leadership checks. It is short so that a new leader starts its workers quickly. */
     private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
 
+    /** The interval between leadership checks while nothing changes. A change of the leadership ends the wait. */
+    private static final Duration QUIET_POLL_INTERVAL = Duration.ofSeconds(10);
+
     /** Factories for the workers that run in every API process, and for those that run only on the Raft leader. */
     public record Workers(Supplier<List<Worker>> always, LongFunction<List<Worker>> leading, WorkerActor.Pace pace) {}
 
+    private final TimerScheduler<Command> timers;
     private final Supplier<RaftStatus> status;
+    private final ChangeSignal changes;
+    private final Runnable wake;
     private final Workers workers;
     private final ProgressBoard board;
     private final LongSupplier nanoTime;
@@ -47,29 +55,44 @@ public final class Coordinator extends AbstractBehavior<Coordinator.Command> {
             ActorContext<Command> context,
             TimerScheduler<Command> timers,
             Supplier<RaftStatus> status,
+            ChangeSignal changes,
             Workers workers,
             ProgressBoard board,
             LongSupplier nanoTime) {
         super(context);
+        this.timers = timers;
         this.status = status;
+        this.changes = changes;
         this.workers = workers;
         this.board = board;
         this.nanoTime = nanoTime;
         workers.always().get().forEach(this::spawn);
-        timers.startTimerWithFixedDelay(Poll.NOW, Poll.NOW, Duration.ZERO, POLL_INTERVAL);
+        ActorRef<Command> self = context.getSelf();
+        this.wake = () -> self.tell(Poll.NOW);
+        self.tell(Poll.NOW);
     }
 
     public static Behavior<Command> create(
-            Supplier<RaftStatus> status, Workers workers, ProgressBoard board, LongSupplier nanoTime) {
-        Behavior<Command> behavior = Behaviors.setup(context ->
-                Behaviors.withTimers(timers -> new Coordinator(context, timers, status, workers, board, nanoTime)));
+            Supplier<RaftStatus> status,
+            ChangeSignal changes,
+            Workers workers,
+            ProgressBoard board,
+            LongSupplier nanoTime) {
+        Behavior<Command> behavior = Behaviors.setup(context -> Behaviors.withTimers(
+                timers -> new Coordinator(context, timers, status, changes, workers, board, nanoTime)));
         return Behaviors.supervise(behavior)
                 .onFailure(SupervisorStrategy.restartWithBackoff(POLL_INTERVAL, POLL_INTERVAL.multipliedBy(50), 0.2));
     }
 
     @Override
     public Receive<Command> createReceive() {
-        return newReceiveBuilder().onMessage(Poll.class, message -> poll()).build();
+        return newReceiveBuilder()
+                .onMessage(Poll.class, message -> poll())
+                .onSignal(PostStop.class, signal -> {
+                    changes.cancel(wake);
+                    return this;
+                })
+                .build();
     }
 
     private Behavior<Command> poll() {
@@ -80,6 +103,7 @@ public final class Coordinator extends AbstractBehavior<Coordinator.Command> {
             term = now;
             now.ifPresent(this::startLeaderWorkers);
         }
+        timers.startSingleTimer(Poll.NOW, changes.trySleep(wake, Duration.ZERO) ? QUIET_POLL_INTERVAL : POLL_INTERVAL);
         return this;
     }
 
@@ -91,6 +115,6 @@ public final class Coordinator extends AbstractBehavior<Coordinator.Command> {
     }
 
     private ActorRef<WorkerActor.Command> spawn(Worker worker) {
-        return getContext().spawnAnonymous(WorkerActor.create(worker, workers.pace(), board, nanoTime));
+        return getContext().spawnAnonymous(WorkerActor.create(worker, workers.pace(), board, changes, nanoTime));
     }
 }

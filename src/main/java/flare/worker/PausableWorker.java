@@ -41,7 +41,7 @@ public final class PausableWorker implements Worker {
     @Override
     public Step step() {
         paused = metadata.isPaused(flag.name);
-        return paused ? new Step.Idle(pollInterval) : worker.step();
+        return paused ? Step.Idle.untilChange(pollInterval) : worker.step();
     }
 
     @Override

@@ -1,5 +1,6 @@
 package flare.worker;
 
+import flare.metadata.ChangeSignal;
 import java.time.Duration;
 import java.util.Optional;
 
@@ -26,8 +27,28 @@ public interface Worker {
         /** More work remains. The worker limits its own rate, and the next step runs after the pause. */
         record Paced(Duration pause) implements Step {}
 
-        /** There is no work now. The worker checks again after the pause. */
-        record Idle(Duration pause) implements Step {}
+        /**
+         * There is no work now. The worker checks again after the pause.
+         *
+         * @param maxSleep the time that the worker may wait instead, as long as the {@link ChangeSignal} is not raised
+         */
+        record Idle(Duration pause, Duration maxSleep) implements Step {
+
+            /** Creates the result of a worker that waits for something that does not raise the signal. */
+            public Idle(Duration pause) {
+                this(pause, pause);
+            }
+
+            /** Returns the result of a worker that gets new work only from a change that raises the signal. */
+            public static Idle untilChange(Duration pause) {
+                return new Idle(pause, ChangeSignal.MAX_SLEEP);
+            }
+
+            /** Like {@link #untilChange}, for a worker that also has work when {@code due} has passed. */
+            public static Idle untilChangeOr(Duration due, Duration pause) {
+                return new Idle(pause, due.compareTo(ChangeSignal.MAX_SLEEP) < 0 ? due : ChangeSignal.MAX_SLEEP);
+            }
+        }
 
         /** There is no more work in this term. */
         record Done() implements Step {}

@@ -1,5 +1,6 @@
 package flare.worker;
 
+import flare.metadata.ChangeSignal;
 import flare.model.Fault;
 import flare.model.FlareException;
 import flare.telemetry.LogMarkers;
@@ -11,6 +12,7 @@ import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.LongSupplier;
+import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.apache.pekko.actor.typed.PostStop;
@@ -31,7 +33,8 @@ public final class WorkerActor extends AbstractBehavior<WorkerActor.Command> {
     sealed interface Command {}
 
     private enum Trigger implements Command {
-        STEP
+        STEP,
+        WAKE
     }
 
     private record StepFinished(
@@ -60,6 +63,9 @@ public final class WorkerActor extends AbstractBehavior<WorkerActor.Command> {
     private final ProgressBoard board;
     private final LongSupplier nanoTime;
     private final Executor blocking;
+    private final ChangeSignal changes;
+    private final Runnable wake;
+    private boolean asleep;
     private double perSecond;
     private long lastDone;
     private long lastNanos;
@@ -73,6 +79,7 @@ public final class WorkerActor extends AbstractBehavior<WorkerActor.Command> {
             Worker worker,
             Pace pace,
             ProgressBoard board,
+            ChangeSignal changes,
             LongSupplier nanoTime) {
         super(context);
         this.timers = timers;
@@ -82,27 +89,42 @@ public final class WorkerActor extends AbstractBehavior<WorkerActor.Command> {
         this.nanoTime = nanoTime;
         this.blocking = context.getSystem().dispatchers().lookup(DispatcherSelector.blocking());
         this.lastNanos = nanoTime.getAsLong();
-        context.getSelf().tell(Trigger.STEP);
+        this.changes = changes;
+        ActorRef<Command> self = context.getSelf();
+        this.wake = () -> self.tell(Trigger.WAKE);
+        self.tell(Trigger.STEP);
     }
 
-    static Behavior<Command> create(Worker worker, Pace pace, ProgressBoard board, LongSupplier nanoTime) {
-        return Behaviors.setup(context ->
-                Behaviors.withTimers(timers -> new WorkerActor(context, timers, worker, pace, board, nanoTime)));
+    static Behavior<Command> create(
+            Worker worker, Pace pace, ProgressBoard board, ChangeSignal changes, LongSupplier nanoTime) {
+        return Behaviors.setup(context -> Behaviors.withTimers(
+                timers -> new WorkerActor(context, timers, worker, pace, board, changes, nanoTime)));
     }
 
     @Override
     public Receive<Command> createReceive() {
         return newReceiveBuilder()
-                .onMessage(Trigger.class, go -> step())
+                .onMessageEquals(Trigger.STEP, this::step)
+                .onMessageEquals(Trigger.WAKE, this::onWake)
                 .onMessage(StepFinished.class, this::onStepFinished)
                 .onSignal(PostStop.class, signal -> {
+                    changes.cancel(wake);
                     board.stopped(worker.name());
                     return this;
                 })
                 .build();
     }
 
+    private Behavior<Command> onWake() {
+        if (!asleep) {
+            return this;
+        }
+        timers.cancel(Trigger.STEP);
+        return step();
+    }
+
     private Behavior<Command> step() {
+        asleep = false;
         startedNanos = nanoTime.getAsLong();
         // Read the statistics in the step's thread, because workers are not thread-safe.
         getContext()
@@ -137,8 +159,11 @@ public final class WorkerActor extends AbstractBehavior<WorkerActor.Command> {
             publish(State.BUSY, result.stats, result.stats.note());
             scheduleStep(paced.pause());
         } else if (step instanceof Step.Idle idle) {
+            asleep = idle.maxSleep().compareTo(idle.pause()) > 0
+                    && changes.trySleep(wake, Duration.ofNanos(nanoTime.getAsLong() - startedNanos));
+            perSecond = asleep ? 0 : perSecond;
             publish(State.IDLE, result.stats, result.stats.note());
-            scheduleStep(idle.pause());
+            scheduleStep(asleep ? idle.maxSleep() : idle.pause());
         } else {
             publish(State.DONE, result.stats, result.stats.note());
         }

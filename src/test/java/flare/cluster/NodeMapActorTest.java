@@ -19,6 +19,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.apache.pekko.actor.testkit.typed.javadsl.FishingOutcomes;
@@ -41,7 +42,8 @@ class NodeMapActorTest {
     private final ActorTestKit kit = ActorTestKit.create(ManualTime.config());
     private final ManualTime time = ManualTime.get(kit.system());
     private final TestProbe<PlacementActor.Command> placement = kit.createTestProbe();
-    private final NodeMap map = new NodeMap();
+    private final AtomicInteger changes = new AtomicInteger();
+    private final NodeMap map = new NodeMap(changes::incrementAndGet);
     private final Map<NodeId, Supplier<CompletionStage<Probe>>> answers = new ConcurrentHashMap<>();
     private final List<URI> asked = new CopyOnWriteArrayList<>();
     private final ActorRef<NodeMapActor.Command> actor =
@@ -76,6 +78,19 @@ class NodeMapActorTest {
         assertThat(map.find(ONE.id()).orElseThrow())
                 .matches(NodeView::isUnresponsive)
                 .returns("/mnt/disk3 failed", NodeView::reason);
+    }
+
+    @Test
+    void reportsAChangeOfHealthButNotAnUnchangedProbe() {
+        healthy(ONE);
+        int before = changes.get();
+
+        tick();
+        assertThat(changes).hasValue(before);
+
+        answer(ONE, Probe.Disk.FAILED);
+        tick();
+        Awaitility.await().until(() -> changes.get() == before + 1);
     }
 
     @Test

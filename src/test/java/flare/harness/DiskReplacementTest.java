@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import flare.io.DurableFiles;
+import flare.metadata.ChangeSignal;
 import flare.testing.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -16,6 +17,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -49,6 +51,37 @@ class DiskReplacementTest {
             assertThat(server.command("fsck", "--disks").status()).isZero();
             read(server);
         }
+    }
+
+    @Test
+    @Tag("full")
+    void anIdleServerStopsPollingAndWakesUpForAReplacedDisk() throws IOException {
+        try (EmbeddedServer server = start(6)) {
+            store(server);
+            // Workers that poll read hundreds of times per interval. Fetching the metrics takes a few reads too.
+            AtomicLong last = new AtomicLong();
+            await().atMost(LIMIT).pollInterval(Duration.ofSeconds(2)).until(() -> {
+                long reads = metadataReads(server);
+                return reads - last.getAndSet(reads) < 30;
+            });
+
+            takeAway(2);
+
+            // Without the signal, the workers would need several of their occasional polls.
+            await().atMost(ChangeSignal.MAX_SLEEP.dividedBy(2))
+                    .until(() -> nodes(server, "removed", "id").size() == 1);
+            read(server);
+        }
+    }
+
+    private static long metadataReads(EmbeddedServer server) throws IOException {
+        return server.admin("/metrics")
+                .body()
+                .lines()
+                .filter(line -> line.startsWith("flare_metadata_read_seconds_count"))
+                .map(line -> (long) Double.parseDouble(line.substring(line.lastIndexOf(' ') + 1)))
+                .findFirst()
+                .orElseThrow();
     }
 
     @Test

@@ -2,6 +2,7 @@ package flare.worker;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import flare.metadata.ChangeSignal;
 import flare.metadata.RaftStatus;
 import flare.worker.Worker.Stats;
 import flare.worker.Worker.Step;
@@ -27,6 +28,8 @@ class CoordinatorTest {
     private final ActorTestKit kit = ActorTestKit.create();
     private final SimpleMeterRegistry metrics = new SimpleMeterRegistry();
     private final ProgressBoard board = new ProgressBoard(metrics);
+    private final AtomicLong signalNanos = new AtomicLong();
+    private final ChangeSignal changes = new ChangeSignal(signalNanos::get);
     private volatile OptionalLong leading = OptionalLong.empty();
     private final List<Scripted> made = new CopyOnWriteArrayList<>();
 
@@ -49,6 +52,20 @@ class CoordinatorTest {
         long after = made.get(1).steps.get();
         kit.createTestProbe().expectNoMessage(Duration.ofMillis(50));
         assertThat(made.get(1).steps.get()).isLessThanOrEqualTo(after + 1);
+    }
+
+    @Test
+    void noticesANewTermWhenTheSignalIsRaised() {
+        signalNanos.set(Duration.ofHours(1).toNanos());
+        leading = OptionalLong.of(4);
+        coordinate(Step.Done::new);
+        Awaitility.await().until(() -> made.size() == 1);
+
+        leading = OptionalLong.of(5);
+        changes.raise();
+
+        // The limit is shorter than the interval of the polls that run without a signal.
+        Awaitility.await().atMost(Duration.ofSeconds(8)).until(() -> made.size() == 2);
     }
 
     @Test
@@ -117,6 +134,7 @@ class CoordinatorTest {
     private void coordinate(Supplier<Step> step) {
         kit.spawn(Coordinator.create(
                 () -> new RaftStatus("a", Optional.empty(), 1, leading, 1, 1, true, Set.of("a")),
+                changes,
                 new Coordinator.Workers(
                         List::of,
                         term -> {

@@ -2,6 +2,7 @@ package flare.worker;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import flare.metadata.ChangeSignal;
 import flare.model.Fault;
 import flare.model.FlareException;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
@@ -23,6 +24,7 @@ class WorkerActorTest {
     private final ActorTestKit kit = ActorTestKit.create();
     private final TestProbe<String> steps = kit.createTestProbe();
     private final AtomicLong nowNanos = new AtomicLong();
+    private final ChangeSignal changes = new ChangeSignal(nowNanos::get);
 
     @AfterEach
     void stop() {
@@ -63,6 +65,41 @@ class WorkerActorTest {
                         () -> nowNanos.addAndGet(Duration.ofSeconds(10).toNanos()));
     }
 
+    @Test
+    void anIdleWorkerSleepsUntilTheSignalIsRaisedAndThenPollsAgain() {
+        startInQuietCluster(Worker.Step.Idle.untilChange(Duration.ofMillis(1)));
+        steps.expectMessage("step");
+        steps.expectNoMessage(SHORT);
+
+        changes.raise();
+
+        assertThat(steps.receiveSeveralMessages(3)).hasSize(3);
+    }
+
+    @Test
+    void aSleepingWorkerMeetsItsOwnDeadline() {
+        startInQuietCluster(Worker.Step.Idle.untilChangeOr(Duration.ofMillis(20), Duration.ofMillis(1)));
+
+        assertThat(steps.receiveSeveralMessages(3)).hasSize(3);
+    }
+
+    @Test
+    void aWorkerThatWaitsForSomethingElseKeepsPolling() {
+        startInQuietCluster(new Worker.Step.Idle(Duration.ofMillis(1)));
+
+        assertThat(steps.receiveSeveralMessages(3)).hasSize(3);
+    }
+
+    private void startInQuietCluster(Worker.Step result) {
+        nowNanos.addAndGet(ChangeSignal.SETTLE_TIME.toNanos());
+        start(
+                () -> {
+                    steps.ref().tell("step");
+                    return result;
+                },
+                PACE);
+    }
+
     /** Starts a worker whose steps move one hour's worth of bytes and take the given time. */
     private void start(Duration taken) {
         start(
@@ -91,6 +128,7 @@ class WorkerActorTest {
                 return new Stats(0, 0, "", Optional.empty());
             }
         };
-        kit.spawn(WorkerActor.create(worker, pace, new ProgressBoard(new SimpleMeterRegistry()), nowNanos::get));
+        kit.spawn(
+                WorkerActor.create(worker, pace, new ProgressBoard(new SimpleMeterRegistry()), changes, nowNanos::get));
     }
 }

@@ -130,6 +130,14 @@ final class LiveSession implements Session {
         }
     }
 
+    /** Returns true if a session is open and has no uploads, reads or unreported blobs. */
+    boolean isUnused() {
+        synchronized (lock) {
+            Registration current = registration;
+            return current != null && pins.isEmpty() && current.inFlight.isEmpty() && current.abandoned.isEmpty();
+        }
+    }
+
     void opened(long id) {
         synchronized (lock) {
             registration = new Registration(id);

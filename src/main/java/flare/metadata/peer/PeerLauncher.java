@@ -64,7 +64,8 @@ final class PeerLauncher implements Closeable {
                 replicated.opener(),
                 replicated.clock(),
                 replicated.transport().withAddresses(peer -> ports.of(peer).map(this::address)),
-                Optional.of(new LocalGroup(process, replicated.clock())));
+                Optional.of(new LocalGroup(process, replicated.clock())),
+                replicated.changes());
     }
 
     String process() {

@@ -4,6 +4,7 @@ import flare.backup.BackupSource;
 import flare.config.RaftSettings;
 import flare.config.SessionSettings;
 import flare.io.DiskSet;
+import flare.metadata.ChangeSignal;
 import flare.metadata.Command;
 import flare.metadata.FsckReport;
 import flare.metadata.Metadata;
@@ -94,9 +95,16 @@ public final class RaftMetadata implements Metadata, AutoCloseable {
     private final ActorRef<SessionKeeper.Message> keeper;
     private final CommandGate gate;
     private final MetadataScans scans;
+    private final ChangeSignal changes;
 
-    private RaftMetadata(ActorSystem<?> system, Options options, Peers peers, Store.SharedCache cache, Clock clock) {
+    private RaftMetadata(
+            ActorSystem<?> system,
+            Options options,
+            Peers peers,
+            Store.SharedCache cache,
+            RatisNode.Replicated replicated) {
         this.peers = peers;
+        this.changes = replicated.changes();
         this.cache = cache;
         this.session = new LiveSession(peers::appliedIndex);
         String suffix = "-" + INSTANCES.incrementAndGet();
@@ -105,11 +113,12 @@ public final class RaftMetadata implements Metadata, AutoCloseable {
         this.gate = new CommandGate(
                 peers, new LogDiskReserve(options.raft.reserve(), peers::freeShare, System::nanoTime), commands);
         this.reads = new LinearizableReads(system, "metadata-reads" + suffix, peers, options.raft.readTimeout());
-        this.scans = new MetadataScans(peers, reads, clock);
+        this.scans = new MetadataScans(peers, reads, replicated.clock());
         this.keeper = system.systemActorOf(
                 SessionKeeper.create(
                         options.session,
                         session,
+                        changes,
                         new SessionKeeper.Submitter() {
                             @Override
                             public <R> CompletionStage<R> submit(Command<R> command) {
@@ -163,7 +172,7 @@ public final class RaftMetadata implements Metadata, AutoCloseable {
             ActorSystem<?> system, Options options, RatisNode.Replicated replicated, Consumer<Throwable> onFailure)
             throws IOException {
         RatisNode node = PeerStart.start(options.raft, options.directory, options.bind, replicated, onFailure);
-        return create(system, options, new SinglePeer(node), new Store.SharedCache(), replicated.clock());
+        return create(system, options, new SinglePeer(node), new Store.SharedCache(), replicated);
     }
 
     /**
@@ -196,15 +205,18 @@ public final class RaftMetadata implements Metadata, AutoCloseable {
             Store.SharedCache cache,
             Consumer<Throwable> onFailure)
             throws IOException {
-        return create(
-                system, options, LocalPeers.start(options, disks, replicated, onFailure), cache, replicated.clock());
+        return create(system, options, LocalPeers.start(options, disks, replicated, onFailure), cache, replicated);
     }
 
     private static RaftMetadata create(
-            ActorSystem<?> system, Options options, Peers peers, Store.SharedCache cache, Clock clock)
+            ActorSystem<?> system,
+            Options options,
+            Peers peers,
+            Store.SharedCache cache,
+            RatisNode.Replicated replicated)
             throws IOException {
         try {
-            return new RaftMetadata(system, options, peers, cache, clock);
+            return new RaftMetadata(system, options, peers, cache, replicated);
         } catch (RuntimeException | Error e) {
             peers.close();
             throw e;
@@ -253,6 +265,11 @@ public final class RaftMetadata implements Metadata, AutoCloseable {
     @Override
     public RaftStatus status() {
         return peers.choose().node().status(session.idOrZero() != 0);
+    }
+
+    @Override
+    public ChangeSignal changes() {
+        return changes;
     }
 
     @Override

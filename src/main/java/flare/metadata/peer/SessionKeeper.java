@@ -1,6 +1,7 @@
 package flare.metadata.peer;
 
 import flare.config.SessionSettings;
+import flare.metadata.ChangeSignal;
 import flare.metadata.Command;
 import flare.metadata.Command.CloseSession;
 import flare.metadata.Command.OpenSession;
@@ -57,17 +58,36 @@ final class SessionKeeper extends AbstractBehavior<SessionKeeper.Message> {
     /** Maximum number of abandoned blobs per renewal. The rest are reported by the next renewal. */
     private static final int MAX_ABANDONED = 64;
 
+    /**
+     * The number of renewals per expiry period in an idle cluster. The leader needs more than two, or it assumes that
+     * the log has stalled.
+     */
+    private static final int IDLE_RENEWALS = 5;
+
+    private final SessionSettings settings;
+    private final ChangeSignal changes;
     private final LiveSession session;
     private final Submitter submitter;
     private final OpenSession opening;
     private boolean busy;
+
+    /** The number of ticks that may still be skipped. It is zero unless the last renewal was sent while idle. */
+    private long skippableTicks;
+
     private Optional<CompletableFuture<Void>> closing = Optional.empty();
     private Optional<CompletableFuture<Void>> afterNext = Optional.empty();
     private Optional<CompletableFuture<Void>> inFlight = Optional.empty();
 
     private SessionKeeper(
-            ActorContext<Message> context, LiveSession session, Submitter submitter, OpenSession opening) {
+            ActorContext<Message> context,
+            SessionSettings settings,
+            LiveSession session,
+            ChangeSignal changes,
+            Submitter submitter,
+            OpenSession opening) {
         super(context);
+        this.settings = settings;
+        this.changes = changes;
         this.session = session;
         this.submitter = submitter;
         this.opening = opening;
@@ -75,17 +95,22 @@ final class SessionKeeper extends AbstractBehavior<SessionKeeper.Message> {
     }
 
     static Behavior<Message> create(
-            SessionSettings settings, LiveSession session, Submitter submitter, UUID process, Optional<URI> url) {
+            SessionSettings settings,
+            LiveSession session,
+            ChangeSignal changes,
+            Submitter submitter,
+            UUID process,
+            Optional<URI> url) {
         return Behaviors.setup(context -> Behaviors.withTimers(timers -> {
             timers.startTimerWithFixedDelay(new Tick(), settings.renewEvery());
-            return new SessionKeeper(context, session, submitter, new OpenSession(process, url));
+            return new SessionKeeper(context, settings, session, changes, submitter, new OpenSession(process, url));
         }));
     }
 
     @Override
     public Receive<Message> createReceive() {
         return newReceiveBuilder()
-                .onMessage(Tick.class, tick -> step())
+                .onMessage(Tick.class, tick -> onTick())
                 .onMessage(RenewNow.class, this::onRenewNow)
                 .onMessage(Opened.class, this::onOpened)
                 .onMessage(Renewed.class, this::onRenewed)
@@ -93,6 +118,20 @@ final class SessionKeeper extends AbstractBehavior<SessionKeeper.Message> {
                 .onMessage(Close.class, this::onClose)
                 .onMessage(Closed.class, this::onClosed)
                 .build();
+    }
+
+    private Behavior<Message> onTick() {
+        if (skippableTicks > 0 && isIdle()) {
+            skippableTicks--;
+            return this;
+        }
+        skippableTicks = 0;
+        return step();
+    }
+
+    /** Returns true if nothing waits for new marks, so that a renewal only keeps the session alive. */
+    private boolean isIdle() {
+        return changes.isQuietFor(settings.expireAfter()) && session.isUnused();
     }
 
     private Behavior<Message> onRenewNow(RenewNow now) {
@@ -122,6 +161,7 @@ final class SessionKeeper extends AbstractBehavior<SessionKeeper.Message> {
 
     private Behavior<Message> onFailed(Failed failed) {
         busy = false;
+        skippableTicks = 0;
         if (afterNext.isEmpty()) {
             afterNext = inFlight;
         }
@@ -171,6 +211,8 @@ final class SessionKeeper extends AbstractBehavior<SessionKeeper.Message> {
 
     private void renew() {
         busy = true;
+        skippableTicks =
+                isIdle() ? settings.expireAfter().dividedBy(IDLE_RENEWALS).dividedBy(settings.renewEvery()) - 1 : 0;
         inFlight = afterNext;
         afterNext = Optional.empty();
         Marks marks = session.marks(MAX_ABANDONED);

@@ -1,6 +1,8 @@
 package flare.metadata.raft;
 
+import flare.metadata.Command;
 import flare.metadata.codec.EntryCodec;
+import flare.metadata.codec.Envelope;
 import flare.metadata.codec.Outcome;
 import flare.metadata.codec.OutcomeCodec;
 import flare.metadata.files.LogGap;
@@ -15,6 +17,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -80,6 +83,9 @@ final class MetadataStateMachine extends BaseStateMachine {
 
         /** Called when a configuration with several voters is applied, before its log entry can be purged. */
         default void otherVotersApplied() {}
+
+        /** Called after a change of the state or the leadership, except for a plain session renewal. */
+        default void changed() {}
 
         /** Returns the {@link ProposerId} of each current voter. */
         List<Long> voters();
@@ -232,6 +238,7 @@ final class MetadataStateMachine extends BaseStateMachine {
             applied.advance(live.state().applied().index());
             getLifeCycle().transition(LifeCycle.State.STARTING);
             getLifeCycle().transition(LifeCycle.State.RUNNING);
+            host.changed();
         } catch (IOException | RuntimeException e) {
             throw fail(e);
         } finally {
@@ -255,6 +262,12 @@ final class MetadataStateMachine extends BaseStateMachine {
         if (leader != null) {
             host.leaderChanged(leader);
         }
+        host.changed();
+    }
+
+    @Override
+    public void notifyNotLeader(Collection<TransactionContext> pending) {
+        host.changed();
     }
 
     @Override
@@ -328,6 +341,7 @@ final class MetadataStateMachine extends BaseStateMachine {
                 throw fail(e);
             }
             applied.advance(index);
+            host.changed();
         }
         updateLastAppliedTermIndex(term, index);
     }
@@ -348,10 +362,18 @@ final class MetadataStateMachine extends BaseStateMachine {
             List<Outcome> outcomes = live.apply(position, entry.time(), entry.commands());
             CrashPoint.ENTRY_APPLIED.reached();
             applied.advance(position.index());
+            if (!entry.commands().stream().allMatch(MetadataStateMachine::isPlainRenewal)) {
+                host.changed();
+            }
             return new Reply(new Committed(position.index(), outcomes));
         } catch (IOException | RuntimeException e) {
             throw fail(e);
         }
+    }
+
+    private static boolean isPlainRenewal(Envelope envelope) {
+        return envelope.command() instanceof Command.RenewSession renewal
+                && renewal.abandoned().isEmpty();
     }
 
     private void requireNotFailed() {

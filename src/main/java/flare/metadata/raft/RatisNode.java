@@ -1,6 +1,7 @@
 package flare.metadata.raft;
 
 import flare.config.RaftSettings;
+import flare.metadata.ChangeSignal;
 import flare.metadata.PeerIds;
 import flare.metadata.RaftStatus;
 import flare.metadata.codec.EncodedEnvelope;
@@ -44,10 +45,14 @@ public final class RatisNode implements CommandLog, AutoCloseable {
      * @param local present if the process runs its peers on {@code flare.disks}
      */
     public record Replicated(
-            LiveState.Opener opener, Clock clock, RaftTransport transport, Optional<LocalGroup> local) {
+            LiveState.Opener opener,
+            Clock clock,
+            RaftTransport transport,
+            Optional<LocalGroup> local,
+            ChangeSignal changes) {
 
         public Replicated(LiveState.Opener opener, Clock clock, RaftTransport transport) {
-            this(opener, clock, transport, Optional.empty());
+            this(opener, clock, transport, Optional.empty(), new ChangeSignal(System::nanoTime));
         }
     }
 
@@ -71,6 +76,7 @@ public final class RatisNode implements CommandLog, AutoCloseable {
     private final Proposer proposer;
     private final Optional<LocalGroup> local;
     private final GroupCalls calls;
+    private final ChangeSignal changes;
     private volatile boolean started;
     private volatile boolean closing;
 
@@ -90,6 +96,7 @@ public final class RatisNode implements CommandLog, AutoCloseable {
         RaftPeerId own = membership.peer().getId();
         ClientId clientId = ProposerId.newClientId(own);
         this.local = replicated.local();
+        this.changes = replicated.changes();
         LogClock clock = local.map(LocalGroup::clock)
                 .orElseGet(() -> new LogClock(ProposerId.of(own), replicated.clock(), System::nanoTime));
         this.failure = new PeerFailure(membership.id(), directory.root(), local.isPresent(), onFailure);
@@ -363,6 +370,11 @@ public final class RatisNode implements CommandLog, AutoCloseable {
         public void leaderChanged(RaftPeerId leader) {
             local.ifPresent(group -> group.elected(division.info().getCurrentTerm()));
             leaderClient.leaderChanged(leader);
+        }
+
+        @Override
+        public void changed() {
+            changes.raise();
         }
 
         @Override

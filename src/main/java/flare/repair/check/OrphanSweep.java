@@ -180,7 +180,8 @@ public final class OrphanSweep implements Worker {
             return new Step.Busy(0);
         }
         Duration untilNext = Duration.ofNanos(nextPassNanos - now);
-        return new Step.Idle(untilNext.compareTo(settings.interval()) < 0 ? untilNext : settings.interval());
+        return Step.Idle.untilChangeOr(
+                untilNext, untilNext.compareTo(settings.interval()) < 0 ? untilNext : settings.interval());
     }
 
     private void beginPass() {

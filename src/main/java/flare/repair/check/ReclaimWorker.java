@@ -121,9 +121,12 @@ public class ReclaimWorker implements Worker {
         boolean madeProgress = progress;
         progress = false;
         walked.clear();
-        return madeProgress
-                ? new Step.Paced(settings.interval().dividedBy(BATCHES_PER_INTERVAL))
-                : new Step.Idle(settings.interval());
+        if (madeProgress) {
+            return new Step.Paced(settings.interval().dividedBy(BATCHES_PER_INTERVAL));
+        }
+        // Keep polling while rows wait, because a read mark advances without raising the change signal.
+        boolean settled = lastDead.isEmpty() && stats().left() == 0;
+        return settled ? Step.Idle.untilChange(settings.interval()) : new Step.Idle(settings.interval());
     }
 
     protected long freeableBelow(Query.Sessions sessions) {

@@ -60,6 +60,7 @@ public final class RestartCheck implements Worker {
     private final Map<NodeId, Long> damaged = new TreeMap<>();
 
     private long polls;
+    private boolean allResponded;
     private @Nullable RestartScan walk;
     private long done;
 
@@ -89,7 +90,7 @@ public final class RestartCheck implements Worker {
         if (now == null) {
             Map<NodeId, Visit> started = findRestarted();
             if (started.isEmpty()) {
-                return new Step.Idle(interval);
+                return waits.isEmpty() && allResponded ? Step.Idle.untilChange(interval) : new Step.Idle(interval);
             }
             walk = new RestartScan(metadata, badCopies, started, batch);
             return new Step.Busy(0);
@@ -105,6 +106,7 @@ public final class RestartCheck implements Worker {
     /** Returns the nodes that have restarted since their last complete check, except those that are in backoff. */
     private Map<NodeId, Visit> findRestarted() {
         polls++;
+        allResponded = true;
         Map<NodeId, Called> called = new TreeMap<>();
         for (Query.NodeUsage usage : metadata.read(new Query.ListNodes())) {
             NodeId id = usage.node().id();
@@ -124,6 +126,7 @@ public final class RestartCheck implements Worker {
         try {
             return Optional.of(metadata.await(health).process().toString());
         } catch (RuntimeException e) {
+            allResponded = false;
             LOG.debug("A data node did not respond to the restart check", e);
             return Optional.empty();
         }

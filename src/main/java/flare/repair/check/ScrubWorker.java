@@ -97,12 +97,12 @@ final class ScrubWorker implements Worker {
         }
         state = now;
         boolean wanted = now.running() && !stored.paused() && (pace.isEnabled() || now.manual());
-        Step step = wanted ? scrub(now) : idle(now, stored.paused());
+        Step step = wanted ? scrub(now) : idle(now, stored.paused(), nowMillis);
         alarm = alarm(state, nowMillis, stored.paused());
         return step;
     }
 
-    private Step idle(ScrubState now, boolean paused) {
+    private Step idle(ScrubState now, boolean paused, long nowMillis) {
         left = now.running() ? left : 0;
         if (paused) {
             note = "paused";
@@ -110,8 +110,9 @@ final class ScrubWorker implements Worker {
             note = "disabled by flare.scrub.enabled";
         } else {
             note = "next pass at " + Instant.ofEpochMilli(pace.nextMillis(now));
+            return Step.Idle.untilChangeOr(Duration.ofMillis(pace.nextMillis(now) - nowMillis), pace.interval());
         }
-        return new Step.Idle(pace.interval());
+        return Step.Idle.untilChange(pace.interval());
     }
 
     private Step scrub(ScrubState now) {

@@ -47,6 +47,7 @@ final class HealQueue {
     private final Map<ChunkId, Long> deferredUntilNanos = new HashMap<>();
     private Pass pass = new Pass(HealTargets.NONE);
     private long backoffUntilNanos;
+    private boolean backingOff;
     private long left;
     private String obstacle = "";
 
@@ -89,8 +90,9 @@ final class HealQueue {
         long now = nanoTime.getAsLong();
         deferredUntilNanos.values().removeIf(until -> now - until >= 0);
         accountForLastBatch();
+        backingOff = pass.ended && now - backoffUntilNanos < 0 && !targets.hasNewNodesSince(pass.begunWith);
         if (pass.ended) {
-            if (now - backoffUntilNanos < 0 && !targets.hasNewNodesSince(pass.begunWith)) {
+            if (backingOff) {
                 return List.of();
             }
             pass = new Pass(targets);
@@ -106,6 +108,11 @@ final class HealQueue {
 
     boolean isAtEnd() {
         return pass.ended;
+    }
+
+    /** Returns true if the last call of {@link #next} has read the queue and found nothing to do or to retry. */
+    boolean isEmpty() {
+        return pass.ended && !backingOff && !pass.skipped && left() == 0;
     }
 
     void healed() {

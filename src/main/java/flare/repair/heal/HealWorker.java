@@ -60,6 +60,11 @@ public final class HealWorker implements Worker {
     private final LongSupplier nanoTime;
 
     private long leftoversDueNanos;
+    private boolean hasLeftovers;
+
+    /** True if the last step found no work at all, so that this worker may have slept since then. */
+    private boolean settled;
+
     private boolean evacuated;
     private long stepBeganNanos;
     /** The time that evacuation has used beyond its fair share. Negative if it has used less. */
@@ -97,6 +102,11 @@ public final class HealWorker implements Worker {
 
     @Override
     public Step step() {
+        if (settled) {
+            // The time asleep must not count toward the share of either task.
+            stepBeganNanos = nanoTime.getAsLong();
+            settled = false;
+        }
         List<Query.NodeUsage> usages = metadata.read(new Query.ListNodes());
         Map<NodeId, NodeInfo> nodes = nodes(usages);
         HealTargets targets = checks.of(nodes.keySet());
@@ -114,10 +124,12 @@ public final class HealWorker implements Worker {
         Optional<Step> step = isTurnToEvacuate()
                 ? evacuate(usages, targets).or(() -> heal(usages, targets))
                 : heal(usages, targets).or(() -> evacuate(usages, targets));
-        if (step.isEmpty()) {
-            aheadNanos = 0;
+        if (step.isPresent()) {
+            return step.get();
         }
-        return step.orElseGet(() -> new Step.Idle(pause()));
+        aheadNanos = 0;
+        settled = queue.isEmpty() && copiesOnLeavingNodes == 0 && !hasLeftovers;
+        return settled ? Step.Idle.untilChange(pause()) : new Step.Idle(pause());
     }
 
     /**
@@ -166,6 +178,7 @@ public final class HealWorker implements Worker {
         boolean ended = false;
         Set<NodeId> silent = new HashSet<>();
         List<Query.PendingCopy> rows = metadata.read(new Query.ListPending(settings.batch()));
+        hasLeftovers = !rows.isEmpty();
         while (!ended && !rows.isEmpty()) {
             for (Query.PendingCopy row : rows) {
                 if (!silent.contains(row.node())

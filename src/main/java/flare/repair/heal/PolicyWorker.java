@@ -52,7 +52,7 @@ public final class PolicyWorker implements Worker {
         if (state.paused() || cursor.number(WALKED) == state.started()) {
             left = 0;
             note = state.paused() ? "paused" : "";
-            return new Step.Idle(interval);
+            return Step.Idle.untilChange(interval);
         }
         boolean begun = cursor.number(WALKING) == state.started();
         Optional<ChunkId> after = begun ? position(cursor) : Optional.empty();

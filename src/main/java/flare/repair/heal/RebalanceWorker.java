@@ -62,6 +62,7 @@ public final class RebalanceWorker implements Worker {
 
     private long evacuated;
     private long stuckSinceNanos;
+    private boolean noneWasLeaving;
     private long walkedFor;
     private long returns;
     /**
@@ -125,7 +126,9 @@ public final class RebalanceWorker implements Worker {
         boolean onlyReturns = Rebalance.isBalanced(stored, returns) && nanoTime.getAsLong() - nextReturnNanos < 0;
         if (Rebalance.isBalanced(stored, returnsNow) || onlyReturns) {
             left = 0;
-            return idle("");
+            Step idle = idle("");
+            boolean settled = leaving.isEmpty() && Rebalance.isBalanced(stored, returnsNow);
+            return settled ? Step.Idle.untilChange(settings.interval()) : idle;
         }
         Set<NodeId> usableNodes = usages.stream()
                 .map(usage -> usage.node().id())
@@ -169,6 +172,11 @@ public final class RebalanceWorker implements Worker {
         long members = all.stream()
                 .filter(usage -> usage.node().state() != NodeState.REMOVED)
                 .count();
+        if (noneWasLeaving && now - stuckSinceNanos > settings.interval().toNanos()) {
+            // This worker has slept, and the evacuation began only when it was woken.
+            stuckSinceNanos = now - settings.interval().toNanos();
+        }
+        noneWasLeaving = leaving.isEmpty();
         if (leaving.isEmpty() || evacuated != before || HealWorker.exceedsLostLimit(lost, members)) {
             stuckSinceNanos = now;
         }

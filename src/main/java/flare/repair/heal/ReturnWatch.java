@@ -93,7 +93,7 @@ public final class ReturnWatch implements Worker {
                     new WorkerCursor(String.join(" ", away), Map.of(RETURNS, recoveries(stored) + (isBack ? 1 : 0)));
             metadata.submit(new Command.SaveCursor(NAME, cursor, term));
         }
-        return new Step.Idle(interval);
+        return Step.Idle.untilChange(interval);
     }
 
     private static Set<String> away(Query.WorkerState stored) {

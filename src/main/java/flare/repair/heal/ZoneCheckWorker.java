@@ -63,7 +63,7 @@ public final class ZoneCheckWorker implements Worker {
         Query.WorkerState state = metadata.read(new Query.GetWorker(name()));
         if (state.cursor().confirmsZones(state.started()) || !isUseful()) {
             note = "";
-            return new Step.Idle(settings.interval());
+            return Step.Idle.untilChange(settings.interval());
         }
         if (scanning == state.started()) {
             return backoff.timed(this::scanPage);

@@ -74,7 +74,7 @@ public final class AutoCodingWorker implements Worker {
                 .map(ClusterState::settings)
                 .filter(settings -> settings.coding().auto())
                 .ifPresent(this::widen);
-        return new Step.Idle(interval);
+        return note.isEmpty() ? Step.Idle.untilChange(interval) : new Step.Idle(interval);
     }
 
     private void widen(ClusterSettings settings) {

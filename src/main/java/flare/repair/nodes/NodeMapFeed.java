@@ -2,6 +2,7 @@ package flare.repair.nodes;
 
 import flare.cluster.NodeMapActor;
 import flare.config.PlacementSettings.Strategy;
+import flare.metadata.ChangeSignal;
 import flare.metadata.ClusterState;
 import flare.metadata.Metadata;
 import flare.metadata.Query;
@@ -13,6 +14,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.PostStop;
 import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
@@ -23,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Polls the metadata for the registered nodes and the placement strategy, and passes them to this process's node map
  * and placement actor. While the metadata is unavailable, these actors keep their last values, and health probes
- * continue.
+ * continue. The polls pause while the {@link ChangeSignal} is quiet.
  */
 public final class NodeMapFeed extends AbstractBehavior<NodeMapFeed.Command> {
 
@@ -46,7 +48,12 @@ public final class NodeMapFeed extends AbstractBehavior<NodeMapFeed.Command> {
 
     private final Metadata metadata;
     private final Targets targets;
+    private final TimerScheduler<Command> timers;
+    private final Duration every;
+    private final Runnable wake;
     private boolean reading;
+    private boolean clusterRead;
+    private long startedNanos;
 
     private NodeMapFeed(
             ActorContext<Command> context,
@@ -57,7 +64,11 @@ public final class NodeMapFeed extends AbstractBehavior<NodeMapFeed.Command> {
         super(context);
         this.metadata = metadata;
         this.targets = targets;
-        timers.startTimerWithFixedDelay(Refresh.NOW, Refresh.NOW, Duration.ZERO, every);
+        this.timers = timers;
+        this.every = every;
+        ActorRef<Command> self = context.getSelf();
+        this.wake = () -> self.tell(Refresh.NOW);
+        self.tell(Refresh.NOW);
     }
 
     public static Behavior<Command> create(Metadata metadata, Targets targets, Duration every) {
@@ -71,12 +82,17 @@ public final class NodeMapFeed extends AbstractBehavior<NodeMapFeed.Command> {
                 .onMessage(Refresh.class, refresh -> refresh())
                 .onMessage(Nodes.class, this::nodes)
                 .onMessage(Cluster.class, this::cluster)
+                .onSignal(PostStop.class, signal -> {
+                    metadata.changes().cancel(wake);
+                    return this;
+                })
                 .build();
     }
 
     private Behavior<Command> refresh() {
         if (!reading) {
             reading = true;
+            startedNanos = System.nanoTime();
             getContext()
                     .pipeToSelf(
                             metadata.read(new Query.GetCluster()),
@@ -86,6 +102,7 @@ public final class NodeMapFeed extends AbstractBehavior<NodeMapFeed.Command> {
     }
 
     private Behavior<Command> cluster(Cluster read) {
+        clusterRead = read.cluster.isPresent();
         read.cluster.ifPresent(targets.cluster());
         read.cluster
                 .flatMap(state -> Strategy.spelled(state.settings().placementStrategy()))
@@ -102,6 +119,10 @@ public final class NodeMapFeed extends AbstractBehavior<NodeMapFeed.Command> {
             targets.connections().accept(infos);
             targets.nodeMap().tell(new NodeMapActor.NodesListed(infos));
         }
+        boolean asleep = clusterRead
+                && nodes != null
+                && metadata.changes().trySleep(wake, Duration.ofNanos(System.nanoTime() - startedNanos));
+        timers.startSingleTimer(Refresh.NOW, asleep ? ChangeSignal.MAX_SLEEP : every);
         return this;
     }
 }

@@ -106,7 +106,12 @@ public final class NodeSync implements Worker {
         responsesByNode.forEach((uuid, responses) -> reconcile(uuid, responses, recorded.get(uuid), weights));
         noteUnreachable(recorded.values());
         distrust.publish(Map.copyOf(distrusted));
-        return new Step.Idle(interval);
+        // The health probes signal changes only for the registered address of each node.
+        long members = recorded.values().stream()
+                .filter(node -> node.state() != NodeState.REMOVED)
+                .count();
+        boolean settled = notes.isEmpty() && distrusted.isEmpty() && urls.size() == members;
+        return settled ? Step.Idle.untilChange(interval) : new Step.Idle(interval);
     }
 
     /** Reports nodes with a loopback address in a multi-machine cluster, because other machines cannot reach them. */

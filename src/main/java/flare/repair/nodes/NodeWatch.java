@@ -90,6 +90,9 @@ public final class NodeWatch implements Worker {
     private long lastConnectedNanos;
     private long done;
 
+    /** True if no timeout was running after the last check, so that this worker may have slept since then. */
+    private boolean settled;
+
     /** @param replacements runs {@link DiskReplacements#step} */
     public NodeWatch(
             BlockingMetadata metadata,
@@ -132,6 +135,11 @@ public final class NodeWatch implements Worker {
         long now = nanoTime.getAsLong();
         long unseenNanos = now - lastCheckNanos;
         lastCheckNanos = now;
+        if (settled && unseenNanos > pollInterval.toNanos()) {
+            // A node that stops responding wakes this worker, so the time asleep does not count as silence.
+            lastConnectedNanos = now - pollInterval.toNanos();
+            seenNanos.replaceAll((node, seen) -> lastConnectedNanos);
+        }
         members =
                 nodes.stream().filter(node -> node.state() != NodeState.REMOVED).count();
         outOfService = usages.stream().filter(this::isOutOfService).count();
@@ -139,7 +147,8 @@ public final class NodeWatch implements Worker {
         markSilent(in(NodeState.ACTIVE, nodes), now, unseenNanos > lostAfterNanos / PAUSE_DIVISOR);
         drainFailed(in(NodeState.ACTIVE, nodes), now, unseenNanos > drainAfterNanos / PAUSE_DIVISOR);
         reactivate(in(NodeState.LOST, nodes), now, unseenNanos > returnAfterNanos / PAUSE_DIVISOR);
-        return new Step.Idle(pollInterval);
+        settled = silentNanos.isEmpty() && failedSinceNanos.isEmpty() && responding.isEmpty() && replaced.isEmpty();
+        return settled ? Step.Idle.untilChange(pollInterval) : new Step.Idle(pollInterval);
     }
 
     private static List<NodeInfo> in(NodeState state, List<NodeInfo> nodes) {

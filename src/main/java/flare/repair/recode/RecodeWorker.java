@@ -115,7 +115,7 @@ public final class RecodeWorker implements Worker {
         note = "";
         if (state.started() == 0 || state.paused()) {
             leftBytes = 0;
-            return new Step.Idle(settings.interval());
+            return Step.Idle.untilChange(settings.interval());
         }
         ClusterSettings cluster =
                 metadata.read(new Query.GetCluster()).orElseThrow().settings();
@@ -133,7 +133,7 @@ public final class RecodeWorker implements Worker {
 
     private Step advance(ClusterSettings cluster, long startNanos) {
         if (progress.phase() == Phase.DONE) {
-            return new Step.Idle(settings.interval());
+            return Step.Idle.untilChange(settings.interval());
         }
         // The operator agreed to one scheme. Adopting another one, such as coding=off, could fill the disks.
         if (!progress.scheme().equals(cluster.coding().scheme())) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import flare.config.SessionSettings;
+import flare.metadata.ChangeSignal;
 import flare.metadata.Command;
 import flare.metadata.Command.CloseSession;
 import flare.metadata.Command.Done;
@@ -44,10 +45,13 @@ class SessionKeeperTest {
     private final ManualTime time = ManualTime.get(KIT.system());
     private final AtomicLong applied = new AtomicLong(100);
     private final LiveSession session = new LiveSession(applied::get);
+    private final AtomicLong signalNanos = new AtomicLong();
+    private final ChangeSignal changes = new ChangeSignal(signalNanos::get);
     private final LinkedBlockingQueue<Submitted> submitted = new LinkedBlockingQueue<>();
     private final ActorRef<SessionKeeper.Message> keeper = KIT.spawn(SessionKeeper.create(
             new SessionSettings(RENEW_EVERY, Duration.ofSeconds(30), Duration.ofHours(1), new ByteSize(1)),
             session,
+            changes,
             new SessionKeeper.Submitter() {
                 @Override
                 @SuppressWarnings("unchecked")
@@ -196,6 +200,28 @@ class SessionKeeperTest {
         assertThat(renewed).isNotDone();
         renewal.result.complete(new Done());
         assertThat(renewed).succeedsWithin(Duration.ofSeconds(10));
+    }
+
+    @Test
+    void skipsRenewalsOnlyWhileTheClusterAndTheSessionAreIdle() throws Exception {
+        open(7);
+        signalNanos.addAndGet(Duration.ofHours(1).toNanos());
+        renewal();
+        for (int skipped = 0; skipped < 2; skipped++) {
+            time.timePasses(RENEW_EVERY);
+            assertThat(submitted.poll(100, TimeUnit.MILLISECONDS)).isNull();
+        }
+        renewal();
+
+        Session.Pin pin = session.pin();
+        applied.set(150);
+        assertThat(renewal().readMark()).isEqualTo(100);
+        pin.close();
+        assertThat(renewal().readMark()).isEqualTo(150);
+
+        applied.set(160);
+        changes.raise();
+        assertThat(renewal().readMark()).isEqualTo(160);
     }
 
     private void open(long id) throws InterruptedException {

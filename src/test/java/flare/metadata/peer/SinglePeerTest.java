@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import flare.io.DurableFiles;
+import flare.metadata.ChangeSignal;
 import flare.metadata.Command;
 import flare.metadata.Query;
 import flare.metadata.RaftStatus;
@@ -57,6 +58,22 @@ public class SinglePeerTest {
         RaftMetadata again = startReady();
         assertThat(find(again, 1)).contains(1L);
         assertThat(create(again, 2).get(10, SECONDS)).isEqualTo(new BucketId(2));
+    }
+
+    @Test
+    void signalsCommandsButNotSessionRenewals() throws Exception {
+        RaftMetadata metadata = startReady();
+        CompletableFuture<Boolean> woken = new CompletableFuture<>();
+        metadata.renewSession().toCompletableFuture().get(10, SECONDS);
+        // The negative poll time avoids waiting until the startup has settled.
+        assertThat(metadata.changes().trySleep(() -> woken.complete(true), ChangeSignal.SETTLE_TIME.negated()))
+                .isTrue();
+
+        metadata.renewSession().toCompletableFuture().get(10, SECONDS);
+        assertThat(woken).isNotDone();
+
+        create(metadata, 1).get(10, SECONDS);
+        assertThat(woken).isDone();
     }
 
     @Test

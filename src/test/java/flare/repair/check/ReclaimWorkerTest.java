@@ -47,6 +47,18 @@ class ReclaimWorkerTest {
         assertThat(reclaim.stats()).isEqualTo(new Worker.Stats(18, 0, "", java.util.Optional.empty()));
     }
 
+    @Test
+    void doesNotSleepWhileCopiesWaitForAReadMark() {
+        world.put("key", 1, 2, 1, 2);
+        world.delete("key");
+        World.untilIdle(reclaim);
+        assertThat(reclaim.step()).isEqualTo(new Worker.Step.Idle(World.SETTINGS.interval()));
+
+        renewTwice();
+        World.untilIdle(reclaim);
+        assertThat(reclaim.step()).isEqualTo(Worker.Step.Idle.untilChange(World.SETTINGS.interval()));
+    }
+
     /** The commands share one log entry, which every peer applies as a unit. */
     @Test
     void aStepFreesAtMostOneBatchOfChunksFromLargeBlobs() {

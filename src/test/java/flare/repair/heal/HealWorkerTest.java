@@ -14,6 +14,7 @@ import flare.placement.ExcludedNodes;
 import flare.placement.FakePlacement;
 import flare.repair.MemoryNode;
 import flare.repair.World;
+import flare.worker.Worker;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -41,6 +42,25 @@ class HealWorkerTest {
         });
         assertThat(heal.stats().done()).isEqualTo(14);
         assertThat(heal.stats().left()).isZero();
+    }
+
+    @Test
+    void sleepsOnlyWhenNoChunkWaitsForRepair() {
+        world.put("key", 1, 3, 1);
+        world.node(1).up = false;
+        World.untilIdle(heal);
+        assertThat(heal.step())
+                .isInstanceOfSatisfying(
+                        Worker.Step.Idle.class,
+                        idle -> assertThat(idle.maxSleep()).isEqualTo(idle.pause()));
+
+        world.node(1).up = true;
+        world.nowNanos += Duration.ofMinutes(1).toNanos();
+        World.untilIdle(heal);
+        assertThat(heal.step())
+                .isInstanceOfSatisfying(
+                        Worker.Step.Idle.class,
+                        idle -> assertThat(idle.maxSleep()).isGreaterThan(idle.pause()));
     }
 
     @Test

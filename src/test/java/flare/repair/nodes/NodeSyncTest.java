@@ -12,6 +12,7 @@ import flare.model.NodeId;
 import flare.model.NodeInfo;
 import flare.model.NodeState;
 import flare.repair.World;
+import flare.worker.Worker;
 import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -64,6 +65,17 @@ class NodeSyncTest {
         answer(HERE, NODE, 1);
         sync.step();
         assertThat(nodes()).hasSize(1);
+    }
+
+    @Test
+    void sleepsOnlyWhenEveryConfiguredNodeIsRegistered() {
+        named.add(HERE);
+        assertThat(sync.step()).isEqualTo(new Worker.Step.Idle(Duration.ofSeconds(2)));
+
+        answer(HERE, NODE, 1);
+        sync.step();
+
+        assertThat(sync.step()).isEqualTo(Worker.Step.Idle.untilChange(Duration.ofSeconds(2)));
     }
 
     @Test

@@ -2,12 +2,14 @@ package flare.repair.nodes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import flare.metadata.ChangeSignal;
 import flare.metadata.Command;
 import flare.metadata.Query;
 import flare.model.NodeId;
 import flare.model.NodeState;
 import flare.repair.World;
 import flare.worker.Worker;
+import flare.worker.Worker.Step;
 import java.net.URI;
 import java.time.Duration;
 import java.util.HashSet;
@@ -52,6 +54,18 @@ class NodeWatchTest {
         assertThat(state(2)).isEqualTo(NodeState.LOST);
         assertThat(watch.stats().done()).isEqualTo(1);
         assertThat(watch.stats().alarm()).isEmpty();
+    }
+
+    @Test
+    void sleepsOnlyWhileNoTimeoutRunsAndDoesNotCountTheSleepAsSilence() {
+        Duration interval = World.SETTINGS.interval();
+        assertThat(watch.step()).isEqualTo(Step.Idle.untilChange(interval));
+        world.nowNanos += ChangeSignal.MAX_SLEEP.toNanos();
+
+        down(2);
+
+        assertThat(watch.step()).isEqualTo(new Step.Idle(interval));
+        assertThat(watch.stats().note()).isEqualTo("node 2 has not responded for 2 s");
     }
 
     @Test
