@@ -16,6 +16,8 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.Receive;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Probes one data node periodically and reports the results to the parent actor. The node's health changes after a
@@ -49,6 +51,8 @@ final class HealthActor extends AbstractBehavior<HealthActor.Command> {
         static final Finding NONE =
                 new Finding(Health.UNKNOWN, false, Probe.Disk.OK, "not probed yet", DiskSpace.UNKNOWN);
     }
+
+    private static final Logger LOG = LoggerFactory.getLogger(HealthActor.class);
 
     private final TimerScheduler<Command> timers;
     private final Prober prober;
@@ -206,14 +210,13 @@ final class HealthActor extends AbstractBehavior<HealthActor.Command> {
     }
 
     private void report(Finding latest) {
-        if (latest.health() != finding.health()) {
-            getContext()
-                    .getLog()
-                    .info(
-                            "Node {} is {}{}",
-                            node.id(),
-                            latest.health(),
-                            latest.reason().isEmpty() ? "" : ": " + latest.reason());
+        boolean normalStart = finding.health() == Health.UNKNOWN && latest.health() == Health.HEALTHY;
+        if (latest.health() != finding.health() && !normalStart) {
+            LOG.info(
+                    "Node {} is {}{}",
+                    node.id(),
+                    latest.health(),
+                    latest.reason().isEmpty() ? "" : ": " + latest.reason());
         }
         finding = latest;
         parent.tell(new NodeMapActor.Found(node.id(), latest));

@@ -21,12 +21,16 @@ import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.Receive;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Maintains this process's {@link NodeMap}. Runs a health actor for each registered node that is not REMOVED, and
  * notifies the placement actor whenever the placement candidates change.
  */
 public final class NodeMapActor extends AbstractBehavior<NodeMapActor.Command> {
+
+    private static final Logger LOG = LoggerFactory.getLogger(NodeMapActor.class);
 
     private static final Duration RESTART_MIN = Duration.ofMillis(200);
     private static final Duration RESTART_MAX = Duration.ofSeconds(10);
@@ -156,7 +160,7 @@ public final class NodeMapActor extends AbstractBehavior<NodeMapActor.Command> {
 
     private Behavior<Command> distrust(Distrust distrust) {
         if (!distrust.reason().equals(distrusted.put(distrust.node(), distrust.reason()))) {
-            getContext().getLog().warn("Node {} will receive no new copies: {}", distrust.node(), distrust.reason());
+            LOG.warn("Node {} will receive no new copies: {}", distrust.node(), distrust.reason());
         }
         publish();
         return this;
@@ -164,7 +168,7 @@ public final class NodeMapActor extends AbstractBehavior<NodeMapActor.Command> {
 
     private Behavior<Command> trust(Trust trust) {
         if (distrusted.remove(trust.node()) != null) {
-            getContext().getLog().info("Node {} can receive new copies again", trust.node());
+            LOG.info("Node {} can receive new copies again", trust.node());
         }
         publish();
         return this;

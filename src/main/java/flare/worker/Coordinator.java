@@ -18,6 +18,8 @@ import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.Receive;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Starts and stops background workers. Most run only on the Raft leader and are recreated for each term; a few run in
@@ -31,6 +33,8 @@ public final class Coordinator extends AbstractBehavior<Coordinator.Command> {
     private enum Poll implements Command {
         NOW
     }
+
+    private static final Logger LOG = LoggerFactory.getLogger(Coordinator.class);
 
     /** The interval between leadership checks. It is short so that a new leader starts its workers quickly. */
     private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
@@ -108,7 +112,7 @@ public final class Coordinator extends AbstractBehavior<Coordinator.Command> {
     }
 
     private void startLeaderWorkers(long leadingTerm) {
-        getContext().getLog().info("Starting background workers as Raft leader in term {}", leadingTerm);
+        LOG.info("Starting background workers as Raft leader in term {}", leadingTerm);
         for (Worker worker : workers.leading().apply(leadingTerm)) {
             running.add(spawn(worker));
         }

@@ -22,6 +22,8 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.Receive;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Runs one worker, one step at a time, on the blocking dispatcher, and publishes a report after each step. Steps that
@@ -50,6 +52,8 @@ public final class WorkerActor extends AbstractBehavior<WorkerActor.Command> {
             return delay.isNegative() ? Duration.ZERO : delay;
         }
     }
+
+    private static final Logger LOG = LoggerFactory.getLogger(WorkerActor.class);
 
     /** Weight of the latest sample in the exponential moving average of the rate. */
     private static final double SMOOTHING = 0.2;
@@ -174,16 +178,11 @@ public final class WorkerActor extends AbstractBehavior<WorkerActor.Command> {
     private void logFailure(@Nullable Throwable failure) {
         if (failure instanceof FlareException known && known.fault() == Fault.UNAVAILABLE) {
             if (nanoTime.getAsLong() - failingSinceNanos.orElseThrow() >= MIN_LOGGED_OUTAGE.toNanos()) {
-                getContext()
-                        .getLog()
-                        .warn(
-                                LogMarkers.REPEATING,
-                                "Worker {} failed and will retry: {}",
-                                worker.name(),
-                                known.getMessage());
+                LOG.warn(
+                        LogMarkers.REPEATING, "Worker {} failed and will retry: {}", worker.name(), known.getMessage());
             }
         } else {
-            getContext().getLog().warn("Worker {} failed and will retry", worker.name(), failure);
+            LOG.warn("Worker {} failed and will retry", worker.name(), failure);
         }
     }
 

@@ -1,7 +1,9 @@
 package flare.harness;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
+import flare.metadata.ChangeSignal;
 import flare.testing.Results;
 import flare.testing.Seed;
 import java.io.IOException;
@@ -62,6 +64,20 @@ class LeaderKillTest {
                 .record();
         assertThat(broken).as("seed %d", seed).isEmpty();
         assertThat(Collections.max(gapsMillis)).isLessThanOrEqualTo(RESUME_LIMIT.toMillis());
+    }
+
+    @Test
+    void theNewLeaderOfAnIdleClusterStartsItsWorkers() throws Exception {
+        try (Topology topology = new Topology(directory, 3, 1, 1)) {
+            topology.start();
+            Sleep.millis(2 * ChangeSignal.SETTLE_TIME.toMillis());
+
+            topology.awaitLeader().kill();
+
+            ServerProcess leader = topology.awaitLeader();
+            await().atMost(ChangeSignal.MAX_SLEEP.dividedBy(2)).until(() -> Admin.left(leader, "heal") == 0);
+            assertThat(leader.log()).contains("Starting background workers");
+        }
     }
 
     /** Returns the milliseconds from the kill to the first write that another process acknowledges. */
