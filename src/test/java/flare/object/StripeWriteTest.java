@@ -239,7 +239,8 @@ class StripeWriteTest {
 
     @Test
     void copyOfDegradedDataNeverWaitsForParityAfterItsStart() {
-        byte[] bytes = Arrays.copyOf(RANDOM, 5 * MIB);
+        // More than one stripe, because an upload can pause only between stripes.
+        byte[] bytes = RANDOM;
         flare.put(bytes);
         await().until(() -> heap.reserved() == 0);
         StripeFixture.holder(flare, chunks(flare).get(1)).failReadAt = 0;
