@@ -108,8 +108,7 @@ public final class WorkerActor extends AbstractBehavior<WorkerActor.Command> {
     @Override
     public Receive<Command> createReceive() {
         return newReceiveBuilder()
-                .onMessageEquals(Trigger.STEP, this::step)
-                .onMessageEquals(Trigger.WAKE, this::onWake)
+                .onMessage(Trigger.class, trigger -> trigger == Trigger.WAKE ? onWake() : step())
                 .onMessage(StepFinished.class, this::onStepFinished)
                 .onSignal(PostStop.class, signal -> {
                     changes.cancel(wake);
