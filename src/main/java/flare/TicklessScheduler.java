@@ -2,6 +2,7 @@ package flare;
 
 import com.typesafe.config.Config;
 import java.io.Closeable;
+import java.lang.invoke.VarHandle;
 import java.util.Iterator;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.ThreadFactory;
@@ -104,23 +105,34 @@ public final class TicklessScheduler extends AbstractScheduler implements Closea
 
     private void runTimers() {
         while (!closed) {
-            Timer first = earliest();
-            long dueNanos = first == null ? Long.MAX_VALUE : first.dueNanos;
-            long waitNanos = dueNanos - elapsedNanos();
-            if (first != null && waitNanos <= 0) {
-                first.fire();
-                continue;
+            try {
+                fireOrSleep();
+            } catch (Error e) {
+                // The handler terminates the actor system, and the shutdown needs timers.
+                thread.getUncaughtExceptionHandler().uncaughtException(thread, e);
             }
-            wakeAtNanos.set(dueNanos);
-            // Look again, because a timer that was added before the previous line has not woken this thread.
-            Timer earliest = earliest();
-            if (earliest == null || earliest.dueNanos >= dueNanos) {
-                LockSupport.parkNanos(this, waitNanos);
-                // Only close() ends this thread, and a pending interrupt would keep it from sleeping.
-                Thread.interrupted();
-            }
-            wakeAtNanos.set(0);
         }
+    }
+
+    private void fireOrSleep() {
+        Timer first = earliest();
+        long dueNanos = first == null ? Long.MAX_VALUE : first.dueNanos;
+        long waitNanos = dueNanos - elapsedNanos();
+        if (first != null && waitNanos <= 0) {
+            first.fire();
+            return;
+        }
+        wakeAtNanos.set(dueNanos);
+        // Look again, because a timer that was added before the previous line has not woken this thread. The skip list
+        // uses plain reads, which the processor could otherwise move before that write.
+        VarHandle.fullFence();
+        Timer earliest = earliest();
+        if (earliest == null || earliest.dueNanos >= dueNanos) {
+            LockSupport.parkNanos(this, waitNanos);
+            // Only close() ends this thread, and a pending interrupt would keep it from sleeping.
+            Thread.interrupted();
+        }
+        wakeAtNanos.set(0);
     }
 
     private @Nullable Timer earliest() {
@@ -128,7 +140,7 @@ public final class TicklessScheduler extends AbstractScheduler implements Closea
         return waiting.hasNext() ? waiting.next() : null;
     }
 
-    /** Discards the waiting timers, except those that Pekko needs to run, such as the timeouts of asks. */
+    /** Discards the waiting timers, except those that Pekko needs to run, such as the shutdown of dispatchers. */
     @Override
     public void close() {
         closed = true;

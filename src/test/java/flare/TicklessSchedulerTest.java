@@ -58,6 +58,18 @@ class TicklessSchedulerTest {
     }
 
     @Test
+    void keepsRunningTimersAfterAnError() {
+        scheduler.scheduleOnce(
+                SOON,
+                () -> {
+                    throw new AssertionError("injected");
+                },
+                DIRECT);
+
+        assertThat(after(Duration.ofMillis(30))).succeedsWithin(LIMIT);
+    }
+
+    @Test
     void anEarlierTimerWakesTheSleepingThread() {
         scheduler.scheduleOnce(NEVER, () -> {}, DIRECT);
 

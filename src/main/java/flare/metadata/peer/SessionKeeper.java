@@ -64,6 +64,8 @@ final class SessionKeeper extends AbstractBehavior<SessionKeeper.Message> {
      */
     private static final int IDLE_RENEWALS = 5;
 
+    private static final int MAX_IDLE_TICKS = 3;
+
     private final SessionSettings settings;
     private final ChangeSignal changes;
     private final LiveSession session;
@@ -211,8 +213,10 @@ final class SessionKeeper extends AbstractBehavior<SessionKeeper.Message> {
 
     private void renew() {
         busy = true;
-        skippableTicks =
-                isIdle() ? settings.expireAfter().dividedBy(IDLE_RENEWALS).dividedBy(settings.renewEvery()) - 1 : 0;
+        long idleTicks = settings.expireAfter().dividedBy(IDLE_RENEWALS).dividedBy(settings.renewEvery());
+        // The leader applies its own session.expire-after, which may be shorter, so the interval also has a fixed
+        // limit.
+        skippableTicks = isIdle() ? Math.min(idleTicks, MAX_IDLE_TICKS) - 1 : 0;
         inFlight = afterNext;
         afterNext = Optional.empty();
         Marks marks = session.marks(MAX_ABANDONED);
