@@ -29,9 +29,9 @@ public final class GroupAdmin implements RaftPeers, Closeable {
     private final GroupClient client;
     private final RequestedChanges changes;
 
-    public GroupAdmin(RaftGroupId group, Supplier<RaftConfiguration> local, RaftTransport transport) {
+    public GroupAdmin(RaftGroupId group, String ownId, Supplier<RaftConfiguration> local, RaftTransport transport) {
         this.client = new GroupClient(group, local, transport, threads);
-        this.changes = new RequestedChanges(client);
+        this.changes = new RequestedChanges(client, ownId);
     }
 
     GroupClient client() {

@@ -73,7 +73,8 @@ record MembershipPlan(List<List<String>> steps, List<String> listeners) {
         return new MembershipPlan(steps, listeners);
     }
 
-    static MembershipPlan of(RaftChange.Remove remove, List<RaftPeerView> members) {
+    /** Plans a removal that the peer {@code executor} carries out. */
+    static MembershipPlan of(RaftChange.Remove remove, List<RaftPeerView> members, String executor) {
         List<RaftPeerView> removed = remove.peers().stream()
                 .flatMap(name -> named(name, members).stream())
                 .toList();
@@ -100,20 +101,22 @@ record MembershipPlan(List<List<String>> steps, List<String> listeners) {
                     "Remove two voters at once, or replace this one (raft add --replace)");
             requireMajority(voters, members);
         }
-        return new MembershipPlan(removalSteps(voters, members), listeners);
+        return new MembershipPlan(removalSteps(voters, members, executor), listeners);
     }
 
     /**
      * Splits a removal so that each step keeps a majority of the voters, or one of two. Otherwise, an election after a
      * crash would need the vote of a leaving voter, which may have the longest log but cannot be elected.
      */
-    private static List<List<String>> removalSteps(List<String> goal, List<RaftPeerView> members) {
-        // The voters that work leave last, so that each step has a working majority.
+    private static List<List<String>> removalSteps(List<String> goal, List<RaftPeerView> members, String executor) {
+        // The voters that work leave last, so that each step has a working majority. Among them, the executor leaves
+        // last, because its process stops once it is removed.
         List<String> order = new ArrayList<>(goal);
         members.stream()
                 .filter(peer -> peer.voter() && !goal.contains(peer.id()))
                 .sorted(Comparator.comparing((RaftPeerView peer) -> !keepsUp(peer))
-                        .thenComparing(peer -> !peer.isReachable()))
+                        .thenComparing(peer -> !peer.isReachable())
+                        .thenComparing(peer -> !peer.id().equals(executor)))
                 .forEach(peer -> order.add(peer.id()));
         List<List<String>> steps = new ArrayList<>();
         int size = order.size();

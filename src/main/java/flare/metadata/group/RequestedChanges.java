@@ -27,9 +27,11 @@ final class RequestedChanges {
     private static final Duration STEP_TIMEOUT = Duration.ofSeconds(30);
 
     private final GroupClient client;
+    private final String ownId;
 
-    RequestedChanges(GroupClient client) {
+    RequestedChanges(GroupClient client, String ownId) {
         this.client = client;
+        this.ownId = ownId;
     }
 
     void run(RaftChange change) {
@@ -47,7 +49,7 @@ final class RequestedChanges {
         } else if (change instanceof Remove remove) {
             LOG.info("Removing the Raft peers {}", remove.peers());
             GroupView view = client.fetchLeaderView();
-            MembershipPlan plan = MembershipPlan.of(remove, view.views());
+            MembershipPlan plan = MembershipPlan.of(remove, view.views(), ownId);
             apply(plan, view);
         } else if (change instanceof Transfer transfer) {
             LOG.info("Transferring Raft leadership to {}", transfer.to().orElse("another voter"));

@@ -134,7 +134,7 @@ public final class RatisNode implements CommandLog, AutoCloseable {
         this.calls = new GroupCalls(server, groupId, clientId, leaderClient, division::conf);
         this.readIndex = new ReadIndex(new RatisGroup(own, division::get, calls::query), ReadIndex.TIMEOUT);
         this.confirmation = new ReadConfirmation(division, stateMachine, failure, local, readIndex, calls, this);
-        this.peers = new GroupAdmin(groupId, division::conf, replicated.transport());
+        this.peers = new GroupAdmin(groupId, own.toString(), division::conf, replicated.transport());
         this.watches = new PeerWatches(membership, directory, division, stateMachine, failure, peers, calls);
         this.proposer = new Proposer(division, calls, clock, failure, watches);
     }

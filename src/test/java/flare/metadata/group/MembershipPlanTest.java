@@ -82,10 +82,10 @@ class MembershipPlanTest {
         silent("d", true);
         silent("e", true);
 
-        refused(() -> MembershipPlan.of(remove("a"), members), "would leave 4 voters");
-        refused(() -> MembershipPlan.of(remove("a", "b"), members), "3 voters need a majority of 2");
-        refused(() -> MembershipPlan.of(remove("a", "b", "c", "d", "e"), members), "Cannot remove all voters");
-        assertThat(MembershipPlan.of(remove("d", "e"), members).steps()).containsExactly(List.of("a", "b", "c"));
+        refused(() -> MembershipPlan.of(remove("a"), members, "a"), "would leave 4 voters");
+        refused(() -> MembershipPlan.of(remove("a", "b"), members, "a"), "3 voters need a majority of 2");
+        refused(() -> MembershipPlan.of(remove("a", "b", "c", "d", "e"), members, "a"), "Cannot remove all voters");
+        assertThat(MembershipPlan.of(remove("d", "e"), members, "a").steps()).containsExactly(List.of("a", "b", "c"));
     }
 
     @Test
@@ -95,8 +95,16 @@ class MembershipPlanTest {
         member("c", "follower", true, MembershipPlan.MAX_LAG + 1);
         voters("d", "e");
 
-        assertThat(MembershipPlan.of(remove("b", "c", "d", "e"), members).steps())
+        assertThat(MembershipPlan.of(remove("b", "c", "d", "e"), members, "a").steps())
                 .containsExactly(List.of("a", "d", "e"), List.of("a", "d"), List.of("a"));
+    }
+
+    @Test
+    void removesTheExecutingPeerInTheLastStep() {
+        voters("a", "b", "c");
+
+        assertThat(MembershipPlan.of(remove("b", "c"), members, "c").steps())
+                .containsExactly(List.of("a", "c"), List.of("a"));
     }
 
     @Test
@@ -108,12 +116,13 @@ class MembershipPlanTest {
         listener("f", 0);
 
         refused(
-                () -> MembershipPlan.of(remove("c", "d"), members),
+                () -> MembershipPlan.of(remove("c", "d"), members, "a"),
                 "3 voters need a majority of 2. A voter counts only if it responds and is at most 10000 entries behind,"
                         + " and the number of such voters would be 1. b at host:1 is 10001 entries behind,"
                         + " e at host:1 does not respond");
-        refused(() -> MembershipPlan.of(new Remove(List.of("d"), true), members), "4 voters need a majority of 3");
-        assertThat(MembershipPlan.of(new Remove(List.of("b"), true), members).steps())
+        refused(() -> MembershipPlan.of(new Remove(List.of("d"), true), members, "a"), "4 voters need a majority of 3");
+        assertThat(MembershipPlan.of(new Remove(List.of("b"), true), members, "a")
+                        .steps())
                 .containsExactly(List.of("a", "c", "d", "e"));
         assertThat(MembershipPlan.of(new Add(List.of("f"), Optional.of("b"), false), members)
                         .steps())
@@ -144,7 +153,7 @@ class MembershipPlanTest {
         voters("a", "b");
         silent("c-12345678", false);
 
-        MembershipPlan plan = MembershipPlan.of(remove("c"), members);
+        MembershipPlan plan = MembershipPlan.of(remove("c"), members, "a");
 
         assertThat(plan.steps()).containsExactly(List.of("a", "b"));
         assertThat(plan.listeners()).isEmpty();
@@ -156,8 +165,9 @@ class MembershipPlanTest {
         listener("d-00000001", 0);
         silent("d-00000002", false);
 
-        refused(() -> MembershipPlan.of(remove("d"), members), "d is ambiguous");
-        assertThat(MembershipPlan.of(remove("d-00000002"), members).listeners()).containsExactly("d-00000001");
+        refused(() -> MembershipPlan.of(remove("d"), members, "a"), "d is ambiguous");
+        assertThat(MembershipPlan.of(remove("d-00000002"), members, "a").listeners())
+                .containsExactly("d-00000001");
     }
 
     @Test
@@ -192,8 +202,8 @@ class MembershipPlanTest {
 
         refused(() -> MembershipPlan.of(add("a~00000002", "y"), members), "assigns their votes by itself");
         refused(() -> MembershipPlan.of(new Add(List.of("y"), Optional.of("a"), false), members), "by hand");
-        refused(() -> MembershipPlan.of(remove("a~00000002"), members), "by hand");
-        refused(() -> MembershipPlan.of(remove("a"), members), "make sure that the process is stopped");
+        refused(() -> MembershipPlan.of(remove("a~00000002"), members, "a"), "by hand");
+        refused(() -> MembershipPlan.of(remove("a"), members, "a"), "make sure that the process is stopped");
     }
 
     @Test
@@ -202,8 +212,8 @@ class MembershipPlanTest {
         silent("c-0000000c", true);
         silent("c-0000000c~00000004", false);
 
-        refused(() -> MembershipPlan.of(remove("c-0000000c~00000004"), members), "'flare raft remove c-0000000c'");
-        MembershipPlan plan = MembershipPlan.of(remove("c"), members);
+        refused(() -> MembershipPlan.of(remove("c-0000000c~00000004"), members, "a"), "'flare raft remove c-0000000c'");
+        MembershipPlan plan = MembershipPlan.of(remove("c"), members, "a");
         assertThat(plan.goal()).containsExactly("a", "a~00000001", "b~00000002", "b~00000003");
         assertThat(plan.listeners()).isEmpty();
     }

@@ -86,6 +86,7 @@ class UncommittedMemberTest {
             return new GroupAdmin(
                     RaftGroupId.valueOf(UUID.fromString(
                             Objects.requireNonNull(group.getFileName()).toString())),
+                    "a",
                     () -> ServerImplUtils.newRaftConfiguration(founders, List.of(), 0, List.of(), List.of()),
                     RaftTransport.plain());
         }

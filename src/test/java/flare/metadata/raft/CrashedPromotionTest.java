@@ -111,7 +111,8 @@ class CrashedPromotionTest {
         StoppedPeer voter = read("a");
 
         try (VoteRequests requests = requestsToB()) {
-            assertThat(requests.wouldGrant("a", new Position(voter.last().term(), 1)))
+            assertThat(requests.wouldGrant(
+                            "a", new Position(voter.last().term(), voter.last().index() - 1)))
                     .isFalse();
         }
     }
@@ -130,10 +131,11 @@ class CrashedPromotionTest {
                         .addOldPeers(peer("a"))
                         .addOldPeers(peer(listener).toBuilder().setPriority(1)))
                 .build();
+        // This entry does not advance the commit index, so b cannot tell from it which entries are committed.
         LogEntryProto later = LogEntryProto.newBuilder()
                 .setTerm(last.term())
                 .setIndex(last.index() + 2)
-                .setMetadataEntry(MetadataProto.newBuilder().setCommitIndex(last.index()))
+                .setMetadataEntry(MetadataProto.newBuilder().setCommitIndex(0))
                 .build();
         start("b");
         try (VoteRequests requests = requestsToB()) {
