@@ -98,8 +98,10 @@ final class LocalPeers implements Peers {
                 stop("The metadata in use was replaced by a restore at "
                         + restore.get().time() + ", as "
                         + restore.get().file() + " shows. The server started before that disk was present. Restart the"
-                        + " server with all disks mounted to use the restored metadata. The writes since this start are"
-                        + " only in the old metadata, which is then kept in meta.retired-TIME.");
+                        + " server with all disks mounted to use the restored metadata. All writes that were"
+                        + " accepted without the restored disks are only in the old metadata, which is then kept in"
+                        + " meta.retired-TIME. To keep the old metadata in use instead, wipe the restored disks before"
+                        + " you restart.");
                 return;
             }
             RatisNode node = choose().node();
