@@ -4,17 +4,20 @@ import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.nio.IntBuffer;
 import org.apache.pekko.util.ByteString;
 
 /**
- * Arithmetic in GF(2^8) with the polynomial 0x11d, in which addition is XOR. The bulk operations process eight bytes at
- * a time in a {@code long}, and need no lookup tables.
+ * Arithmetic in GF(2^8) with the polynomial 0x11d, in which addition is XOR. The bulk operations process several bytes
+ * at a time in one word, and need no lookup tables.
  */
 public final class GaloisField {
 
     private static final VarHandle LONGS = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
     private static final long LOW_BITS = 0x0101010101010101L;
     private static final int REDUCTION = 0x1d;
+    /** The number of words that are multiplied at once. Both arrays of a batch fit into the L1 cache. */
+    private static final int BATCH_WORDS = 2048;
 
     private GaloisField() {}
 
@@ -39,30 +42,37 @@ public final class GaloisField {
         return length;
     }
 
-    /** Sums, for each bit of a source byte, the product of the factor and that bit's value. */
+    /**
+     * Sums, for each bit of a source byte, the product of the factor and that bit's value. The bytes are copied to
+     * {@code int} arrays and processed in several passes, because the JIT compiler vectorizes only such short loops.
+     */
     private static int multiplyAddWords(int factor, ByteBuffer bytes, byte[] sum, int offset) {
-        long bit0 = factor;
-        long bit1 = timesTwo(bit0);
-        long bit2 = timesTwo(bit1);
-        long bit3 = timesTwo(bit2);
-        long bit4 = timesTwo(bit3);
-        long bit5 = timesTwo(bit4);
-        long bit6 = timesTwo(bit5);
-        long bit7 = timesTwo(bit6);
-        int length = bytes.limit() & -Long.BYTES;
-        for (int i = 0; i < length; i += Long.BYTES) {
-            long word = bytes.getLong(i);
-            long product = ((word & LOW_BITS) * bit0)
-                    ^ (((word >>> 1) & LOW_BITS) * bit1)
-                    ^ (((word >>> 2) & LOW_BITS) * bit2)
-                    ^ (((word >>> 3) & LOW_BITS) * bit3)
-                    ^ (((word >>> 4) & LOW_BITS) * bit4)
-                    ^ (((word >>> 5) & LOW_BITS) * bit5)
-                    ^ (((word >>> 6) & LOW_BITS) * bit6)
-                    ^ (((word >>> 7) & LOW_BITS) * bit7);
-            LONGS.set(sum, offset + i, (long) LONGS.get(sum, offset + i) ^ product);
+        IntBuffer source = bytes.asIntBuffer();
+        IntBuffer target = ByteBuffer.wrap(sum, offset, bytes.limit())
+                .order(ByteOrder.LITTLE_ENDIAN)
+                .asIntBuffer();
+        int[] words = new int[Math.min(BATCH_WORDS, source.limit())];
+        int[] sums = new int[words.length];
+        for (int at = 0; at < source.limit(); at += words.length) {
+            int count = Math.min(words.length, source.limit() - at);
+            source.get(at, words, 0, count);
+            target.get(at, sums, 0, count);
+            long product = factor;
+            for (int bit = 0; bit < Byte.SIZE; bit += 2) {
+                addTwoBits(words, sums, count, bit, (int) product, (int) timesTwo(product));
+                product = timesTwo(timesTwo(product));
+            }
+            target.put(at, sums, 0, count);
         }
-        return length;
+        return source.limit() * Integer.BYTES;
+    }
+
+    /** Adds {@code low} to each byte whose source has the given bit set, and {@code high} for the next higher bit. */
+    private static void addTwoBits(int[] words, int[] sums, int count, int bit, int low, int high) {
+        for (int i = 0; i < count; i++) {
+            int word = words[i] >>> bit;
+            sums[i] ^= ((word & (int) LOW_BITS) * low) ^ (((word >>> 1) & (int) LOW_BITS) * high);
+        }
     }
 
     /** Multiplies {@code length} bytes, starting at {@code offset}, by 2. */
