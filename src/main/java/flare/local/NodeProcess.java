@@ -37,6 +37,8 @@ final class NodeProcess {
             "-XX:G1HeapRegionSize=4m",
             "-XX:GCTimeRatio=2",
             "-XX:+ExplicitGCInvokesConcurrent",
+            "-XX:-G1UseAdaptiveIHOP",
+            "-XX:InitiatingHeapOccupancyPercent=60",
             "-Xms32m");
 
     /** The launcher's options for class data sharing and native libraries. They depend on the installation. */
