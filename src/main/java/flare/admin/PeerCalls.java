@@ -26,6 +26,7 @@ import org.apache.pekko.http.javadsl.model.HttpEntities;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.javadsl.model.headers.RawHeader;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Sends and authorizes admin calls between API processes, for example to get the progress of background work from the
@@ -53,8 +54,7 @@ public final class PeerCalls {
     private final Supplier<UUID> cluster;
     private final String self;
     private final Clock clock;
-    private final HttpClient client =
-            HttpClient.newBuilder().connectTimeout(CONNECT_TIMEOUT).build();
+    private @Nullable HttpClient client;
 
     /** @param self this process's Raft peer id */
     public PeerCalls(ClusterSecret secret, Supplier<UUID> cluster, String self) {
@@ -137,12 +137,20 @@ public final class PeerCalls {
                 cluster.get(),
                 new NodeToken.Call(method, path, process),
                 clock.millis() + offsetMillis + TOKEN_TTL.toMillis());
-        return client.sendAsync(
-                java.net.http.HttpRequest.newBuilder(admin.resolve(path))
-                        .method(method, BodyPublishers.noBody())
-                        .header(NodeToken.HEADER, token)
-                        .timeout(timeout)
-                        .build(),
-                BodyHandlers.ofByteArray());
+        return client().sendAsync(
+                        java.net.http.HttpRequest.newBuilder(admin.resolve(path))
+                                .method(method, BodyPublishers.noBody())
+                                .header(NodeToken.HEADER, token)
+                                .timeout(timeout)
+                                .build(),
+                        BodyHandlers.ofByteArray());
+    }
+
+    /** Creates the client on first use, because it starts a thread and loads the trust store, which slows startup. */
+    private synchronized HttpClient client() {
+        if (client == null) {
+            client = HttpClient.newBuilder().connectTimeout(CONNECT_TIMEOUT).build();
+        }
+        return client;
     }
 }

@@ -96,20 +96,23 @@ final class DataNodeRoutes extends AllDirectives {
         this.clock = clock;
     }
 
-    /** Returns the handler for a PUT or GET of a chunk. These requests bypass the routing DSL for speed (decision 0049). */
+    /** Returns the handler for a PUT, GET or DELETE of a chunk. They bypass the routing DSL for speed (decision 0049). */
     Optional<Supplier<CompletionStage<HttpResponse>>> transfer(HttpRequest request) {
-        boolean put = request.method().equals(HttpMethods.PUT);
         Matcher path = TRANSFER.matcher(NodeWire.header(request, GuardHeaders.RAW_TARGET));
-        if (!(put || request.method().equals(HttpMethods.GET)) || !path.matches()) {
+        if (!path.matches()) {
             return Optional.empty();
         }
-        return Optional.of(() -> {
-            ChunkId chunk = NodeTarget.chunkId(path.group(1), path.group(2));
-            return respond(
-                    request,
-                    (same, target) ->
-                            put ? store(chunk, request).thenApply(DataNodeRoutes::receipt) : read(chunk, request));
-        });
+        Supplier<ChunkId> chunk = () -> NodeTarget.chunkId(path.group(1), path.group(2));
+        return switch (request.method().name()) {
+            case "PUT" ->
+                Optional.of(() -> respond(
+                        request, (same, target) -> store(chunk.get(), request).thenApply(DataNodeRoutes::receipt)));
+            case "GET" -> Optional.of(() -> respond(request, (same, target) -> read(chunk.get(), request)));
+            case "DELETE" ->
+                Optional.of(() ->
+                        respond(request, (same, target) -> remove(chunk.get(), target.positive("freed")), "freed"));
+            default -> Optional.empty();
+        };
     }
 
     /** Builds the route for all other requests. */
@@ -138,7 +141,8 @@ final class DataNodeRoutes extends AllDirectives {
     private Route chunk(ChunkId chunk) {
         return concat(
                 head(() -> serve((request, target) -> node.verify(chunk).thenApply(DataNodeRoutes::receipt))),
-                delete(() -> serve((request, target) -> remove(chunk, target.positive("freed")), "freed")));
+                // Names the method in the Allow header. DELETE requests are handled by transfer().
+                delete(this::reject));
     }
 
     private Route pull(ChunkId chunk) {

@@ -24,6 +24,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.function.ObjIntConsumer;
+import java.util.regex.Pattern;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.http.javadsl.model.HttpHeader;
 import org.apache.pekko.http.javadsl.model.HttpMethod;
@@ -66,6 +67,8 @@ public final class DataNodeServer {
 
     /** The longest accepted token lifetime, in multiples of {@code token-ttl}. The margin allows for clock skew. */
     private static final int MAX_TTL_FACTOR = 2;
+
+    private static final Pattern FEATURE_LEVEL = Pattern.compile("[0-9]{1,6}");
 
     private final ActorSystem<?> system;
     private final DataNode node;
@@ -229,6 +232,6 @@ public final class DataNodeServer {
     private static int featureLevel(HttpRequest request) {
         String level =
                 request.getHeader(NodeWire.FEATURE_LEVEL).map(HttpHeader::value).orElse("0");
-        return level.matches("[0-9]{1,6}") ? Integer.parseInt(level) : 0;
+        return FEATURE_LEVEL.matcher(level).matches() ? Integer.parseInt(level) : 0;
     }
 }

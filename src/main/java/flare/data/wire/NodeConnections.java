@@ -62,8 +62,11 @@ final class NodeConnections implements NodeConnection.Owner {
         this.tls = tls;
         this.max = data.maxCalls();
         this.stallTimeout = data.stallTimeout();
-        this.settings =
-                ClientConnectionSettings.create(system).withIdleTimeout(scala.concurrent.duration.Duration.Inf());
+        ClientConnectionSettings defaults = ClientConnectionSettings.create(system);
+        // Callers read headers as text, so parsing the Date of each response would be wasted work.
+        this.settings = defaults.withIdleTimeout(scala.concurrent.duration.Duration.Inf())
+                .withUserAgentHeader(Optional.empty())
+                .withParserSettings(defaults.getParserSettings().withModeledHeaderParsing(false));
         this.sweep = system.scheduler()
                 .scheduleWithFixedDelay(IDLE_TIMEOUT, IDLE_TIMEOUT, this::closeUnused, system.dispatcher());
     }

@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import javax.crypto.Cipher;
 import javax.crypto.Mac;
@@ -113,9 +114,16 @@ public final class ClusterSecret {
         return sign(keys.get(0).written(), message);
     }
 
-    /** Returns the message's signature under each accepted secret. */
-    List<byte[]> accepted(String message) {
-        return acceptedKeys().map(key -> sign(key, message)).toList();
+    /** Returns true if the message's signature under one of the accepted secrets matches. */
+    boolean isSigned(String message, Predicate<byte[]> matches) {
+        for (Key key : keys) {
+            for (SecretKeySpec accepted : key.accepted()) {
+                if (matches.test(sign(accepted, message))) {
+                    return true;
+                }
+            }
+        }
+        return false;
     }
 
     private Stream<SecretKeySpec> acceptedKeys() {

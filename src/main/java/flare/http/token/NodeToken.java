@@ -90,11 +90,9 @@ public final class NodeToken {
     /** Compares the signatures as Base64 text, because different Base64 strings can decode to the same bytes. */
     private static boolean isSigned(ClusterSecret secret, String message, String signature) {
         byte[] presented = signature.getBytes(StandardCharsets.US_ASCII);
-        boolean valid = false;
-        for (byte[] accepted : secret.accepted(message)) {
-            valid |= MessageDigest.isEqual(text(accepted).getBytes(StandardCharsets.US_ASCII), presented);
-        }
-        return valid;
+        return secret.isSigned(
+                message,
+                accepted -> MessageDigest.isEqual(text(accepted).getBytes(StandardCharsets.US_ASCII), presented));
     }
 
     /** Returns the text to sign. It is unambiguous because no field can contain a line break. */
