@@ -283,8 +283,10 @@ class Run:
         """Repair is paused while a server notices its new disk, so that only one server rebuilds at a time."""
         metric = rate_metric("rebuilding one disk without a rate limit", "MiB/s", 0.3, 1.0)
         throttled = self.start_throttled() if latencies else None
-        for number in range(self.rounds):
-            self.announce(f"rebuild {number + 1}")
+        measured = self.results
+        for number in range(-min(1, self.effort.warm_up_passes), self.rounds):
+            self.announce(f"rebuild {number + 1}" if number >= 0 else "rebuild as a warm-up")
+            self.results = measured if number >= 0 else Results()
             if throttled:
                 self.record_latencies(throttled, IDLE)
             await_throttled = self.swap(throttled) if throttled else None
@@ -307,7 +309,10 @@ class Run:
             self.stores.stop(throttled)
 
     def swap(self, store: Store) -> Callable[[], Rebuild]:
-        """Replaces the last disk with an empty one. The returned function waits for the new node and starts the rebuild."""
+        """Replaces the last disk with an empty one. The returned function waits for the new node and starts the rebuild.
+
+        It also waits for the new metadata voter. That takes a few seconds once, and would distort a rebuild that is this short.
+        """
         disk, old_nodes = store.disks[-1], set(store.usable_nodes())
         expected_bytes = store.stored_bytes([disk])
         store.set_repair_paused(True)
@@ -315,6 +320,7 @@ class Run:
 
         def start() -> Rebuild:
             wait_until(lambda: set(store.usable_nodes()) - old_nodes, f"{store.name} uses the new disk")
+            wait_until(store.has_all_voters, f"{store.name} has replaced its voter")
             rebuild = Rebuild(store, [disk], expected_bytes)
             store.set_repair_paused(False)
             return rebuild
