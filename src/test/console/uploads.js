@@ -146,5 +146,5 @@ async function resumesUpload(page, mebibytes) {
   assert.equal(digest(await server.s3('GET', `${bucket}/large-${mebibytes}.bin`)), digest(content));
 }
 
-visit('resumes 50 MiB after a reload, and sends only the missing part', (page) => resumesUpload(page, 50));
+visitLong('resumes 50 MiB after a reload, and sends only the missing part', (page) => resumesUpload(page, 50));
 visitLong('resumes almost 2 GiB after a reload, and sends only the missing part', (page) => resumesUpload(page, 2047));

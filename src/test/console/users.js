@@ -71,7 +71,7 @@ visit('rejects a wrong secret, and logs root in and out', async (page) => {
   await page.getByRole('heading', { name: 'Log in' }).waitFor();
 });
 
-visit('creates a user whose key gives access to one bucket until the user is disabled', async (page) => {
+visitLong('creates a user whose key gives access to one bucket until the user is disabled', async (page) => {
   const file = join(directory, 'file.txt');
   writeFileSync(file, 'x');
   await open(page, '', closed);

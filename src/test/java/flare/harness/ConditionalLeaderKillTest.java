@@ -65,12 +65,6 @@ class ConditionalLeaderKillTest {
     }
 
     @Test
-    @Tag("long")
-    void exactlyOneOfManyWritersWinsWhileTheLeaderIsKilled() throws Exception {
-        race(Integer.getInteger("storm.race-kills", 3));
-    }
-
-    @Test
     @Tag("full")
     void exactlyOneOfManyWritersWinsEachTimeTheLeaderIsKilled() throws Exception {
         race(Integer.getInteger("storm.race-kills", 50));

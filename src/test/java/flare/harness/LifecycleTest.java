@@ -237,7 +237,7 @@ class LifecycleTest {
     }
 
     @Test
-    @Tag("long") // A server whose disks are full waits for a usable disk before it reports that it has started.
+    @Tag("full") // A server whose disks are full waits for a usable disk before it reports that it has started.
     void fullDiskRejectsWritesWith507ButAllowsReadsAndDeletes() throws IOException {
         try (Flare flare = start(directory, "")) {
             assertThat(client(flare).put("large", LARGE.bytes())).isEqualTo(200);

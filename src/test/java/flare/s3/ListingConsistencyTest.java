@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import flare.Flare;
 import flare.config.Settings;
 import flare.testing.Results;
+import flare.testing.Rounds;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -35,7 +36,8 @@ class ListingConsistencyTest {
 
     private static final int STABLE = 120;
     private static final int FOLDERS = 12;
-    private static final List<Integer> PAGE_SIZES = List.of(1, 2, 3, 7, 50, 119, 120, 121, 1000);
+    private static final List<Integer> PAGE_SIZES =
+            List.of(1, 50, 120, 121, 1000, 2, 3, 7, 119).subList(0, Rounds.of(5, 9));
     private static final Pattern NAME =
             Pattern.compile("<(?:Key|CommonPrefixes><Prefix)>(?!<)([^<]*)</(?:Key|Prefix)>");
     private static final Pattern NEXT = Pattern.compile("<(?:NextContinuationToken|NextMarker)>([^<]*)<");
