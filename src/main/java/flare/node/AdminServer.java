@@ -108,7 +108,7 @@ final class AdminServer {
     }
 
     /** Starts to serve calls from other API processes and, if it is enabled, the console. */
-    void serveConsole(ApiRole.Started api, Supplier<UUID> cluster, ClusterSecret secret, ShutdownStack shutdown) {
+    void serveConsole(StartedApi api, Supplier<UUID> cluster, ClusterSecret secret, ShutdownStack shutdown) {
         PeerCalls peers = new PeerCalls(secret, cluster, api.peer());
         peerCalls = peers;
         if (settings.console().enabled()) {

@@ -4,7 +4,6 @@ import flare.admin.ApiProcess;
 import flare.admin.BucketDocuments;
 import flare.admin.ClusterNodes;
 import flare.admin.ClusterStatus;
-import flare.admin.DiskLossRisk;
 import flare.admin.KeyAdministration;
 import flare.admin.Locations;
 import flare.admin.MetadataReader;
@@ -23,7 +22,6 @@ import flare.iam.RootAccount;
 import flare.iam.UserService;
 import flare.io.DiskSet;
 import flare.memory.MemoryBudget;
-import flare.metadata.ClusterSettings;
 import flare.metadata.ClusterState;
 import flare.metadata.Metadata;
 import flare.metadata.Query;
@@ -53,7 +51,6 @@ import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -74,8 +71,6 @@ final class ApiRole {
     private static final Logger LOG = LoggerFactory.getLogger(ApiRole.class);
     private static final Duration START_LIMIT = Duration.ofSeconds(60);
     private static final Duration STOP_LIMIT = Duration.ofSeconds(5);
-    private static final Duration READY_LIMIT = Duration.ofSeconds(15);
-    private static final Duration RETRY_PAUSE = Duration.ofMillis(20);
     private static final Duration KEYS_LIMIT = Duration.ofSeconds(10);
     private static final Duration KEYS_PERIOD = Duration.ofMinutes(1);
     private static final Duration KEY_FILE_PERIOD = Duration.ofSeconds(1);
@@ -106,63 +101,7 @@ final class ApiRole {
         this.opened = new OpenedMetadata(system, settings, disks, metrics, nodesTls, shutdown);
     }
 
-    /**
-     * The parts of a started API node that the rest of the process uses.
-     *
-     * @param level returns true once a new cluster has reached its initial feature level
-     * @param refreshNodes loads the data nodes of a new cluster as soon as they are registered
-     */
-    record Started(
-            String peer,
-            int objectPort,
-            S3Endpoint objects,
-            Optional<RootAccount> root,
-            Optional<Logins> logins,
-            ApiProcess admin,
-            Doctor doctor,
-            Supplier<ClusterSettings> settings,
-            BooleanSupplier level,
-            Runnable refreshNodes,
-            boolean createdCluster) {
-
-        /** Waits until writes are possible. On timeout it only warns, because data nodes may start later. */
-        void awaitReady() {
-            long deadline = System.nanoTime() + READY_LIMIT.toNanos();
-            List<String> reasons = notReadyReasons();
-            while (!reasons.isEmpty() && System.nanoTime() < deadline) {
-                refreshNodes.run();
-                Await.pause(RETRY_PAUSE);
-                reasons = notReadyReasons();
-            }
-            if (!reasons.isEmpty()) {
-                LOG.warn("Started, but not ready: {}", String.join("; ", reasons));
-            }
-        }
-
-        /** Logs the cluster's status warnings once at startup. */
-        void warn() {
-            List<String> warnings = Await.started(
-                            "Reading the status", admin.status().status(), START_LIMIT)
-                    .warnings();
-            if (warnings != null) {
-                // Do not log the disk-loss warning, because a single disk is the default. The status output still shows
-                // it.
-                warnings.stream()
-                        .filter(warning -> !DiskLossRisk.isSubjectOf(warning))
-                        .forEach(LOG::warn);
-            }
-        }
-
-        private List<String> notReadyReasons() {
-            List<String> reasons =
-                    Await.started("Checking readiness", admin.status().notReadyReasons(), START_LIMIT);
-            return reasons.isEmpty() && !level.getAsBoolean()
-                    ? List.of("the new cluster is still being initialized")
-                    : reasons;
-        }
-    }
-
-    Started start(
+    StartedApi start(
             DataRole local,
             Secrets.Loaded secret,
             ClusterIdentity cluster,
@@ -225,7 +164,7 @@ final class ApiRole {
                 admin.status(),
                 new DoctorFactory.ClusterServices(
                         metadata, opened.raft().renamesDurable(), nodes.map(), nodes.connected(), objects.keys()));
-        return new Started(
+        return new StartedApi(
                 metadata.status().peer(),
                 bound,
                 port,

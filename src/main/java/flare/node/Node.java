@@ -136,7 +136,7 @@ public final class Node implements AutoCloseable {
                 DoctorFactory.ofProcess(system, settings, secret, tls, data, starting),
                 data.disks(),
                 api.certificate());
-        ApiRole.Started started = api.start(data, secret, cluster, clients, onFailure);
+        StartedApi started = api.start(data, secret, cluster, clients, onFailure);
         started.root().ifPresent(root -> RequiredFiles.addRootSecret(files, settings, root));
         warming.set(true);
         warmUp.accept(metrics);

@@ -4,30 +4,24 @@ import flare.chunk.BlockCrcs;
 import flare.config.DataSettings;
 import flare.data.DataNode;
 import flare.data.DataNodeException;
-import flare.data.DataNodeException.Kind;
-import flare.data.DiskOfflineException;
-import flare.http.token.NodeToken;
 import flare.model.ByteRange;
 import flare.model.ChunkId;
 import flare.model.FlareException;
 import flare.telemetry.SyncTimes;
 import java.net.URI;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Predicate;
-import java.util.function.Supplier;
 import org.apache.pekko.Done;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.http.javadsl.model.ContentTypes;
 import org.apache.pekko.http.javadsl.model.HttpEntities;
 import org.apache.pekko.http.javadsl.model.HttpEntity;
-import org.apache.pekko.http.javadsl.model.HttpMethods;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.javadsl.model.RequestEntity;
@@ -53,8 +47,6 @@ import org.reactivestreams.Publisher;
  */
 final class HttpDataNode implements DataNode {
 
-    /** The size limit for JSON responses, well above the size of an inventory page. */
-    private static final long MAX_JSON_BYTES = 1 << 20;
     /**
      * The timeout of a pull or reconstruction, as a multiple of the stall timeout. It is longer because the node must fetch the
      * chunk from another node and sync it to disk before it responds.
@@ -74,10 +66,7 @@ final class HttpDataNode implements DataNode {
 
     private final ActorSystem system;
     private final UUID uuid;
-    private final URI url;
-    private final NodeCredentials credentials;
-    private final NodeConnections connections;
-    private final NodeClock clock;
+    private final NodeCaller caller;
     private final Duration stallTimeout;
 
     HttpDataNode(
@@ -89,10 +78,7 @@ final class HttpDataNode implements DataNode {
             DataSettings settings) {
         this.system = system;
         this.uuid = uuid;
-        this.url = url;
-        this.credentials = credentials;
-        this.connections = connections;
-        this.clock = new NodeClock(credentials.clock());
+        this.caller = new NodeCaller(system, uuid, url, credentials, connections, settings);
         this.stallTimeout = settings.stallTimeout();
     }
 
@@ -116,8 +102,9 @@ final class HttpDataNode implements DataNode {
     public CompletionStage<CopyReceipt> put(ChunkId chunk, ByteString whole, Materializer unused) {
         NodeCall call = NodeCall.put(chunk);
         HttpRequest request =
-                request(call).withEntity(HttpEntities.create(ContentTypes.APPLICATION_OCTET_STREAM, whole));
-        return translateErrors(call, sendOnce(call, request, stallTimeout).thenApply(this::receipt));
+                NodeCaller.request(call).withEntity(HttpEntities.create(ContentTypes.APPLICATION_OCTET_STREAM, whole));
+        return caller.translateErrors(
+                call, caller.sendOnce(call, request, stallTimeout).thenApply(this::receipt));
     }
 
     /** Sends a PUT. An error response stops the upload immediately and cancels the sink's upstream. */
@@ -130,9 +117,9 @@ final class HttpDataNode implements DataNode {
                 ? HttpEntities.create(ContentTypes.APPLICATION_OCTET_STREAM, length, source)
                 : HttpEntities.createChunked(
                         ContentTypes.APPLICATION_OCTET_STREAM, source.mapConcat(HttpDataNode::pieces));
-        return translateErrors(
+        return caller.translateErrors(
                 call,
-                sendOnce(call, request(call).withEntity(entity), stallTimeout)
+                caller.sendOnce(call, NodeCaller.request(call).withEntity(entity), stallTimeout)
                         .thenApply(this::receipt)
                         .whenComplete((receipt, failure) -> {
                             if (failure != null) {
@@ -145,7 +132,7 @@ final class HttpDataNode implements DataNode {
         if (bytes.size() <= MAX_PIECE_BYTES) {
             return List.of(bytes);
         }
-        List<ByteString> pieces = new java.util.ArrayList<>();
+        List<ByteString> pieces = new ArrayList<>();
         for (int from = 0; from < bytes.size(); from += MAX_PIECE_BYTES) {
             pieces.add(bytes.slice(from, Math.min(bytes.size(), from + MAX_PIECE_BYTES)));
         }
@@ -157,9 +144,11 @@ final class HttpDataNode implements DataNode {
         NodeCall call = NodeCall.get(chunk);
         long from = (long) firstBlock * BlockCrcs.BLOCK_BYTES;
         long to = from + (long) blocks * BlockCrcs.BLOCK_BYTES;
-        HttpRequest request = request(call).addHeader(RawHeader.create("Range", "bytes=" + from + "-" + (to - 1)));
-        return translateErrors(
-                call, sendWithRetry(call, request, stallTimeout).thenApply(response -> content(response, from, to)));
+        HttpRequest request =
+                NodeCaller.request(call).addHeader(RawHeader.create("Range", "bytes=" + from + "-" + (to - 1)));
+        return caller.translateErrors(
+                call,
+                caller.sendWithRetry(call, request, stallTimeout).thenApply(response -> content(response, from, to)));
     }
 
     private CopyContent content(HttpResponse response, long from, long to) {
@@ -182,7 +171,7 @@ final class HttpDataNode implements DataNode {
             Source<ByteString, NotUsed> bytes = response.entity()
                     .getDataBytes()
                     .mapMaterializedValue(ignored -> NotUsed.getInstance())
-                    .mapError(Throwable.class, this::unreachable);
+                    .mapError(Throwable.class, caller::unreachable);
             return new CopyContent(chunkLength, crcs, bytes);
         } catch (IllegalArgumentException e) {
             response.entity().getDataBytes().runWith(Sink.cancelled(), system);
@@ -193,25 +182,29 @@ final class HttpDataNode implements DataNode {
     @Override
     public CompletionStage<CopyReceipt> verify(ChunkId chunk) {
         NodeCall call = NodeCall.verify(chunk);
-        return translateErrors(
-                call, sendWithRetry(call, request(call), stallTimeout).thenApply(this::receipt));
+        return caller.translateErrors(
+                call,
+                caller.sendWithRetry(call, NodeCaller.request(call), stallTimeout)
+                        .thenApply(this::receipt));
     }
 
     @Override
     public CompletionStage<Boolean> delete(ChunkId chunk, long freedIndex) {
         NodeCall call = NodeCall.delete(chunk, freedIndex);
-        return translateErrors(
-                call, sendWithRetry(call, request(call), stallTimeout).handle((response, failure) -> {
-                    if (failure != null) {
-                        if (FlareException.unwrap(failure) instanceof ErrorResponseException rejected
-                                && rejected.error == NodeError.STALE_GENERATION) {
-                            return false;
-                        }
-                        throw new CompletionException(FlareException.unwrap(failure));
-                    }
-                    response.discardEntityBytes(system);
-                    return true;
-                }));
+        return caller.translateErrors(
+                call,
+                caller.sendWithRetry(call, NodeCaller.request(call), stallTimeout)
+                        .handle((response, failure) -> {
+                            if (failure != null) {
+                                if (FlareException.unwrap(failure) instanceof NodeCaller.ErrorResponseException rejected
+                                        && rejected.error == NodeError.STALE_GENERATION) {
+                                    return false;
+                                }
+                                throw new CompletionException(FlareException.unwrap(failure));
+                            }
+                            response.discardEntityBytes(system);
+                            return true;
+                        }));
     }
 
     @Override
@@ -225,178 +218,52 @@ final class HttpDataNode implements DataNode {
     }
 
     private CompletionStage<CopyReceipt> fetch(NodeCall call) {
-        return translateErrors(
+        return caller.translateErrors(
                 call,
-                sendOnce(call, request(call), stallTimeout.multipliedBy(PULL_STALLS))
+                caller.sendOnce(call, NodeCaller.request(call), stallTimeout.multipliedBy(PULL_STALLS))
                         .thenApply(this::receipt));
     }
 
     @Override
     public CompletionStage<List<ChunkId>> inventory(Optional<ChunkId> after, int limit) {
         NodeCall call = NodeCall.inventory(after, limit);
-        return translateErrors(
+        return caller.translateErrors(
                 call,
-                sendWithRetry(call, request(call), stallTimeout)
-                        .thenCompose(this::text)
+                caller.sendWithRetry(call, NodeCaller.request(call), stallTimeout)
+                        .thenCompose(caller::text)
                         .thenApply(NodeWire::inventory));
     }
 
     @Override
     public CompletionStage<Done> emptyTrash() {
         NodeCall call = NodeCall.EMPTY_TRASH;
-        return translateErrors(
-                call, sendWithRetry(call, request(call), stallTimeout).thenApply(response -> {
-                    response.discardEntityBytes(system);
-                    return Done.getInstance();
-                }));
+        return caller.translateErrors(
+                call,
+                caller.sendWithRetry(call, NodeCaller.request(call), stallTimeout)
+                        .thenApply(response -> {
+                            response.discardEntityBytes(system);
+                            return Done.getInstance();
+                        }));
     }
 
     @Override
     public CompletionStage<SyncTimes> measureSyncs() {
         NodeCall call = NodeCall.MEASURE_SYNCS;
-        return translateErrors(
+        return caller.translateErrors(
                 call,
-                sendWithRetry(call, request(call), stallTimeout)
-                        .thenCompose(this::text)
+                caller.sendWithRetry(call, NodeCaller.request(call), stallTimeout)
+                        .thenCompose(caller::text)
                         .thenApply(NodeWire::syncs));
     }
 
-    /** Sends a token with the health check, so that a node with a different secret is not reported as healthy. */
     @Override
     public CompletionStage<NodeHealth> health() {
-        NodeCall call = NodeCall.HEALTH;
-        return translateErrors(
-                call,
-                retryAfterRestart(() -> signed(call, request(call)).thenCompose(this::requestHealth))
-                        .thenApply(response -> checkIdentity(response).health));
-    }
-
-    /** Requests the node's health without a token. The response supplies the clock offset needed to issue tokens. */
-    private CompletionStage<HealthResponse> identifiedHealth() {
-        return translateErrors(NodeCall.HEALTH, unsignedHealth().thenApply(this::checkIdentity));
-    }
-
-    private HealthResponse checkIdentity(HealthResponse response) {
-        if (!response.health.uuid().equals(uuid)) {
-            throw new DataNodeException(
-                    Kind.REFUSED, "Expected data node " + uuid + " at " + url + ", found " + response.health.uuid());
-        }
-        return response;
+        return caller.health();
     }
 
     /** Returns the health of whichever node responds at the URL, without checking its identity. */
     CompletionStage<NodeHealth> observedHealth() {
-        return unsignedHealth().thenApply(HealthResponse::health);
-    }
-
-    private CompletionStage<HealthResponse> unsignedHealth() {
-        return retryAfterRestart(() -> requestHealth(request(NodeCall.HEALTH)));
-    }
-
-    /** @param offsetMillis the node's monotonic clock minus the local one */
-    private record HealthResponse(NodeHealth health, long offsetMillis) {}
-
-    private CompletionStage<HealthResponse> requestHealth(HttpRequest request) {
-        NodeClock.Reading reading = clock.begin();
-        return connections
-                .probe(request, stallTimeout)
-                .thenCompose(this::checkStatus)
-                .thenCompose(response -> text(response).thenApply(body -> {
-                    NodeHealth health = NodeWire.health(body);
-                    long nodeMillis = NodeWire.tokenClock(response).orElse(health.clockMillis());
-                    return new HealthResponse(health, reading.end(nodeMillis));
-                }));
-    }
-
-    private static HttpRequest request(NodeCall call) {
-        return HttpRequest.create(call.target())
-                .withMethod(HttpMethods.lookup(call.method()).orElseThrow());
-    }
-
-    /** Sends an idempotent request, and retries it after a stale connection or a rejected token. */
-    private CompletionStage<HttpResponse> sendWithRetry(NodeCall call, HttpRequest request, Duration timeout) {
-        return retryAfterRestart(() -> sendOnce(call, request, timeout));
-    }
-
-    private CompletionStage<HttpResponse> sendOnce(NodeCall call, HttpRequest request, Duration timeout) {
-        return signed(call, request)
-                .thenCompose(signed ->
-                        call.isChunkRead() ? connections.read(signed, timeout) : connections.call(signed, timeout))
-                .thenCompose(this::checkStatus);
-    }
-
-    private CompletionStage<HttpRequest> signed(NodeCall call, HttpRequest request) {
-        return clock.offsetMillis(() -> identifiedHealth().thenApply(HealthResponse::offsetMillis))
-                .thenApply(offset -> request.addHeaders(List.of(
-                        RawHeader.create(
-                                NodeToken.HEADER,
-                                credentials.token(new NodeToken.Call(call.method(), call.target(), uuid), offset)),
-                        RawHeader.create(
-                                NodeWire.FEATURE_LEVEL,
-                                Integer.toString(credentials.featureLevel().getAsInt())))));
-    }
-
-    /** Retries once after a stale connection and once after a rejected token. A restart of the node can cause both. */
-    private static <T> CompletionStage<T> retryAfterRestart(Supplier<CompletionStage<T>> attempt) {
-        return retryIf(
-                () -> retryIf(
-                        attempt,
-                        failure -> failure instanceof NodeConnection.ClosedBeforeResponseException closed
-                                && closed.reused()),
-                failure -> failure instanceof ErrorResponseException rejected
-                        && rejected.error == NodeError.TOKEN_REFUSED);
-    }
-
-    private static <T> CompletionStage<T> retryIf(
-            Supplier<CompletionStage<T>> attempt, Predicate<Throwable> isTransient) {
-        return attempt.get().exceptionallyCompose(failure -> {
-            Throwable cause = FlareException.unwrap(failure);
-            return isTransient.test(cause) ? attempt.get() : CompletableFuture.failedFuture(cause);
-        });
-    }
-
-    /** An error response from the node, before it is converted to a {@link DataNodeException}. */
-    private static final class ErrorResponseException extends RuntimeException {
-
-        private final NodeError error;
-
-        ErrorResponseException(NodeError error, String message) {
-            super(message);
-            this.error = error;
-        }
-    }
-
-    private CompletionStage<HttpResponse> checkStatus(HttpResponse response) {
-        if (response.status().isSuccess()) {
-            return CompletableFuture.completedFuture(response);
-        }
-        NodeError error = response.getHeader(NodeWire.ERROR)
-                .flatMap(header -> NodeError.named(header.value()))
-                .orElse(NodeError.INTERNAL);
-        if (error == NodeError.TOKEN_REFUSED) {
-            clock.invalidate();
-        }
-        return text(response).handle((body, failure) -> {
-            if (response.getHeader(NodeWire.ERROR).isEmpty()) {
-                throw new ErrorResponseException(
-                        error,
-                        "HTTP status " + response.status().intValue() + " from a server that is not a Flare data node."
-                                + " Check that the URL has the data node's port (flare.data.port)");
-            }
-            String message = failure == null ? NodeWire.errorMessage(body) : "no message";
-            if (error == NodeError.DISK_OFFLINE) {
-                throw new DiskOfflineException(message);
-            }
-            throw new ErrorResponseException(error, response.status().intValue() + " " + error + ": " + message);
-        });
-    }
-
-    private CompletionStage<String> text(HttpResponse response) {
-        return response.entity()
-                .withSizeLimit(MAX_JSON_BYTES)
-                .getDataBytes()
-                .runFold(ByteString.emptyByteString(), ByteString::concat, system)
-                .thenApply(ByteString::utf8String);
+        return caller.observedHealth();
     }
 
     private CopyReceipt receipt(HttpResponse response) {
@@ -404,31 +271,8 @@ final class HttpDataNode implements DataNode {
         return NodeWire.receipt(response);
     }
 
-    /** Converts every failure to a {@link DataNodeException} whose message names the call and the node. */
-    private <T> CompletionStage<T> translateErrors(NodeCall call, CompletionStage<T> stage) {
-        return stage.exceptionallyCompose(failure -> {
-            Throwable cause = FlareException.unwrap(failure);
-            if (cause instanceof DataNodeException) {
-                return CompletableFuture.failedFuture(cause);
-            }
-            Kind kind = cause instanceof ErrorResponseException rejected ? rejected.error.kind() : Kind.UNREACHABLE;
-            return CompletableFuture.failedFuture(new DataNodeException(
-                    kind, call.method() + " " + call.target() + " on " + this + ": " + messageOf(cause), cause));
-        });
-    }
-
-    private DataNodeException unreachable(Throwable cause) {
-        return cause instanceof DataNodeException known
-                ? known
-                : new DataNodeException(Kind.UNREACHABLE, "Cannot read from " + this + ": " + messageOf(cause), cause);
-    }
-
-    private static String messageOf(Throwable cause) {
-        return cause.getMessage() == null ? cause.toString() : cause.getMessage();
-    }
-
     @Override
     public String toString() {
-        return "data node " + uuid + " at " + url;
+        return caller.toString();
     }
 }

@@ -1,0 +1,76 @@
+package flare.node;
+
+import flare.admin.ApiProcess;
+import flare.admin.DiskLossRisk;
+import flare.admin.doctor.Doctor;
+import flare.iam.Logins;
+import flare.iam.RootAccount;
+import flare.metadata.ClusterSettings;
+import flare.s3.S3Endpoint;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The parts of a started API node that the rest of the process uses.
+ *
+ * @param level returns true once a new cluster has reached its initial feature level
+ * @param refreshNodes loads the data nodes of a new cluster as soon as they are registered
+ */
+record StartedApi(
+        String peer,
+        int objectPort,
+        S3Endpoint objects,
+        Optional<RootAccount> root,
+        Optional<Logins> logins,
+        ApiProcess admin,
+        Doctor doctor,
+        Supplier<ClusterSettings> settings,
+        BooleanSupplier level,
+        Runnable refreshNodes,
+        boolean createdCluster) {
+
+    private static final Logger LOG = LoggerFactory.getLogger(StartedApi.class);
+    private static final Duration READ_LIMIT = Duration.ofSeconds(60);
+    private static final Duration READY_LIMIT = Duration.ofSeconds(15);
+    private static final Duration RETRY_PAUSE = Duration.ofMillis(20);
+
+    /** Waits until writes are possible. On timeout it only warns, because data nodes may start later. */
+    void awaitReady() {
+        long deadline = System.nanoTime() + READY_LIMIT.toNanos();
+        List<String> reasons = notReadyReasons();
+        while (!reasons.isEmpty() && System.nanoTime() < deadline) {
+            refreshNodes.run();
+            Await.pause(RETRY_PAUSE);
+            reasons = notReadyReasons();
+        }
+        if (!reasons.isEmpty()) {
+            LOG.warn("Started, but not ready: {}", String.join("; ", reasons));
+        }
+    }
+
+    /** Logs the cluster's status warnings once at startup. */
+    void warn() {
+        List<String> warnings = Await.started(
+                        "Reading the status", admin.status().status(), READ_LIMIT)
+                .warnings();
+        if (warnings != null) {
+            // Skip the disk-loss warning, because a single disk is the default. The status still shows it.
+            warnings.stream()
+                    .filter(warning -> !DiskLossRisk.isSubjectOf(warning))
+                    .forEach(LOG::warn);
+        }
+    }
+
+    private List<String> notReadyReasons() {
+        List<String> reasons =
+                Await.started("Checking readiness", admin.status().notReadyReasons(), READ_LIMIT);
+        return reasons.isEmpty() && !level.getAsBoolean()
+                ? List.of("the new cluster is still being initialized")
+                : reasons;
+    }
+}
