@@ -44,7 +44,13 @@ public interface Disk {
      */
     DiskFile reopen(Path file) throws IOException;
 
+    /** Returns true if the path exists, even as a dangling link. */
     boolean exists(Path path);
+
+    /** Like {@link #exists}, but may follow links. It is cheaper for missing files. */
+    default boolean hasFile(Path file) {
+        return exists(file);
+    }
 
     /** Returns the size in bytes, without following links. */
     long size(Path file) throws IOException;

@@ -130,6 +130,11 @@ public final class FailStopDisk implements Disk {
     }
 
     @Override
+    public boolean hasFile(Path file) {
+        return disk.hasFile(file);
+    }
+
+    @Override
     public long size(Path file) throws IOException {
         return reading(file, () -> disk.size(file));
     }

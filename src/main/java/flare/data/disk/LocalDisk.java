@@ -75,6 +75,12 @@ public final class LocalDisk implements Disk {
     }
 
     @Override
+    public boolean hasFile(Path file) {
+        // With NOFOLLOW_LINKS, the JDK creates two exceptions for each missing file.
+        return Files.exists(file);
+    }
+
+    @Override
     public long size(Path file) throws IOException {
         return Files.readAttributes(file, BasicFileAttributes.class, LinkOption.NOFOLLOW_LINKS)
                 .size();

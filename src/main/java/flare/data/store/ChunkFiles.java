@@ -44,7 +44,7 @@ final class ChunkFiles {
     }
 
     boolean exists(ChunkId chunk) {
-        return disk.exists(layout.file(chunk));
+        return disk.hasFile(layout.file(chunk));
     }
 
     /** Quarantines the file if it is still corrupt. A good copy may have replaced it since the failed read. */
@@ -111,7 +111,7 @@ final class ChunkFiles {
     /** Moves the file to the trash if its generation is below {@code freedIndex}. Returns false if it is kept. */
     boolean delete(ChunkId chunk, long freedIndex, Trash trash) {
         Path file = layout.file(chunk);
-        if (!disk.exists(file)) {
+        if (!disk.hasFile(file)) {
             directory.checkExists();
             return true;
         }
