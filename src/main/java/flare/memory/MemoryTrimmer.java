@@ -26,8 +26,8 @@ public final class MemoryTrimmer implements AutoCloseable {
     /** The CPU time that the process must use between two trims. It keeps their cost a small share of the total. */
     static final Duration MIN_WORK = Duration.ofSeconds(1);
 
-    /** Limits the pauses and the cost of growing the heap again, if the load comes in bursts. */
-    static final int MIN_PERIODS_BETWEEN_TRIMS = 6;
+    /** The consecutive idle periods before a trim. A shorter wait would make each burst of requests grow the heap again. */
+    static final int IDLE_PERIODS = 6;
 
     /** The process whose memory is trimmed. */
     interface Target {
@@ -48,7 +48,7 @@ public final class MemoryTrimmer implements AutoCloseable {
     /** The CPU time of the busy periods since the last trim. The startup counts as enough work. */
     private Duration work = MIN_WORK;
 
-    private long periodsSinceTrim = MIN_PERIODS_BETWEEN_TRIMS;
+    private long idlePeriods;
 
     MemoryTrimmer(Target target) {
         this.target = target;
@@ -68,10 +68,10 @@ public final class MemoryTrimmer implements AutoCloseable {
         Duration now = target.cpuTime();
         Duration used = now.minus(lastCpuTime);
         lastCpuTime = now;
-        periodsSinceTrim++;
         if (used.compareTo(IDLE_CPU_TIME) >= 0) {
             work = work.plus(used);
-        } else if (work.compareTo(MIN_WORK) >= 0 && periodsSinceTrim >= MIN_PERIODS_BETWEEN_TRIMS) {
+            idlePeriods = 0;
+        } else if (++idlePeriods >= IDLE_PERIODS && work.compareTo(MIN_WORK) >= 0) {
             trim();
         }
     }
@@ -85,7 +85,6 @@ public final class MemoryTrimmer implements AutoCloseable {
         // The trim itself is not work that calls for another trim.
         lastCpuTime = target.cpuTime();
         work = Duration.ZERO;
-        periodsSinceTrim = 0;
     }
 
     @Override

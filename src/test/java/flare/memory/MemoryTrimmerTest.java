@@ -23,7 +23,7 @@ class MemoryTrimmerTest {
 
     @Test
     void trimsOnceAfterStartup() {
-        run(1, IDLE);
+        run(MemoryTrimmer.IDLE_PERIODS, IDLE);
         assertThat(process.trims).isEqualTo(1);
         run(100, IDLE);
         assertThat(process.trims).isEqualTo(1);
@@ -33,26 +33,25 @@ class MemoryTrimmerTest {
     void trimsOnlyWhenALoadHasEnded() {
         run(100, BUSY);
         assertThat(process.trims).isZero();
-        run(1, IDLE);
+        run(MemoryTrimmer.IDLE_PERIODS, IDLE);
         assertThat(process.trims).isEqualTo(1);
     }
 
     @Test
-    void postponesATrimThatWouldCloselyFollowTheLastOne() {
-        run(1, IDLE);
-        run(1, BUSY);
-        run(MemoryTrimmer.MIN_PERIODS_BETWEEN_TRIMS - 2, IDLE);
-        assertThat(process.trims).isEqualTo(1);
-        run(1, IDLE);
-        assertThat(process.trims).isEqualTo(2);
+    void keepsTheHeapBetweenBursts() {
+        for (int burst = 0; burst < 3; burst++) {
+            run(1, BUSY);
+            run(MemoryTrimmer.IDLE_PERIODS - 1, IDLE);
+        }
+        assertThat(process.trims).isZero();
     }
 
     @Test
     void keepsRunningAfterAFailedTrim() {
         process.fails = true;
-        run(1, IDLE);
-        run(MemoryTrimmer.MIN_PERIODS_BETWEEN_TRIMS, BUSY);
-        run(1, IDLE);
+        run(MemoryTrimmer.IDLE_PERIODS, IDLE);
+        run(1, BUSY);
+        run(MemoryTrimmer.IDLE_PERIODS, IDLE);
         assertThat(process.trims).isEqualTo(2);
     }
 
