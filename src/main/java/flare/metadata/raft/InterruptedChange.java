@@ -74,10 +74,10 @@ final class InterruptedChange {
                 && conf.getCurrentPeers().size() == 1
                 && contains(conf.getCurrentPeers(), candidate);
         // A candidate without a committed entry has lost files, or was restored from an older copy.
-        // After a restart, the commit index may be as old as the snapshot. So also require the entries before the
-        // removal, which the candidate had as the leader that started it.
-        long required = Math.max(division.getRaftLog().getLastCommittedIndex(), conf.getLogEntryIndex() - 1);
-        boolean hasLostEntries = request.getCandidateLastEntry().getIndex() < required;
+        // Like RollbackCheck, this can miss such a candidate after a restart, when the known commit index may be old.
+        // Requiring later entries could block all elections, because the candidate may never have synced them.
+        boolean hasLostEntries = request.getCandidateLastEntry().getIndex()
+                < division.getRaftLog().getLastCommittedIndex();
         if (last == null || !isLeaving || hasLostEntries) {
             return request;
         }

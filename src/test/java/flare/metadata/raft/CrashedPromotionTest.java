@@ -111,8 +111,7 @@ class CrashedPromotionTest {
         StoppedPeer voter = read("a");
 
         try (VoteRequests requests = requestsToB()) {
-            assertThat(requests.wouldGrant(
-                            "a", new Position(voter.last().term(), voter.last().index() - 1)))
+            assertThat(requests.wouldGrant("a", new Position(voter.last().term(), 1)))
                     .isFalse();
         }
     }
@@ -131,11 +130,10 @@ class CrashedPromotionTest {
                         .addOldPeers(peer("a"))
                         .addOldPeers(peer(listener).toBuilder().setPriority(1)))
                 .build();
-        // This entry does not advance the commit index, so b cannot tell from it which entries are committed.
         LogEntryProto later = LogEntryProto.newBuilder()
                 .setTerm(last.term())
                 .setIndex(last.index() + 2)
-                .setMetadataEntry(MetadataProto.newBuilder().setCommitIndex(0))
+                .setMetadataEntry(MetadataProto.newBuilder().setCommitIndex(last.index()))
                 .build();
         start("b");
         try (VoteRequests requests = requestsToB()) {
