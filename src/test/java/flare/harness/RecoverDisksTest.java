@@ -102,8 +102,11 @@ class RecoverDisksTest {
     @Test
     void doesNotReviveTheOldMetadataFromTheLostDisks() throws IOException {
         disks = 3;
+        byte[] large = new byte[3_000_000];
+        new SplittableRandom(1).nextBytes(large);
         try (EmbeddedServer server = start()) {
             awaitMembers(server, 3, 0);
+            put(server, "large", large);
             put(server, "before", SMALL);
         }
         List<Path> all = withPeers();
@@ -129,11 +132,11 @@ class RecoverDisksTest {
             eventually().until(() -> Files.exists(record));
         }
 
-        for (Path disk : all) {
+        Path restored = all.get(2);
+        Files.move(restored, aside(restored));
+        for (Path disk : lost) {
             DurableFiles.deleteTree(disk);
-            if (lost.contains(disk)) {
-                Files.move(aside(disk), disk);
-            }
+            Files.move(aside(disk), disk);
         }
         assertThatThrownBy(() -> start().close())
                 .hasMessageContainingAll("was replaced by a restore", record.toString());
@@ -142,6 +145,26 @@ class RecoverDisksTest {
         try (EmbeddedServer server = start()) {
             assertThat(server.objects.get("before")).hasValue(SMALL);
             assertThat(server.objects.get("after")).isEmpty();
+        }
+
+        // The documented way to keep the old metadata, and the shards on the disk with the restored metadata.
+        DurableFiles.deleteTree(restored);
+        Files.move(aside(restored), restored);
+        Files.move(restored.resolve("meta"), restored.resolve("meta.old"));
+        Files.delete(restoreRecords(restored).get(0));
+        try (EmbeddedServer server = start()) {
+            awaitMembers(server, 3, 0);
+            assertThat(server.objects.get("after")).isEmpty();
+            eventually()
+                    .untilAsserted(
+                            () -> assertThat(server.command("fsck", "--disks").status())
+                                    .isZero());
+        }
+        DurableFiles.deleteTree(lost.get(0));
+        try (EmbeddedServer server = start()) {
+            eventually()
+                    .ignoreExceptions()
+                    .untilAsserted(() -> assertThat(server.objects.get("large")).hasValue(large));
         }
     }
 

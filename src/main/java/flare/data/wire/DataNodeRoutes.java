@@ -96,7 +96,7 @@ final class DataNodeRoutes extends AllDirectives {
         this.clock = clock;
     }
 
-    /** Returns the handler for a PUT, GET or DELETE of a chunk. They bypass the routing DSL for speed (decision 0049). */
+    /** Returns the handler for a PUT, GET or DELETE of a chunk. These requests bypass the routing DSL for speed (decision 0049). */
     Optional<Supplier<CompletionStage<HttpResponse>>> transfer(HttpRequest request) {
         Matcher path = TRANSFER.matcher(NodeWire.header(request, GuardHeaders.RAW_TARGET));
         if (!path.matches()) {

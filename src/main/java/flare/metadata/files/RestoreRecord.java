@@ -69,8 +69,8 @@ public record RestoreRecord(Path file, Origin origin) {
         return "the metadata on the present disks was replaced by a restore at "
                 + later.get(0).time()
                 + ". Mount the disks that hold the restored metadata. If they are gone, import a backup with 'flare metadata"
-                + " import --replace'. To use the old metadata instead and lose all writes since the restore, wipe the"
-                + " disks that hold the restored metadata or keep them disconnected, delete "
+                + " import --replace'. To use the old metadata instead and lose all writes since the restore, read"
+                + " \"Old and restored metadata\" in docs/disks.md, delete "
                 + later.stream().map(RestoreRecord::file).distinct().toList() + " and " + retry;
     }
 

@@ -109,7 +109,7 @@ record MembershipPlan(List<List<String>> steps, List<String> listeners) {
      * crash would need the vote of a leaving voter, which may have the longest log but cannot be elected.
      */
     private static List<List<String>> removalSteps(List<String> goal, List<RaftPeerView> members, String executor) {
-        // The voters that work leave last, so that each step has a working majority. Among them, the executor leaves
+        // Healthy voters leave last, so that each step has a working majority. Among them, the executor leaves
         // last, because its process stops once it is removed.
         List<String> order = new ArrayList<>(goal);
         members.stream()

@@ -100,8 +100,8 @@ final class LocalPeers implements Peers {
                         + restore.get().file() + " shows. The server started before that disk was present. Restart the"
                         + " server with all disks mounted to use the restored metadata. All writes that were"
                         + " accepted without the restored disks are only in the old metadata, which is then kept in"
-                        + " meta.retired-TIME. To keep the old metadata in use instead, wipe the restored disks before"
-                        + " you restart.");
+                        + " meta.retired-TIME. To keep using the old metadata instead, see \"Old and restored metadata\" in"
+                        + " docs/disks.md before you restart. Do not wipe any disk.");
                 return;
             }
             RatisNode node = choose().node();
