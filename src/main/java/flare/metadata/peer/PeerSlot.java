@@ -265,7 +265,7 @@ final class PeerSlot {
                 }
             } catch (IOException e) {
                 LOG.warn(
-                        "Cannot record the metadata restore in {}: {}. Keep the disks that were lost before the restore disconnected, or wipe them.",
+                        "Cannot record the metadata restore in {}: {}. Never start the server with only the disks that were lost before the restore.",
                         restore.file(),
                         IoReason.of(e));
             }
