@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Checks that memory use is bounded by the settings, regardless of client behavior. */
-@Tag("long")
+@Tag("full")
 class MemoryTest {
 
     private static final int MIB = 1024 * 1024;
@@ -52,7 +52,6 @@ class MemoryTest {
     }
 
     /** Uses the heap size that the launcher chooses on a machine with 1 GiB. */
-    @Tag("full")
     @Test
     void returnsSlowDownWhenClientsExceedSmallHeap() throws Exception {
         try (ServerProcess server = new ServerProcess("small", directory.resolve("data")).jvm("-Xmx400m")) {
@@ -67,7 +66,6 @@ class MemoryTest {
         }
     }
 
-    @Tag("full")
     @Test
     void fiftyUploadsWithOneThrottledCopyFitIntoHeap() throws Exception {
         try (Topology topology = new Topology(directory, 1, 3, 3);
