@@ -108,7 +108,7 @@ public final class TicklessScheduler extends AbstractScheduler implements Closea
             try {
                 fireOrSleep();
             } catch (Error e) {
-                // The handler terminates the actor system, and the shutdown needs timers.
+                // Keep running, because the handler may terminate the actor system, which needs timers to shut down.
                 thread.getUncaughtExceptionHandler().uncaughtException(thread, e);
             }
         }

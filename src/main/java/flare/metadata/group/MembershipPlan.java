@@ -73,7 +73,7 @@ record MembershipPlan(List<List<String>> steps, List<String> listeners) {
         return new MembershipPlan(steps, listeners);
     }
 
-    /** Plans a removal that the peer {@code executor} carries out. */
+    /** Plans a removal. {@code executor} is the id of the peer that applies the plan. */
     static MembershipPlan of(RaftChange.Remove remove, List<RaftPeerView> members, String executor) {
         List<RaftPeerView> removed = remove.peers().stream()
                 .flatMap(name -> named(name, members).stream())
