@@ -47,6 +47,7 @@ public final class ClusterStatus implements ProcessStatus {
     private final Supplier<List<String>> localReasons;
     private final Function<List<NodeStatus>, List<String>> diskWarnings;
     private final boolean listedDisks;
+    private final ServingCheck serving;
 
     /**
      * @param localReasons the reasons why other parts of this process, such as its data nodes, are not ready
@@ -62,7 +63,8 @@ public final class ClusterStatus implements ProcessStatus {
             Supplier<Optional<CertificateStatus>> certificate,
             Supplier<List<String>> localReasons,
             Function<List<NodeStatus>, List<String>> diskWarnings,
-            boolean listedDisks) {
+            boolean listedDisks,
+            ServingCheck serving) {
         this.metadata = reader.metadata();
         this.reader = reader;
         this.dataNodes = dataNodes;
@@ -73,6 +75,18 @@ public final class ClusterStatus implements ProcessStatus {
         this.localReasons = localReasons;
         this.diskWarnings = diskWarnings;
         this.listedDisks = listedDisks;
+        this.serving = serving;
+    }
+
+    public ServingCheck serving() {
+        return serving;
+    }
+
+    @Override
+    public CompletionStage<List<String>> notServingReasons() {
+        return serving.notServingReasons()
+                .thenApply(reasons -> Stream.concat(reasons.stream(), metadata.lostFiles().stream())
+                        .toList());
     }
 
     @Override

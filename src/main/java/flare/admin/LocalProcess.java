@@ -58,6 +58,11 @@ public final class LocalProcess implements ProcessStatus {
     }
 
     @Override
+    public CompletionStage<List<String>> notServingReasons() {
+        return notReadyReasons();
+    }
+
+    @Override
     public CompletionStage<Status> status() {
         return notReadyReasons()
                 .thenApply(reasons -> Status.withoutMetadata(

@@ -10,6 +10,9 @@ public interface ProcessStatus {
     /** Returns the reasons why the process cannot serve requests now, or an empty list. Never fails. */
     CompletionStage<List<String>> notReadyReasons();
 
+    /** Returns the reasons why a load balancer should send no requests to the process ({@link ServingCheck}). */
+    CompletionStage<List<String>> notServingReasons();
+
     /** Returns the status. A missing Raft leader is reported in the status and is not a failure. */
     CompletionStage<Status> status();
 

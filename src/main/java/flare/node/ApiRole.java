@@ -8,6 +8,7 @@ import flare.admin.KeyAdministration;
 import flare.admin.Locations;
 import flare.admin.MetadataReader;
 import flare.admin.PeerCalls;
+import flare.admin.ServingCheck;
 import flare.admin.UserAdministration;
 import flare.admin.doctor.CheckedDirectory;
 import flare.admin.doctor.Doctor;
@@ -320,6 +321,23 @@ final class ApiRole {
         return server.port();
     }
 
+    private ServingCheck servingCheck(Metadata metadata, Supplier<List<String>> localReasons, LocalDisks disks) {
+        ServingCheck check = new ServingCheck(
+                metadata::status,
+                localReasons,
+                disks::notReadyReasons,
+                settings.session().expireAfter(),
+                System::nanoTime);
+        Cancellable samples = system.scheduler()
+                .scheduleWithFixedDelay(
+                        Duration.ZERO,
+                        ServingCheck.SAMPLE_INTERVAL,
+                        check::sample,
+                        system.dispatchers().lookup(DispatcherSelector.blocking()));
+        shutdown.add("serving check", samples::cancel);
+        return check;
+    }
+
     private ApiProcess admin(
             Metadata metadata,
             Supplier<List<NodeHealth>> health,
@@ -345,7 +363,8 @@ final class ApiRole {
                         https::status,
                         localReasons,
                         disks::warnings,
-                        !settings.node().disks().isEmpty()),
+                        !settings.node().disks().isEmpty(),
+                        servingCheck(metadata, localReasons, disks)),
                 nodes,
                 work,
                 new Locations(locator::page, health),

@@ -51,6 +51,7 @@ record StartedApi(
         if (!reasons.isEmpty()) {
             LOG.warn("Started, but not ready: {}", String.join("; ", reasons));
         }
+        admin.status().serving().finishStartup();
     }
 
     /** Logs the cluster's status warnings once at startup. */

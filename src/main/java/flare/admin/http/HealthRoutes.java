@@ -9,6 +9,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.StatusCodes;
 import org.apache.pekko.http.javadsl.server.Route;
@@ -29,22 +30,27 @@ final class HealthRoutes extends AdminRoutes {
     Route route() {
         return concat(
                 getJson("/health/live", () -> CompletableFuture.completedFuture(Map.of("live", true))),
-                at("/health/ready", () -> getOrHead(() -> extractRequest(this::ready))));
+                check("/health/ready", process::notReadyReasons),
+                check("/health/serving", process::notServingReasons));
     }
 
-    private Route ready(HttpRequest request) {
+    private Route check(String path, Supplier<CompletionStage<List<String>>> check) {
+        return at(path, () -> getOrHead(() -> extractRequest(request -> respond(request, reasons(check)))));
+    }
+
+    private Route respond(HttpRequest request, CompletionStage<List<String>> reasons) {
         return onSuccess(
-                notReadyReasons().thenApply(Readiness::of),
+                reasons.thenApply(Readiness::of),
                 readiness -> json(
                         readiness.ready() ? StatusCodes.OK : StatusCodes.SERVICE_UNAVAILABLE,
                         isAdministrator.test(request) ? readiness : readiness.withoutDetails()));
     }
 
-    private CompletionStage<List<String>> notReadyReasons() {
+    private CompletionStage<List<String>> reasons(Supplier<CompletionStage<List<String>>> check) {
         if (stopping.getAsBoolean()) {
             return CompletableFuture.completedFuture(List.of("this process is stopping"));
         }
-        return process.notReadyReasons()
+        return check.get()
                 .exceptionally(failure -> List.of("the readiness check failed: " + FlareException.unwrap(failure)));
     }
 }

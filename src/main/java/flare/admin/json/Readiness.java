@@ -2,7 +2,7 @@ package flare.admin.json;
 
 import java.util.List;
 
-/** The JSON of {@code GET /health/ready}. {@code reasons} explains why the process is not ready. */
+/** The JSON of {@code GET /health/ready} and {@code /health/serving}. {@code reasons} explains why the process is not ready. */
 public record Readiness(boolean ready, List<String> reasons) {
 
     public Readiness {

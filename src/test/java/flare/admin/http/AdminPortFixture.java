@@ -9,6 +9,7 @@ import flare.admin.ClusterStatus;
 import flare.admin.KeyAdministration;
 import flare.admin.Locations;
 import flare.admin.MetadataReader;
+import flare.admin.ServingCheck;
 import flare.admin.UserAdministration;
 import flare.admin.doctor.Doctor;
 import flare.admin.doctor.ReadyCheck;
@@ -49,6 +50,12 @@ abstract class AdminPortFixture {
             slow(2),
             new NodeHealth(new NodeId(3), false, true, "full", "", 10, 100, 20, 7, "", "", Optional.empty())));
     final List<String> localReasons = new ArrayList<>();
+    final ServingCheck serving = new ServingCheck(
+            metadata::status,
+            () -> localReasons,
+            () -> CompletableFuture.completedStage(List.of()),
+            Duration.ofSeconds(30),
+            System::nanoTime);
     final Doctor doctor = new Doctor(
             List.of(new ReadyCheck(() -> CompletableFuture.completedStage(List.of("data-1: its disk failed")))),
             Duration.ofSeconds(5));
@@ -86,7 +93,15 @@ abstract class AdminPortFixture {
         return new ApiProcess(
                 reader,
                 new ClusterStatus(
-                        reader, nodes, work, keys, Optional::empty, () -> localReasons, all -> List.of(), false),
+                        reader,
+                        nodes,
+                        work,
+                        keys,
+                        Optional::empty,
+                        () -> localReasons,
+                        all -> List.of(),
+                        false,
+                        serving),
                 nodes,
                 work,
                 new Locations(this::locate, () -> List.copyOf(health)),

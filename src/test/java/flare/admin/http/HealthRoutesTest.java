@@ -127,6 +127,30 @@ class HealthRoutesTest extends AdminPortFixture {
     }
 
     @Test
+    void keepsServingWhenAllDisksAreFullAndTheLeaderIsSlow() {
+        assertThat(get(TOKEN, "/health/serving").status().intValue()).isEqualTo(503);
+        serving.finishStartup();
+        NodeHealth full = health.get(2);
+        health.replaceAll(node -> full);
+        metadata.hanging = true;
+
+        assertThat(get(TOKEN, "/health/ready").status().intValue()).isEqualTo(503);
+        assertThat(get(TOKEN, "/health/serving").status().intValue()).isEqualTo(200);
+    }
+
+    @Test
+    void isNotServingOnceItStops() {
+        serving.finishStartup();
+        AdminPort port = port(LOOPBACK);
+        port.stopping();
+
+        HttpResponse response = await(port.handle(HttpRequest.GET("/health/serving")));
+
+        assertThat(response.status().intValue()).isEqualTo(503);
+        assertThat(json(response).path("reasons").get(0).asText()).isEqualTo("this process is stopping");
+    }
+
+    @Test
     void exposesNoPathsOrSecrets() {
         assertThat(text(get(TOKEN, "/health/live"))).isEqualTo("{\"live\":true}");
         assertThat(text(get(TOKEN, "/health/ready"))).isEqualTo("{\"ready\":true,\"reasons\":[]}");
