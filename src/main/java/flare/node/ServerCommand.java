@@ -80,6 +80,7 @@ public final class ServerCommand implements Callable<Integer> {
         PrintWriter err = spec.commandLine().getErr();
         try {
             long begin = System.nanoTime();
+            DnsCache.shorten();
             List<String> warnings = SettingsFile.check();
             String overrides = overrides(directories);
             Settings settings = Settings.load(overrides);
