@@ -72,6 +72,18 @@ class PackagingTest {
     }
 
     @Test
+    void theLauncherRemovesServiceLinksOfKubernetes() throws Exception {
+        write("runtime/release", "JAVA_VERSION=\"25.0.3\"\n");
+        write("runtime/bin/java", "#!/bin/sh\necho \"admin=$FLARE_ADMIN_PORT s3=$FLARE_PORT\"\n");
+        Path launcher = write("bin/flare", Files.readString(Path.of("flare")));
+
+        String variables = run(
+                "env", "FLARE_ADMIN_PORT=tcp://10.96.0.7:8001", "FLARE_PORT=80", "bash", launcher.toString(), "status");
+
+        assertThat(variables).isEqualTo("admin= s3=80\n");
+    }
+
+    @Test
     void theOptionsOfTheUserComeAfterTheDefaults() throws Exception {
         assertThat(javaArguments("FLARE_JAVA_OPTS=-XX:GCTimeRatio=19"))
                 .containsSubsequence("-XX:GCTimeRatio=", "-XX:GCTimeRatio=19 -cp");

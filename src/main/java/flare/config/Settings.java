@@ -86,7 +86,7 @@ public record Settings(
                     .withFallback(environment())
                     .withFallback(ConfigFactory.defaultApplication())
                     .withFallback(ConfigFactory.defaultReferenceUnresolved())
-                    .resolve();
+                    .resolve(ServiceLinks.hiddenFrom(ConfigFactory.systemEnvironment()));
         } catch (ConfigException e) {
             throw HoconErrors.explain(e);
         }
