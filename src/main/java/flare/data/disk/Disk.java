@@ -4,6 +4,7 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
@@ -87,6 +88,14 @@ public interface Disk {
 
         /** Reads at the given position and returns the number of bytes read, or -1 at the end of the file. */
         int read(ByteBuffer into, long position) throws IOException;
+
+        /**
+         * Returns the file's cached pages if everything from the position on can be read without waiting for the disk.
+         * The caller must close the result.
+         */
+        default Optional<CachedPages> cachedPages(long position) {
+            return Optional.empty();
+        }
 
         long size() throws IOException;
 

@@ -287,6 +287,11 @@ public final class FailStopDisk implements Disk {
         }
 
         @Override
+        public Optional<CachedPages> cachedPages(long position) {
+            return file.cachedPages(position);
+        }
+
+        @Override
         public long size() throws IOException {
             return file.size();
         }

@@ -15,11 +15,19 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
+import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 public final class LocalDisk implements Disk {
 
+    /** File systems that read cached pages without any I/O. Network and FUSE file systems may ask their server first. */
+    private static final Set<String> LOCAL_FILE_SYSTEMS = Set.of("ext4", "xfs", "btrfs", "tmpfs", "overlay");
+
     private final DirectIo directIo = new DirectIo();
+    /** Null until the first use. */
+    private volatile @Nullable Boolean localFileSystem;
 
     @Override
     public void createDirectory(Path directory) throws IOException {
@@ -41,8 +49,10 @@ public final class LocalDisk implements Disk {
 
     @Override
     public DiskFile create(Path file) throws IOException {
-        return new LocalFile(FileChannel.open(
-                file, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE, StandardOpenOption.READ));
+        return new LocalFile(
+                file,
+                FileChannel.open(
+                        file, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE, StandardOpenOption.READ));
     }
 
     @Override
@@ -60,12 +70,13 @@ public final class LocalDisk implements Disk {
                 .isRegularFile()) {
             throw new IrregularFileException(file);
         }
-        return new LocalFile(FileChannel.open(file, StandardOpenOption.READ, LinkOption.NOFOLLOW_LINKS));
+        return new LocalFile(file, FileChannel.open(file, StandardOpenOption.READ, LinkOption.NOFOLLOW_LINKS));
     }
 
     @Override
     public DiskFile reopen(Path file) throws IOException {
         return new LocalFile(
+                file,
                 FileChannel.open(file, StandardOpenOption.READ, StandardOpenOption.WRITE, LinkOption.NOFOLLOW_LINKS));
     }
 
@@ -121,7 +132,29 @@ public final class LocalDisk implements Disk {
         return LockFile.tryAcquire(file).orElseThrow(() -> new LockedException(file));
     }
 
-    private record LocalFile(FileChannel channel) implements DiskFile {
+    private boolean isOnLocalFileSystem(Path file) {
+        Boolean local = localFileSystem;
+        if (local == null) {
+            try {
+                local = LOCAL_FILE_SYSTEMS.contains(Files.getFileStore(file).type());
+            } catch (IOException e) {
+                // The file may have been deleted since it was opened, so try again with the next file.
+                return false;
+            }
+            localFileSystem = local;
+        }
+        return local;
+    }
+
+    private final class LocalFile implements DiskFile {
+
+        private final Path path;
+        private final FileChannel channel;
+
+        LocalFile(Path path, FileChannel channel) {
+            this.path = path;
+            this.channel = channel;
+        }
 
         @Override
         public int write(ByteBuffer bytes) throws IOException {
@@ -139,6 +172,11 @@ public final class LocalDisk implements Disk {
         @Override
         public int read(ByteBuffer into, long position) throws IOException {
             return channel.read(into, position);
+        }
+
+        @Override
+        public Optional<CachedPages> cachedPages(long position) {
+            return isOnLocalFileSystem(path) ? CachedPages.ifCachedFrom(channel, position) : Optional.empty();
         }
 
         @Override

@@ -3,6 +3,7 @@ package flare.data.store;
 import flare.chunk.BlockCrcs;
 import flare.data.CorruptChunkException;
 import flare.data.DataNode;
+import flare.data.disk.CachedPages;
 import flare.data.disk.Disk;
 import flare.data.disk.SystemErrors;
 import flare.data.store.ChunkFile.Footer;
@@ -15,12 +16,13 @@ import java.nio.channels.ClosedChannelException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Path;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.zip.CRC32C;
 
 /**
  * Reads a chunk file. The header, footer and checksum table are verified on open, and each block is verified before it
- * is returned. All methods block, and an instance is used by one thread at a time.
+ * is returned. All methods except {@link #readIfCached} may wait for the disk, and an instance is used by one thread at a time.
  */
 final class ChunkReader implements Closeable {
 
@@ -31,6 +33,7 @@ final class ChunkReader implements Closeable {
     private final Header header;
     private final Footer footer;
     private final BlockCrcs crcs;
+    private Optional<CachedPages> cached = Optional.empty();
 
     private ChunkReader(Disk.DiskFile file, Header header, Footer footer, BlockCrcs crcs) {
         this.file = file;
@@ -131,9 +134,8 @@ final class ChunkReader implements Closeable {
 
     /** Reads and verifies the given blocks, stopping at the end of the chunk. */
     byte[] read(int firstBlock, int blocks) throws IOException, CorruptChunkException {
-        long from = (long) firstBlock * BlockCrcs.BLOCK_BYTES;
-        int length = (int) Math.min((long) blocks * BlockCrcs.BLOCK_BYTES, footer.length() - from);
-        byte[] bytes = read(file, ChunkFile.HEADER_BYTES + from, length).array();
+        int length = length(firstBlock, blocks);
+        byte[] bytes = read(file, position(firstBlock), length).array();
         CRC32C crc = new CRC32C();
         for (int offset = 0, block = firstBlock; offset < length; offset += BlockCrcs.BLOCK_BYTES, block++) {
             crc.reset();
@@ -143,6 +145,35 @@ final class ChunkReader implements Closeable {
             }
         }
         return bytes;
+    }
+
+    /** Enables {@link #readIfCached}, provided that the file is in the page cache from the given block on. */
+    void checkCache(int firstBlock) {
+        cached.ifPresent(CachedPages::close);
+        cached = file.cachedPages(position(firstBlock));
+    }
+
+    /**
+     * Reads and verifies the given blocks if that does not require the disk. Also returns empty after an error, which a
+     * call of {@link #read(int, int)} then reports.
+     */
+    Optional<byte[]> readIfCached(int firstBlock, int blocks) {
+        try {
+            return cached.isPresent() && cached.get().contains(position(firstBlock), length(firstBlock, blocks))
+                    ? Optional.of(read(firstBlock, blocks))
+                    : Optional.empty();
+        } catch (IOException | CorruptChunkException e) {
+            return Optional.empty();
+        }
+    }
+
+    private static long position(int block) {
+        return ChunkFile.HEADER_BYTES + (long) block * BlockCrcs.BLOCK_BYTES;
+    }
+
+    private int length(int firstBlock, int blocks) {
+        return (int) Math.min(
+                (long) blocks * BlockCrcs.BLOCK_BYTES, footer.length() - (long) firstBlock * BlockCrcs.BLOCK_BYTES);
     }
 
     void verify() throws IOException, CorruptChunkException {
@@ -158,6 +189,8 @@ final class ChunkReader implements Closeable {
 
     @Override
     public void close() throws IOException {
-        file.close();
+        try (file) {
+            cached.ifPresent(CachedPages::close);
+        }
     }
 }

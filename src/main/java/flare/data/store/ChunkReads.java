@@ -7,6 +7,7 @@ import flare.data.disk.DiskThreads;
 import flare.data.pack.PackedCopy;
 import flare.model.ChunkId;
 import java.io.IOException;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.stream.javadsl.Source;
@@ -83,6 +84,16 @@ final class ChunkReads {
         @Override
         public byte[] read(int firstBlock, int blocks) {
             return copies.readFile(chunk, () -> reader.read(firstBlock, blocks));
+        }
+
+        @Override
+        public void checkCache(int firstBlock) {
+            reader.checkCache(firstBlock);
+        }
+
+        @Override
+        public Optional<byte[]> readIfCached(int firstBlock, int blocks) {
+            return reader.readIfCached(firstBlock, blocks);
         }
 
         @Override

@@ -5,6 +5,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Executor;
 import org.apache.pekko.stream.Attributes;
 import org.apache.pekko.stream.Outlet;
@@ -27,11 +28,17 @@ import org.jspecify.annotations.Nullable;
  *   disk threads:       read and verify        read and verify …
  * </pre>
  *
+ * <p>After the first batch, the stream's thread reads the blocks itself for as long as they are in the page cache. That
+ * saves the handoffs, and keeps the data in one processor's cache.
+ *
  * <p>The first read opens the file, and any termination closes it. A source that is never run holds no resources.
  */
 final class ChunkSource extends GraphStage<SourceShape<ByteString>> {
 
     private static final int PIECES_AT_ONCE = 2;
+
+    /** For fewer blocks, checking the page cache costs about as much as it saves. */
+    private static final int MIN_CACHED_BLOCKS = 4 * ChunkReader.PIECE_BLOCKS;
 
     private final Outlet<ByteString> out = Outlet.create("ChunkSource.out");
     private final SourceShape<ByteString> shape = SourceShape.of(out);
@@ -56,6 +63,14 @@ final class ChunkSource extends GraphStage<SourceShape<ByteString>> {
     interface OpenCopy {
         byte[] read(int firstBlock, int blocks);
 
+        /** Enables {@link #readIfCached}, provided that the copy is in the page cache from the given block on. */
+        default void checkCache(int firstBlock) {}
+
+        /** Returns the blocks if they can be read without waiting for the disk. Never blocks or fails. */
+        default Optional<byte[]> readIfCached(int firstBlock, int blocks) {
+            return Optional.empty();
+        }
+
         void close();
     }
 
@@ -71,7 +86,7 @@ final class ChunkSource extends GraphStage<SourceShape<ByteString>> {
 
     private final class Logic extends GraphStageLogic {
 
-        private final Reader reader = new Reader(opening);
+        private final Reader reader = new Reader(opening, toBlock);
         private int nextBlock = fromBlock;
         private boolean reading;
         private final Deque<ByteString> ready = new ArrayDeque<>();
@@ -118,10 +133,18 @@ final class ChunkSource extends GraphStage<SourceShape<ByteString>> {
                 completeStage();
                 return;
             }
+            reading = true;
             int first = nextBlock;
+            int pieceBlocks = Math.min(ChunkReader.PIECE_BLOCKS, toBlock - first);
+            Optional<byte[]> cached = reader.readIfCached(first, pieceBlocks);
+            if (cached.isPresent()) {
+                nextBlock = first + pieceBlocks;
+                // Deliver the piece asynchronously, so that a long download does not monopolize the thread.
+                onPieces.invoke(List.of(ByteString.fromArrayUnsafe(cached.get())));
+                return;
+            }
             int blocks = Math.min(PIECES_AT_ONCE * ChunkReader.PIECE_BLOCKS, toBlock - first);
             nextBlock = first + blocks;
-            reading = true;
             disk.execute(() -> {
                 try {
                     onPieces.invoke(reader.read(first, blocks));
@@ -151,10 +174,12 @@ final class ChunkSource extends GraphStage<SourceShape<ByteString>> {
     private static final class Reader {
 
         private final Opening opening;
+        private final int toBlock;
         private @Nullable OpenCopy copy;
         private boolean closed;
 
-        Reader(Opening opening) {
+        Reader(Opening opening, int toBlock) {
+            this.toBlock = toBlock;
             this.opening = opening;
         }
 
@@ -165,12 +190,19 @@ final class ChunkSource extends GraphStage<SourceShape<ByteString>> {
             }
             if (copy == null) {
                 copy = opening.open();
+                if (toBlock - (firstBlock + blocks) >= MIN_CACHED_BLOCKS) {
+                    copy.checkCache(firstBlock + blocks);
+                }
             }
             for (int done = 0; done < blocks; done += ChunkReader.PIECE_BLOCKS) {
                 int some = Math.min(ChunkReader.PIECE_BLOCKS, blocks - done);
                 pieces.add(ByteString.fromArrayUnsafe(copy.read(firstBlock + done, some)));
             }
             return pieces;
+        }
+
+        synchronized Optional<byte[]> readIfCached(int firstBlock, int blocks) {
+            return copy == null ? Optional.empty() : copy.readIfCached(firstBlock, blocks);
         }
 
         synchronized void close() {

@@ -30,6 +30,7 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.UUID;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.stream.javadsl.FileIO;
@@ -94,6 +95,31 @@ class LocalDiskStoreTest {
     @AfterAll
     void closeFixture() {
         fixture.close();
+    }
+
+    @Test
+    void readsACachedChunkAndStopsAtItsFirstCorruptBlock() throws IOException {
+        byte[] content = bytes(new Random(3), 3 * 1024 * 1024 + 17);
+        await(StoreFixture.source(content, 100_000)
+                .runWith(store.write(CHUNK, WriteSpec.upload(content.length)), fixture.system));
+        List<ByteString> received = new CopyOnWriteArrayList<>();
+        Runnable read = () ->
+                await(await(store.read(CHUNK, 0, Integer.MAX_VALUE)).bytes().runForeach(received::add, fixture.system));
+        read.run();
+        assertThat(received.stream().reduce(ByteString::concat).orElseThrow().toArray())
+                .isEqualTo(content);
+
+        int corruptOffset = 2 * 1024 * 1024;
+        byte[] stored = Files.readAllBytes(layout.file(CHUNK));
+        stored[ChunkFile.HEADER_BYTES + corruptOffset] ^= 1;
+        Files.write(layout.file(CHUNK), stored);
+        received.clear();
+
+        assertThatThrownBy(read::run)
+                .isInstanceOfSatisfying(
+                        DataNodeException.class, e -> assertThat(e.kind()).isEqualTo(Kind.CORRUPT));
+        assertThat(received.stream().mapToInt(ByteString::size).sum()).isLessThanOrEqualTo(corruptOffset);
+        Awaitility.await("quarantine").until(() -> !Files.exists(layout.file(CHUNK)));
     }
 
     @Test

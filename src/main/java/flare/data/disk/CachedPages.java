@@ -1,0 +1,96 @@
+package flare.data.disk;
+
+import java.io.IOException;
+import java.lang.reflect.Field;
+import java.lang.reflect.Method;
+import java.nio.ByteBuffer;
+import java.nio.MappedByteBuffer;
+import java.nio.channels.FileChannel;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Reports which ranges of a file are in the page cache, so that a caller can read them without waiting for the disk.
+ * Java offers the system call {@code mincore} only for a memory mapping. This class never reads from the mapping,
+ * because an I/O error would then be a signal instead of an exception. Used by one thread at a time.
+ */
+public final class CachedPages implements AutoCloseable {
+
+    private static final Logger LOG = LoggerFactory.getLogger(CachedPages.class);
+
+    /** Empty if this JVM cannot remove a mapping. The mapping would keep a deleted file's space until it is collected. */
+    private static final Optional<Unmapper> UNMAPPER = Unmapper.find();
+
+    private @Nullable MappedByteBuffer mapping;
+
+    private CachedPages(MappedByteBuffer mapping) {
+        this.mapping = mapping;
+    }
+
+    /**
+     * Returns empty unless the file is cached from the position to its end. In a partly cached file, even a read of a
+     * cached range can wait for the disk, because it makes the kernel read ahead. This method may block.
+     */
+    static Optional<CachedPages> ifCachedFrom(FileChannel file, long position) {
+        if (UNMAPPER.isEmpty()) {
+            return Optional.empty();
+        }
+        try {
+            int size = Math.toIntExact(file.size());
+            CachedPages pages = new CachedPages(file.map(FileChannel.MapMode.READ_ONLY, 0, size));
+            if (pages.contains(position, (int) (size - position))) {
+                return Optional.of(pages);
+            }
+            pages.close();
+        } catch (IOException | RuntimeException e) {
+            LOG.debug("Cannot check whether a file is in the page cache", e);
+        }
+        return Optional.empty();
+    }
+
+    /** Returns true if the whole range is in the page cache at this moment. Never waits for the disk. */
+    public boolean contains(long position, int length) {
+        return mapping != null
+                && position >= 0
+                && length >= 0
+                && position + length <= mapping.capacity()
+                && mapping.slice((int) position, length).isLoaded();
+    }
+
+    @Override
+    public void close() {
+        MappedByteBuffer mapped = mapping;
+        mapping = null;
+        if (mapped != null) {
+            UNMAPPER.orElseThrow().unmap(mapped);
+        }
+    }
+
+    /** Calls {@code Unsafe.invokeCleaner}, the only way to remove a mapping in Java 17. */
+    private record Unmapper(Object unsafe, Method invokeCleaner) {
+
+        static Optional<Unmapper> find() {
+            try {
+                Class<?> type = Class.forName("sun.misc.Unsafe");
+                Field instance = type.getDeclaredField("theUnsafe");
+                instance.setAccessible(true);
+                Unmapper unmapper = new Unmapper(instance.get(null), type.getMethod("invokeCleaner", ByteBuffer.class));
+                unmapper.unmap(ByteBuffer.allocateDirect(1));
+                return Optional.of(unmapper);
+            } catch (ReflectiveOperationException | RuntimeException e) {
+                LOG.debug("This JVM cannot remove memory mappings, so all reads use the disk threads", e);
+                return Optional.empty();
+            }
+        }
+
+        void unmap(ByteBuffer buffer) {
+            try {
+                invokeCleaner.invoke(unsafe, buffer);
+            } catch (ReflectiveOperationException e) {
+                throw new IllegalStateException("Cannot remove a memory mapping", e);
+            }
+        }
+    }
+}
