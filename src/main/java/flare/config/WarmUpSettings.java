@@ -5,9 +5,10 @@ import java.time.Duration;
 /**
  * Settings of the warm-up, which makes the JVM compile the request path before clients need it.
  *
- * @param limit the maximum time spent sending warm-up requests
+ * @param limit the maximum time spent sending warm-up requests to one scratch store
+ * @param cluster true if a scratch cluster follows the scratch server
  */
-public record WarmUpSettings(When when, Duration limit) {
+public record WarmUpSettings(When when, Duration limit, boolean cluster) {
 
     /** The upper bound of {@code limit}. Warm-up requests are signed only once, and expire after 15 minutes. */
     private static final Duration MAX_LIMIT = Duration.ofMinutes(5);

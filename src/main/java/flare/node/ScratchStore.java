@@ -75,6 +75,11 @@ final class ScratchStore {
     }
 
     Settings settings() {
+        return settings(Map.of());
+    }
+
+    /** @param overrides values by full path, which take precedence over those of a scratch server */
+    Settings settings(Map<String, Object> overrides) {
         Map<String, Object> values = new HashMap<>();
         INHERITED.forEach(key -> values.put(key, server.config().getAnyRef(key)));
         values.put("flare.data-dir", directory().toString());
@@ -83,6 +88,7 @@ final class ScratchStore {
             values.put("flare.s3.root-access-key", ACCESS_KEY);
             values.put("flare.s3.root-secret-key", secretKey);
         }
+        values.putAll(overrides);
         Config config = ConfigFactory.parseMap(values)
                 .withFallback(ConfigFactory.parseString(OVERRIDES))
                 .withFallback(ConfigFactory.defaultReferenceUnresolved(ScratchStore.class.getClassLoader()));

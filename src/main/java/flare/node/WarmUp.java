@@ -15,12 +15,15 @@ import io.micrometer.core.instrument.Gauge;
 import java.io.IOException;
 import java.lang.management.CompilationMXBean;
 import java.lang.management.ManagementFactory;
+import java.net.URI;
 import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -107,7 +110,7 @@ final class WarmUp {
                 LOG.info("Warming up on a scratch store{}", isBeforeReady() ? "" : " while the server is idle");
                 long beganNanos = System.nanoTime();
                 Encryption.warmUp();
-                onScratchStore();
+                onScratchStores();
                 LOG.info(
                         "Warm-up finished after {} s and {} requests",
                         TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - beganNanos),
@@ -155,17 +158,27 @@ final class WarmUp {
     }
 
     @SuppressWarnings("try") // the resource is only held open
-    private void onScratchStore() throws IOException, InterruptedException {
+    private void onScratchStores() throws IOException, InterruptedException {
         try (Unlogged unlogged = Unlogged.open();
                 scratch) {
-            Node node = Node.start(store.settings(), scratch, failure -> LOG.warn("The scratch store failed", failure));
-            exercise(new Traffic(node.objectPort().orElseThrow(), store.signer()));
+            Consumer<Throwable> onFailure = failure -> LOG.warn("The scratch store failed", failure);
+            try (ShutdownStack single = new ShutdownStack()) {
+                scratch.add("scratch server", single);
+                exercise(List.of(Node.start(store.settings(), single, onFailure)
+                        .objectPort()
+                        .orElseThrow()));
+            }
+            if (settings.warmUp().cluster()) {
+                exercise(ScratchCluster.start(store, scratch, onFailure));
+            }
         } finally {
             store.remove();
         }
     }
 
-    private void exercise(Traffic traffic) throws IOException, InterruptedException {
+    private void exercise(List<URI> endpoints) throws IOException, InterruptedException {
+        Traffic traffic = new Traffic(endpoints, store.signer());
+        long completedBefore = completed;
         CompilationMXBean compiler = ManagementFactory.getCompilationMXBean();
         boolean measurable = compiler != null && compiler.isCompilationTimeMonitoringSupported();
         WarmUpProgress progress = new WarmUpProgress(settings.warmUp().limit());
@@ -175,10 +188,10 @@ final class WarmUp {
             }
             long beganNanos = System.nanoTime();
             traffic.send(SLICE);
-            completed = traffic.completed();
+            completed = completedBefore + traffic.completed();
             progress.add(
                     Duration.ofNanos(System.nanoTime() - beganNanos),
-                    completed,
+                    traffic.completed(),
                     measurable ? compiler.getTotalCompilationTime() : 0);
         }
     }

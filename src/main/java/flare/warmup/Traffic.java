@@ -18,19 +18,20 @@ public final class Traffic {
     /** The number of connections. It is high enough that requests queue and share disk syncs, as under real load. */
     private static final int CONNECTIONS = 6;
 
-    private final URI server;
     private final List<Client> clients = new ArrayList<>();
     private final AtomicLong completed = new AtomicLong();
     private final AtomicReference<@Nullable Exception> failure = new AtomicReference<>();
 
-    public Traffic(URI server, Optional<Signer> signer) throws IOException {
-        this.server = server;
-        Script script = new Script(server.getRawAuthority(), signer, Instant.now());
-        try (WarmUpClient connection = new WarmUpClient(server)) {
-            connection.call(script.createBucket());
-        }
+    public Traffic(List<URI> servers, Optional<Signer> signer) throws IOException {
         for (int i = 0; i < CONNECTIONS; i++) {
-            clients.add(new Client(script.round("from-" + i)));
+            URI server = servers.get(i % servers.size());
+            Script script = new Script(server.getRawAuthority(), signer, Instant.now());
+            if (i == 0) {
+                try (WarmUpClient connection = new WarmUpClient(server)) {
+                    connection.call(script.createBucket());
+                }
+            }
+            clients.add(new Client(server, script.round("from-" + i)));
         }
     }
 
@@ -60,10 +61,12 @@ public final class Traffic {
     /** A client that runs the request script. Each burst continues where the previous burst stopped. */
     private final class Client {
 
+        private final URI server;
         private final List<Request> requests;
         private long step;
 
-        Client(List<Request> requests) {
+        Client(URI server, List<Request> requests) {
+            this.server = server;
             this.requests = requests;
         }
 

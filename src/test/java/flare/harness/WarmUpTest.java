@@ -79,6 +79,23 @@ class WarmUpTest {
     }
 
     @Test
+    void warmsUpOnAScratchClusterAndRemovesIt() throws Exception {
+        try (ServerProcess server = server()) {
+            server.set("flare.warm-up.when", "start")
+                    .set("flare.warm-up.limit", "3s")
+                    .set("flare.warm-up.cluster", true)
+                    .start();
+            await().atMost(SOON).until(() -> Files.exists(scratch.resolve("warm-up-3/data-1/chunks")));
+            await().atMost(SOON).until(() -> ENDED.matcher(server.log()).find());
+            server.awaitReady();
+
+            assertThat(server.log()).doesNotContain("Warm-up aborted");
+            assertThat(scratch).doesNotExist();
+            assertThat(get(server.admin("/metrics"))).doesNotContain("PutObject", "warm-up");
+        }
+    }
+
+    @Test
     void servesStopsAndSurvivesKillDuringWarmUp() throws Exception {
         try (ServerProcess server = server()) {
             server.start().awaitReady();
