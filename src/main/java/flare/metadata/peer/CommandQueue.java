@@ -70,6 +70,11 @@ final class CommandQueue {
         return size;
     }
 
+    /** Returns the number of commands that are not in a batch yet. */
+    int unpacked() {
+        return waiting.size();
+    }
+
     void add(Submit submit) {
         waiting.add(submit);
         size++;

@@ -84,7 +84,14 @@ final class MetadataActor extends AbstractBehavior<MetadataActor.Message> {
 
     private static final int MIN_BATCH_COMMANDS = 8;
 
+    /**
+     * The default of {@code pipelineThreshold}. Each entry costs an fsync and several messages on every peer, so fewer
+     * commands are better served by waiting for a larger batch.
+     */
+    static final int PIPELINE_THRESHOLD = 32;
+
     private final RaftSettings settings;
+    private final int pipelineThreshold;
     private final CommandLog commandLog;
     private final LongSupplier liveSession;
     private final TimerScheduler<Message> timers;
@@ -98,20 +105,26 @@ final class MetadataActor extends AbstractBehavior<MetadataActor.Message> {
             ActorContext<Message> context,
             TimerScheduler<Message> timers,
             RaftSettings settings,
+            int pipelineThreshold,
             CommandLog commandLog,
             LongSupplier liveSession) {
         super(context);
         this.timers = timers;
         this.settings = settings;
+        this.pipelineThreshold = pipelineThreshold;
         this.commandLog = commandLog;
         this.liveSession = liveSession;
         this.queue = new CommandQueue(settings.maxEntryBytes().bytes());
     }
 
-    /** @param liveSession supplies the live session's id, or 0 if there is none */
-    static Behavior<Message> create(RaftSettings settings, CommandLog commandLog, LongSupplier liveSession) {
-        return Behaviors.setup(context ->
-                Behaviors.withTimers(timers -> new MetadataActor(context, timers, settings, commandLog, liveSession)));
+    /**
+     * @param pipelineThreshold while an entry is in flight, another is proposed only if this many commands are waiting
+     * @param liveSession supplies the live session's id, or 0 if there is none
+     */
+    static Behavior<Message> create(
+            RaftSettings settings, int pipelineThreshold, CommandLog commandLog, LongSupplier liveSession) {
+        return Behaviors.setup(context -> Behaviors.withTimers(
+                timers -> new MetadataActor(context, timers, settings, pipelineThreshold, commandLog, liveSession)));
     }
 
     @Override
@@ -195,13 +208,17 @@ final class MetadataActor extends AbstractBehavior<MetadataActor.Message> {
     }
 
     private void dispatch() {
-        while (!waiting && inFlight < settings.entriesInFlight()) {
+        while (!waiting && inFlight < settings.entriesInFlight() && isWorthProposing()) {
             Batch next = retries.isEmpty() ? pack() : retries.remove().current(System.nanoTime());
             if (next.commands().isEmpty()) {
                 return;
             }
             propose(next);
         }
+    }
+
+    private boolean isWorthProposing() {
+        return inFlight == 0 || !retries.isEmpty() || queue.unpacked() >= pipelineThreshold;
     }
 
     private Batch pack() {

@@ -109,7 +109,9 @@ public final class RaftMetadata implements Metadata, AutoCloseable {
         this.session = new LiveSession(peers::appliedIndex);
         String suffix = "-" + INSTANCES.incrementAndGet();
         this.commands = system.systemActorOf(
-                MetadataActor.create(options.raft, peers, session::idOrZero), "metadata" + suffix, Props.empty());
+                MetadataActor.create(options.raft, MetadataActor.PIPELINE_THRESHOLD, peers, session::idOrZero),
+                "metadata" + suffix,
+                Props.empty());
         this.gate = new CommandGate(
                 peers, new LogDiskReserve(options.raft.reserve(), peers::freeShare, System::nanoTime), commands);
         this.reads = new LinearizableReads(system, "metadata-reads" + suffix, peers, options.raft.readTimeout());

@@ -46,7 +46,11 @@ abstract class MetadataActorFixture {
     }
 
     ActorRef<MetadataActor.Message> actor(CommandLog commandLog) {
-        return kit.spawn(MetadataActor.create(settings(), commandLog, session::get));
+        return actor(commandLog, 1);
+    }
+
+    ActorRef<MetadataActor.Message> actor(CommandLog commandLog, int pipelineThreshold) {
+        return kit.spawn(MetadataActor.create(settings(), pipelineThreshold, commandLog, session::get));
     }
 
     static CompletableFuture<Object> submit(ActorRef<MetadataActor.Message> actor, int number) {

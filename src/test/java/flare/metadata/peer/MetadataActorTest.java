@@ -100,6 +100,27 @@ class MetadataActorTest extends MetadataActorFixture {
     }
 
     @Test
+    void proposesASecondEntryOnlyWhenEnoughCommandsAreWaiting() throws InterruptedException {
+        ActorRef<MetadataActor.Message> actor = actor(log, 3);
+        IntStream.rangeClosed(1, 3).forEach(number -> queue(actor, number));
+        Proposal first = log.next();
+        log.expectNothing();
+
+        queue(actor, 4);
+        Proposal second = log.next();
+        assertThat(second.sequences()).containsExactly(2L, 3L, 4L);
+
+        queue(actor, 5);
+        first.loseAnswer();
+        Proposal retried = log.next();
+        assertThat(retried.sequences()).containsExactly(1L);
+        retried.commitAll();
+        log.expectNothing();
+        second.commitAll();
+        assertThat(log.next().sequences()).containsExactly(5L);
+    }
+
+    @Test
     void restartsSequencesInANewSession() {
         ActorRef<MetadataActor.Message> actor = actor(log);
         queue(actor, 1);
