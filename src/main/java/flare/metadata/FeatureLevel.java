@@ -15,12 +15,12 @@ import java.util.stream.Collectors;
  * {@link Command.DropCopy#checkedAt} and the record of sessions ended by a restore. Level 3 adds object lock and
  * quotas. Level 4 adds encryption, lifecycle rules and packs. Level 5 adds blocking of SSE-C, lifecycle rules that are
  * stored without normalization, and {@link Command.ResetTime}. Level 6 adds erasure coding. Level 7 adds
- * recoding and several Raft peers in one process.
+ * recoding and several Raft peers in one process. Level 8 adds website configurations.
  */
 public final class FeatureLevel {
 
     /** The highest level that this release can read and write. */
-    public static final int SUPPORTED = 7;
+    public static final int SUPPORTED = 8;
 
     /** The level that erasure coding requires. */
     public static final int ERASURE_CODING = 6;

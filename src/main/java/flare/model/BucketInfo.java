@@ -40,6 +40,7 @@ public record BucketInfo(
         REQUEST_PAYMENT(1, 1024),
         /** While this document exists, the state machine rejects unencrypted objects. */
         ENCRYPTION(4, 1024),
+        WEBSITE(8, 128 * 1024),
         /** Reserved for future kinds of documents. */
         OTHER(1, 64 * 1024);
 

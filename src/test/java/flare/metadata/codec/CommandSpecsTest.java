@@ -40,6 +40,14 @@ class CommandSpecsTest {
     }
 
     @Test
+    void websiteConfigurationNeedsLevel8() {
+        Command<Command.Done> website = GoldenWebsite.configuration();
+        assertThatThrownBy(() -> CommandSpecs.of(website).allowedAt(7, website))
+                .hasMessageContaining("needs feature level 8, but the cluster is at level 7");
+        assertThat(CommandSpecs.of(website).allowedAt(8, website)).isEqualTo(website);
+    }
+
+    @Test
     void olderClusterRejectsACommandWithoutAFallback() {
         Command<Command.Done> drain = new Command.DrainNode(NODE, 3);
         assertThatThrownBy(() -> CommandSpecs.of(drain).allowedAt(1, drain))

@@ -43,7 +43,8 @@ enum Golden {
     BUCKET_SETTINGS("level-5-bucket-settings", GoldenBucketSettings::entry),
     RESET_TIME("level-5-reset-time", GoldenResetTime::entry),
     STRIPES("level-6-stripes", GoldenStripes::entry),
-    RECODING("level-7-recoding", GoldenRecoding::entry);
+    RECODING("level-7-recoding", GoldenRecoding::entry),
+    WEBSITE("level-8-website", GoldenWebsite::entry);
 
     /** The log position of every entry except the first. */
     static final Position SECOND = new Position(3, 2);
