@@ -31,10 +31,26 @@ final class AwsJson {
             "Expiration",
             "NoncurrentVersionExpiration",
             "AbortIncompleteMultipartUpload",
-            "CORSRule");
+            "CORSRule",
+            "IndexDocument",
+            "ErrorDocument",
+            "RedirectAllRequestsTo",
+            "RoutingRule",
+            "Condition",
+            "Redirect");
 
-    private static final Set<String> LISTS =
-            Set.of("Rules", "Tags", "CORSRules", "AllowedOrigins", "AllowedMethods", "AllowedHeaders", "ExposeHeaders");
+    /** The only list whose XML elements have a parent element of their own. */
+    private static final String ROUTING_RULES = "RoutingRules";
+
+    private static final Set<String> LISTS = Set.of(
+            "Rules",
+            "Tags",
+            "CORSRules",
+            "AllowedOrigins",
+            "AllowedMethods",
+            "AllowedHeaders",
+            "ExposeHeaders",
+            ROUTING_RULES);
 
     /** The lists that may be empty, each in the form {@code Parent.Element}. */
     private static final Set<String> OPTIONAL_LISTS = Set.of(
@@ -42,7 +58,8 @@ final class AwsJson {
             "Rule.Transition",
             "Rule.NoncurrentVersionTransition",
             "CORSRule.AllowedHeader",
-            "CORSRule.ExposeHeader");
+            "CORSRule.ExposeHeader",
+            "WebsiteConfiguration.RoutingRule");
 
     /**
      * A response header that the AWS CLI prints with lifecycle rules. It affects only transitions, which Flare lacks.
@@ -124,9 +141,12 @@ final class AwsJson {
         if (value.isEmpty() && !OPTIONAL_LISTS.contains(parent + "." + element)) {
             throw new IllegalArgumentException(path + " must not be an empty list");
         }
+        boolean wrapped = field.equals(ROUTING_RULES);
+        out.append(wrapped ? "<" + field + ">" : "");
         for (int i = 0; i < value.size(); i++) {
             writeValue(element, value.get(i), path + "[" + i + "]");
         }
+        out.append(wrapped ? "</" + field + ">" : "");
     }
 
     private void writeValue(String name, JsonNode value, String path) {

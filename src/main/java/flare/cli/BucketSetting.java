@@ -3,8 +3,10 @@ package flare.cli;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -20,13 +22,17 @@ enum BucketSetting {
     CORS("a FILE or none"),
     TAGS("tags such as team=red,cost=7, or none"),
     OWNERSHIP("BucketOwnerEnforced, BucketOwnerPreferred or ObjectWriter"),
-    PUBLIC_ACCESS_BLOCK("on or none");
+    PUBLIC_ACCESS_BLOCK("on or none"),
+    WEBSITE("on, index=index.html,error=404.html, a FILE, or none");
 
     private static final Pattern DAYS = Pattern.compile("([1-9][0-9]{0,5})d");
     /** Matches a value that was probably meant as an expiration and not as a file name, such as 2w or 30. */
     private static final Pattern DURATION = Pattern.compile("-?[0-9]+(\\.[0-9]+)? ?[a-zA-Z]*");
 
     private static final Pattern LOCK = Pattern.compile("(governance|compliance):([1-9][0-9]{0,5})([dy])");
+    /** Matches a website value that names the pages directly and is therefore not a file name. */
+    private static final Pattern WEBSITE_PAGES = Pattern.compile("(?is)on|\\s*(index|error)\\s*=.*");
+
     private static final List<String> PUBLIC_ACCESS =
             List.of("BlockPublicAcls", "IgnorePublicAcls", "BlockPublicPolicy", "RestrictPublicBuckets");
 
@@ -49,6 +55,7 @@ enum BucketSetting {
             case POLICY, CORS -> true;
             case LIFECYCLE ->
                 !DAYS.matcher(value).matches() && (!DURATION.matcher(value).matches() || Files.exists(Path.of(value)));
+            case WEBSITE -> !WEBSITE_PAGES.matcher(value).matches();
             default -> false;
         };
     }
@@ -77,6 +84,8 @@ enum BucketSetting {
                 "<OwnershipControls><Rule><ObjectOwnership>" + AwsJson.escaped(value)
                         + "</ObjectOwnership></Rule></OwnershipControls>";
             case PUBLIC_ACCESS_BLOCK -> publicAccess(value);
+            case WEBSITE ->
+                WEBSITE_PAGES.matcher(value).matches() ? website(value) : xml("WebsiteConfiguration", value);
         };
     }
 
@@ -92,6 +101,7 @@ enum BucketSetting {
             case TAGS -> summarizeTags(s3Document);
             case OWNERSHIP -> firstValue(s3Document, "ObjectOwnership", "?");
             case PUBLIC_ACCESS_BLOCK -> summarizePublicAccess(s3Document);
+            case WEBSITE -> summarizeWebsite(s3Document);
         };
     }
 
@@ -186,6 +196,37 @@ enum BucketSetting {
                 .filter(name -> elements(document, name).contains("true"))
                 .toList();
         return on.size() == PUBLIC_ACCESS.size() ? "on" : on.isEmpty() ? "off" : String.join(", ", on);
+    }
+
+    private static String website(String value) {
+        Map<String, String> pages = new HashMap<>();
+        for (String page : value.equalsIgnoreCase("on") ? new String[0] : value.split(",", -1)) {
+            if (page.isBlank()) {
+                continue;
+            }
+            String[] pair = page.split("=", 2);
+            String kind = pair[0].strip().toLowerCase(Locale.ROOT);
+            if (pair.length < 2 || !List.of("index", "error").contains(kind) || pages.containsKey(kind)) {
+                throw new IllegalArgumentException();
+            }
+            pages.put(kind, AwsJson.escaped(pair[1].strip()));
+        }
+        String error = pages.get("error");
+        return "<WebsiteConfiguration><IndexDocument><Suffix>" + pages.getOrDefault("index", "index.html")
+                + "</Suffix></IndexDocument>"
+                + (error == null ? "" : "<ErrorDocument><Key>" + error + "</Key></ErrorDocument>")
+                + "</WebsiteConfiguration>";
+    }
+
+    private static String summarizeWebsite(String document) {
+        List<String> index = elements(document, "Suffix");
+        if (index.isEmpty()) {
+            return "redirects to " + firstValue(document, "HostName", "?");
+        }
+        List<String> error = elements(document, "Key");
+        return "index=" + index.get(0)
+                + (error.isEmpty() ? "" : ",error=" + error.get(0))
+                + (elements(document, "RoutingRule").isEmpty() ? "" : " (" + rules(document, "RoutingRule") + ")");
     }
 
     private static String rules(String document, String element) {

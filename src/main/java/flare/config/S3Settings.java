@@ -13,6 +13,7 @@ public record S3Settings(
         Duration clockSkew,
         boolean presignedV2,
         List<String> domain,
+        List<String> websiteDomain,
         List<String> ignoredHeaders,
         List<String> storageClasses,
         Optional<String> rootAccessKey,
@@ -39,6 +40,10 @@ public record S3Settings(
                 throw new NotAllowedException(
                         "domain", name, "lower-case host names without scheme or port, such as s3.example.com");
             }
+        }
+        websiteDomain = List.copyOf(websiteDomain);
+        for (String name : websiteDomain) {
+            checkWebsiteDomain(name, domain);
         }
         ignoredHeaders = List.copyOf(ignoredHeaders);
         for (String name : ignoredHeaders) {
@@ -86,6 +91,23 @@ public record S3Settings(
                     "null",
                     "a secret key (FLARE_ROOT_SECRET_KEY or FLARE_ROOT_SECRET_KEY_FILE), because "
                             + "root-access-key is set");
+        }
+    }
+
+    /** Requires separate domains, because a host name must belong either to a website or to the S3 API. */
+    private static void checkWebsiteDomain(String name, List<String> apiDomains) {
+        if (!HOST_NAME.matcher(name).matches()) {
+            throw new NotAllowedException(
+                    "website-domain", name, "lower-case host names without scheme or port, such as web.example.com");
+        }
+        for (String api : apiDomains) {
+            if (name.equals(api) || name.endsWith("." + api) || api.endsWith("." + name)) {
+                throw new NotAllowedException(
+                        "website-domain",
+                        name,
+                        "a domain that does not overlap with " + api + " in flare.s3.domain, such as web.example.com"
+                                + " next to s3.example.com");
+            }
         }
     }
 

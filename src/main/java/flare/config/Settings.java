@@ -3,7 +3,9 @@ package flare.config;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigFactory;
+import java.net.URI;
 import java.time.Duration;
+import java.util.Locale;
 
 /**
  * The validated settings of a process. Each is described in {@code reference.conf}.
@@ -53,6 +55,12 @@ public record Settings(
         if (!node.disks().isEmpty() && !node.isData()) {
             throw new InvalidSettingException("flare.disks needs the role data, because each disk is a data node."
                     + " Add it to flare.roles, or use flare.data-dir instead.");
+        }
+        String publicHost = http.publicUrl().map(URI::getHost).orElse("").toLowerCase(Locale.ROOT);
+        if (s3.websiteDomain().stream().anyMatch(domain -> publicHost.endsWith("." + domain))) {
+            throw new InvalidSettingException("The host " + publicHost + " in flare.http.public-url is below"
+                    + " flare.s3.website-domain, so it would serve a website instead of the S3 API. Give websites a"
+                    + " domain of their own, such as web.example.com.");
         }
         Exposure.check(node, s3, raft);
         Exposure.checkUrls(node, nodesTls);

@@ -26,7 +26,8 @@ final class S3Documents implements BucketDocuments {
             "policy", "policy",
             "public-access-block", "publicAccessBlock",
             "tags", "tagging",
-            "versioning", "versioning"));
+            "versioning", "versioning",
+            "website", "website"));
 
     private final LocalClient s3;
 

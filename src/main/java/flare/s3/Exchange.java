@@ -52,6 +52,7 @@ final class Exchange {
     private final Instant arrived;
     private final long startedNanos = System.nanoTime();
     private volatile @Nullable Operation operation;
+    private volatile String operationName = UNKNOWN;
     private volatile List<HttpHeader> regionHeader = List.of();
     private volatile String authority = "";
     private volatile CompletionStage<List<HttpHeader>> extraHeaders = CompletableFuture.completedFuture(List.of());
@@ -90,7 +91,13 @@ final class Exchange {
     /** Records the operation. If it addresses a bucket or an object, the response gets the region header. */
     void setOperation(Operation routed, String in) {
         operation = routed;
+        operationName = routed.name();
         regionHeader = routed instanceof Operation.OfService ? List.of() : List.of(RawHeader.create(REGION_HEADER, in));
+    }
+
+    /** Names a request that is not an S3 operation. */
+    void setOperationName(String name) {
+        operationName = name;
     }
 
     RequestInfo requestInfo() {
@@ -163,7 +170,6 @@ final class Exchange {
     }
 
     private void record(int status, String error, long bytesOut) {
-        Operation routed = operation;
         telemetry
                 .finished()
                 .accept(new FinishedRequest(
@@ -172,7 +178,7 @@ final class Exchange {
                         origin.toString(),
                         request.method().value(),
                         target.startsWith("/") ? authority + target : target,
-                        routed == null ? UNKNOWN : routed.name(),
+                        operationName,
                         status,
                         error,
                         body.received(),

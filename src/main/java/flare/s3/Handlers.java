@@ -34,6 +34,8 @@ import flare.s3.route.BucketRoute;
 import flare.s3.route.ObjectRoute;
 import flare.s3.route.Operation;
 import flare.s3.route.ServiceRoute;
+import flare.s3.web.AnonymousReader;
+import flare.s3.web.Websites;
 import flare.s3.wire.Owners;
 import flare.s3.wire.Services;
 import java.time.InstantSource;
@@ -60,6 +62,7 @@ final class Handlers {
     private final ObjectLockHandler locks;
     private final LifecycleHandlers lifecycles;
     private final MinioAdminApi minioAdminApi;
+    private final Websites websites;
     private final Authorizer authorizer;
     private final ObjectService service;
 
@@ -98,6 +101,9 @@ final class Handlers {
         this.forms = new FormHandler(services.objects(), access.forms(), authorizer, settings, materializer);
         this.access = new AccessHandlers(services, buckets, owners, settings, bodies);
         this.locks = new ObjectLockHandler(services.buckets(), buckets, objects, bodies);
+        // A website obeys the bucket's policy even on a server without credentials, because a proxy may publish it.
+        Authorizer strict = new Authorization(services, settings.s3(), clock, false);
+        this.websites = new Websites(services.buckets(), new AnonymousReader(strict, this::handle), materializer);
     }
 
     /** Returns true if memory for uploads is scarce, in which case slow uploads time out sooner. */
@@ -111,6 +117,10 @@ final class Handlers {
 
     MinioAdminApi minioAdminApi() {
         return minioAdminApi;
+    }
+
+    Websites websites() {
+        return websites;
     }
 
     Cors cors() {
@@ -174,8 +184,10 @@ final class Handlers {
             case GET_LIFECYCLE -> lifecycles.get(bucket);
             case PUT_LIFECYCLE -> lifecycles.put(bucket, request);
             case DELETE_LIFECYCLE -> lifecycles.delete(bucket);
+            case GET_WEBSITE -> configs.website(bucket);
+            case PUT_WEBSITE -> configs.setWebsite(bucket, request);
+            case DELETE_WEBSITE -> configs.deleteWebsite(bucket);
             case GET_REPLICATION,
-                    GET_WEBSITE,
                     GET_LOGGING,
                     GET_NOTIFICATION,
                     GET_ACCELERATE,
@@ -184,7 +196,7 @@ final class Handlers {
                     GET_METRICS,
                     GET_TIERING -> unsupported.get(route, bucket, request);
             case PUT_LOGGING, PUT_NOTIFICATION -> unsupported.put(route, bucket, request);
-            case DELETE_REPLICATION, DELETE_WEBSITE -> unsupported.delete(bucket);
+            case DELETE_REPLICATION -> unsupported.delete(bucket);
         };
     }
 

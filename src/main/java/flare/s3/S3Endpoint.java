@@ -70,7 +70,7 @@ import org.slf4j.MDC;
  * </pre>
  *
  * Only the handler reads the body, so an invalid request is rejected before "100 Continue" is sent. The server must
- * use the settings from {@link S3EndpointSettings}.
+ * use the settings from {@link S3EndpointSettings}. Requests for static websites go to {@link WebsiteRoute} instead.
  */
 public final class S3Endpoint implements Function<HttpRequest, CompletionStage<HttpResponse>> {
 
@@ -89,6 +89,7 @@ public final class S3Endpoint implements Function<HttpRequest, CompletionStage<H
     private final RequestTelemetry telemetry;
     private final Materializer materializer;
     private final ObjectApiRoute objectApi;
+    private final WebsiteRoute websites;
 
     /** @param root the root credentials; if empty, all requests are allowed without authentication */
     public S3Endpoint(
@@ -126,6 +127,7 @@ public final class S3Endpoint implements Function<HttpRequest, CompletionStage<H
         this.telemetry = telemetry;
         this.materializer = materializer;
         this.objectApi = new ObjectApiRoute(this, materializer);
+        this.websites = new WebsiteRoute(settings.s3().websiteDomain(), this.handlers);
     }
 
     /** Selects the operation of a request. The S3 route table is {@link Router#route}. */
@@ -167,6 +169,13 @@ public final class S3Endpoint implements Function<HttpRequest, CompletionStage<H
     public CompletionStage<HttpResponse> apply(HttpRequest received) {
         HttpRequest request = ConsoleCookies.removeFrom(received);
         Headers headers = Headers.of(request.getHeaders());
+        if (websites.matches(headers)) {
+            return respond(
+                    request,
+                    headers,
+                    exchange -> step(exchange, () -> websites.serve(exchange))
+                            .exceptionally(failure -> WebsiteRoute.errorResponse(exchange, failure)));
+        }
         return ObjectApiRoute.matches(headers) && !hosts.isBelowDomain(headers)
                 ? objectApi.apply(request, headers)
                 : serve(request, headers, Router::route);
@@ -191,6 +200,16 @@ public final class S3Endpoint implements Function<HttpRequest, CompletionStage<H
 
     private CompletionStage<HttpResponse> serve(
             HttpRequest request, Headers headers, Routing routing, Authenticator authenticator) {
+        return respond(
+                request,
+                headers,
+                exchange -> handle(exchange, headers, routing, authenticator)
+                        .exceptionally(failure -> errorResponse(exchange, failure)));
+    }
+
+    /** Runs a handler that never fails, discards the unread request body, and records the request. */
+    private CompletionStage<HttpResponse> respond(
+            HttpRequest request, Headers headers, Function<Exchange, CompletionStage<HttpResponse>> handler) {
         RequestBody body = new RequestBody(
                 request.entity(),
                 headers,
@@ -198,8 +217,7 @@ public final class S3Endpoint implements Function<HttpRequest, CompletionStage<H
                 settings.object().maxObjectSize().bytes(),
                 handlers::isUnderPressure);
         Exchange exchange = new Exchange(telemetry, clientAddresses.of(peer(request), headers), request, headers, body);
-        return handle(exchange, headers, routing, authenticator)
-                .exceptionally(failure -> errorResponse(exchange, failure))
+        return handler.apply(exchange)
                 .thenCompose(exchange::withExtraHeaders)
                 .thenCompose(response -> body.settle(materializer).thenApply(done -> exchange.finish(response)));
     }

@@ -64,6 +64,8 @@ class BucketSettingCommandsTest extends FlareCommandFixture {
                 "object-lock | governance:30d | governance:30d",
                 "object-lock | on | on",
                 "encryption | on | AES256",
+                "website | on | index=index.html",
+                "website | error = a&b.html, Index=home.htm, | index=home.htm,error=a&b.html",
                 "lifecycle | 14d | 1 rule"
             })
     void setsAndShows(String setting, String value, String shown) {
@@ -73,6 +75,29 @@ class BucketSettingCommandsTest extends FlareCommandFixture {
         assertThat(bucket("show", "photos")).isZero();
         assertThat(out.toString())
                 .containsPattern("(?m)^" + setting + " +" + java.util.regex.Pattern.quote(shown) + "$");
+    }
+
+    @Test
+    void setsWebsiteFromAwsCliJson() throws IOException {
+        Path file = Files.writeString(files.resolve("website.json"), """
+                {"IndexDocument": {"Suffix": "index.html"}, "RoutingRules": [
+                  {"Condition": {"KeyPrefixEquals": "old/"}, "Redirect": {"ReplaceKeyPrefixWith": ""}},
+                  {"Condition": {"HttpErrorCodeReturnedEquals": 404}, "Redirect": {"HostName": "example.com"}}]}
+                """);
+        assertThat(bucket("set", "photos", "website", file.toString()))
+                .as(err.toString())
+                .isZero();
+        assertThat(out.toString()).contains("index=index.html (2 rules)");
+        Files.writeString(file, "{\"RedirectAllRequestsTo\": {\"HostName\": \"example.com\"}}");
+        assertThat(bucket("set", "photos", "website", file.toString()))
+                .as(err.toString())
+                .isZero();
+        assertThat(out.toString()).contains("redirects to example.com");
+        assertThat(bucket("set", "photos", "website", "index=a.html,eror=b.html"))
+                .isNotZero();
+        assertThat(err.toString()).contains("expected on, index=index.html,error=404.html");
+        assertThat(bucket("set", "photos", "website", "none")).isZero();
+        assertThat(out.toString()).containsPattern("(?m)^website +-$");
     }
 
     @Test

@@ -101,6 +101,8 @@ class SettingsTest {
                         + " lower-case host names without scheme or port, such as s3.example.com",
                 "flare.s3.domain = 10.0.0.1 | flare.s3.domain = \"10.0.0.1\" is not allowed: expected"
                         + " lower-case host names without scheme or port, such as s3.example.com",
+                "flare.s3.website-domain = \"*.web.example\" | flare.s3.website-domain = \"*.web.example\" is not allowed: expected"
+                        + " lower-case host names without scheme or port, such as web.example.com",
                 "flare.s3.ignored-headers = X-Amz-Foo | flare.s3.ignored-headers = \"X-Amz-Foo\" is not allowed: expected"
                         + " lower-case header names that start with x-amz-",
                 "flare.data.reserve = 1.5 | flare.data.reserve = 1.5 is not allowed: expected at least 0.0 and less than 1.0",

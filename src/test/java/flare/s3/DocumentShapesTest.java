@@ -53,6 +53,11 @@ class DocumentShapesTest {
                         <CORSConfiguration><CORSRule><ID>a</ID><AllowedMethod>GET</AllowedMethod>
                         <AllowedOrigin>*</AllowedOrigin><AllowedHeader>a</AllowedHeader><ExposeHeader>b</ExposeHeader>
                         <MaxAgeSeconds>1</MaxAgeSeconds></CORSRule></CORSConfiguration>"""),
+                Arguments.of("PUT /object?website", """
+                        <WebsiteConfiguration><IndexDocument><Suffix>i</Suffix></IndexDocument>
+                        <ErrorDocument><Key>e</Key></ErrorDocument><RoutingRules><RoutingRule><Condition>
+                        <KeyPrefixEquals>a</KeyPrefixEquals></Condition><Redirect><ReplaceKeyWith>b</ReplaceKeyWith>
+                        </Redirect></RoutingRule></RoutingRules></WebsiteConfiguration>"""),
                 Arguments.of("PUT /object?tagging", "<Tagging><TagSet>" + TAGS + "</TagSet></Tagging>"),
                 Arguments.of("PUT /object?ownershipControls", """
                         <OwnershipControls><Rule><ObjectOwnership>ObjectWriter</ObjectOwnership></Rule>

@@ -30,6 +30,7 @@ class OpenBucketTest {
             "versioning",
             "cors",
             "tagging",
+            "website",
             "requestPayment");
 
     private static UsersPort users;

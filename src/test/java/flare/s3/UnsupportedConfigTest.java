@@ -10,7 +10,6 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests that unsupported bucket configurations can be read and deleted as in S3, and that setting one fails. */
 class UnsupportedConfigTest {
@@ -65,12 +64,11 @@ class UnsupportedConfigTest {
         assertError(port.get("/missing?" + setting), 404, "NoSuchBucket");
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"replication", "website"})
-    void deletesMissingConfiguration(String setting) throws IOException {
-        assertThat(port.send("DELETE", "/object?" + setting, "").statusCode()).isEqualTo(204);
+    @Test
+    void deletesMissingConfiguration() throws IOException {
+        assertThat(port.send("DELETE", "/object?replication", "").statusCode()).isEqualTo(204);
         assertThat(port.get("/object").statusCode()).isEqualTo(200);
-        assertError(port.send("PUT", "/object?" + setting, "<Any/>"), 501, "NotImplemented");
+        assertError(port.send("PUT", "/object?replication", "<Any/>"), 501, "NotImplemented");
     }
 
     @Test

@@ -39,13 +39,18 @@ final class UsersPort implements AutoCloseable {
     private final AtomicInteger buckets = new AtomicInteger();
 
     UsersPort() {
+        this("");
+    }
+
+    /** @param settings additional settings */
+    UsersPort(String settings) {
         UserService users = new MetadataUserService(new InMemoryMetadata(), Duration.ofSeconds(5));
         port = new TestPort(
                 S3Endpoint.Access.signed(
                         new Verifier(new Verifier.Rules("s3", SignedClient.REGION, Duration.ofMinutes(15), true)),
                         new UserAccounts(new RootAccount(SignedClient.KEY, SignedClient.SECRET), users),
                         Clock.systemUTC()),
-                "",
+                settings,
                 users);
         root = new TestCaller(port, Optional.of(SignedClient.SIGNER));
         nobody = new TestCaller(port, Optional.empty());

@@ -134,6 +134,11 @@ public record RequestPermissions(
         return with(copy -> copy.deleteCheck = check);
     }
 
+    /** Returns true if the permission to read depends on the object's tags or ACL, and not only on its key. */
+    public boolean dependsOnObject() {
+        return !versionCheck.equals(ANY_VERSION);
+    }
+
     RequestPermissions withVersionCheck(Consumer<ObjectInfo> check) {
         return with(copy -> copy.versionCheck = check);
     }

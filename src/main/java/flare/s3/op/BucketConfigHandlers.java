@@ -4,6 +4,7 @@ import flare.model.BucketInfo.DocumentKind;
 import flare.model.BucketRef;
 import flare.model.Fault;
 import flare.s3.authz.AuthorizedRequest;
+import flare.s3.web.WebsiteConfig;
 import flare.s3.wire.Responses;
 import flare.s3.wire.S3Errors;
 import flare.s3.wire.S3Xml;
@@ -11,13 +12,14 @@ import flare.s3.wire.TagSet;
 import flare.s3.wire.XmlElement;
 import flare.s3.wire.XmlWriter;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.UnaryOperator;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 
 /**
- * Handlers for a bucket's tags and its CORS, encryption and request payment configurations. Each document is parsed and
- * serialized again before it is stored, so that only validated content is stored.
+ * Handlers for a bucket's tags and its CORS, encryption, website and request payment configurations. Each document is
+ * parsed and serialized again before it is stored, so that only validated content is stored.
  */
 public final class BucketConfigHandlers {
 
@@ -65,6 +67,23 @@ public final class BucketConfigHandlers {
 
     public CompletionStage<HttpResponse> setEncryption(BucketRef bucket, AuthorizedRequest request) {
         return put(bucket, DocumentKind.ENCRYPTION, request, EncryptionRules::parse, 200);
+    }
+
+    public CompletionStage<HttpResponse> website(BucketRef bucket) {
+        return get(bucket, DocumentKind.WEBSITE, Fault.NO_WEBSITE, "website configuration");
+    }
+
+    public CompletionStage<HttpResponse> setWebsite(BucketRef bucket, AuthorizedRequest request) {
+        return put(bucket, DocumentKind.WEBSITE, request, WebsiteConfig::normalize, 200);
+    }
+
+    /** Writes nothing if the bucket has no website, so that the request also succeeds below feature level 8. */
+    public CompletionStage<HttpResponse> deleteWebsite(BucketRef name) {
+        return buckets.withBucket(
+                name,
+                bucket -> bucket.document(DocumentKind.WEBSITE).isPresent()
+                        ? buckets.deleteDocument(BucketRef.of(bucket), DocumentKind.WEBSITE)
+                        : CompletableFuture.completedFuture(Responses.empty(204)));
     }
 
     public CompletionStage<HttpResponse> requestPayment(BucketRef name) {

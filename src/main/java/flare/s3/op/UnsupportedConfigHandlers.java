@@ -24,9 +24,8 @@ public final class UnsupportedConfigHandlers {
 
     private record Missing(Fault fault, String description) {}
 
-    private static final Map<BucketRoute, Missing> MISSING = Map.of(
-            BucketRoute.GET_REPLICATION, new Missing(Fault.NO_REPLICATION, "replication configuration"),
-            BucketRoute.GET_WEBSITE, new Missing(Fault.NO_WEBSITE, "website configuration"));
+    private static final Map<BucketRoute, Missing> MISSING =
+            Map.of(BucketRoute.GET_REPLICATION, new Missing(Fault.NO_REPLICATION, "replication configuration"));
 
     /** For each route, the name of the XML root element that represents an empty configuration. */
     private static final Map<BucketRoute, String> EMPTY = Map.of(

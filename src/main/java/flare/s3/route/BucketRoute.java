@@ -92,11 +92,13 @@ public enum BucketRoute implements S3Route {
             Rule.by("lifecycle", "PUT", "s3:PutLifecycleConfiguration").withHeaders(HeaderList.TRANSITION_SIZE)),
     DELETE_LIFECYCLE("DeleteBucketLifecycle", Rule.by("lifecycle", "DELETE", "s3:PutLifecycleConfiguration")),
 
+    GET_WEBSITE("GetBucketWebsite", Rule.by("website", "GET", "s3:GetBucketWebsite")),
+    PUT_WEBSITE("PutBucketWebsite", Rule.by("website", "PUT", "s3:PutBucketWebsite")),
+    DELETE_WEBSITE("DeleteBucketWebsite", Rule.by("website", "DELETE", "s3:DeleteBucketWebsite")),
+
     // Unsupported configurations. UnsupportedConfigHandlers responds as S3 does for an unconfigured bucket.
     GET_REPLICATION("GetBucketReplication", Rule.by("replication", "GET", "s3:GetReplicationConfiguration")),
     DELETE_REPLICATION("DeleteBucketReplication", Rule.by("replication", "DELETE", "s3:PutReplicationConfiguration")),
-    GET_WEBSITE("GetBucketWebsite", Rule.by("website", "GET", "s3:GetBucketWebsite")),
-    DELETE_WEBSITE("DeleteBucketWebsite", Rule.by("website", "DELETE", "s3:DeleteBucketWebsite")),
     GET_LOGGING("GetBucketLogging", Rule.by("logging", "GET", "s3:GetBucketLogging")),
     PUT_LOGGING("PutBucketLogging", Rule.by("logging", "PUT", "s3:PutBucketLogging")),
     GET_NOTIFICATION("GetBucketNotificationConfiguration", Rule.by("notification", "GET", "s3:GetBucketNotification")),

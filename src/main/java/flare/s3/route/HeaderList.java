@@ -13,7 +13,7 @@ import java.util.Set;
 public final class HeaderList {
 
     public static final String STORAGE_CLASS = "x-amz-storage-class";
-    /** The redirect target for static websites. It is only stored and returned, because Flare serves no websites. */
+    /** The location to which a static website redirects requests for the object. */
     public static final String REDIRECT = "x-amz-website-redirect-location";
 
     public static final String OBJECT_LOCK = "x-amz-bucket-object-lock-enabled";

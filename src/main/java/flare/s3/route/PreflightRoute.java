@@ -8,7 +8,7 @@ public enum PreflightRoute implements S3Route {
     OF_BUCKET("PreflightBucket"),
     OF_OBJECT("PreflightObject");
 
-    static final String METHOD = "OPTIONS";
+    public static final String METHOD = "OPTIONS";
 
     /** The header that names the HTTP method that the browser intends to use after the preflight request. */
     public static final String REQUEST_METHOD_HEADER = "access-control-request-method";

@@ -41,8 +41,7 @@ final class ReadParameters {
             "select",
             "select-type",
             "session",
-            "torrent",
-            "website");
+            "torrent");
 
     private ReadParameters() {}
 

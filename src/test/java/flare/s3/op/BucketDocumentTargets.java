@@ -3,6 +3,7 @@ package flare.s3.op;
 import flare.fuzz.Target;
 import flare.model.FlareException;
 import flare.model.lifecycle.LifecycleRules;
+import flare.s3.web.WebsiteConfig;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
@@ -34,6 +35,12 @@ public final class BucketDocumentTargets {
             <CORSConfiguration><CORSRule><ID>a</ID><AllowedMethod>GET</AllowedMethod>
             <AllowedOrigin>https://*.example.com</AllowedOrigin><AllowedHeader>*</AllowedHeader>
             <ExposeHeader>ETag</ExposeHeader><MaxAgeSeconds>60</MaxAgeSeconds></CORSRule></CORSConfiguration>""";
+    private static final String WEBSITE = """
+            <WebsiteConfiguration><IndexDocument><Suffix>index.html</Suffix></IndexDocument>
+            <ErrorDocument><Key>404.html</Key></ErrorDocument><RoutingRules><RoutingRule><Condition>
+            <KeyPrefixEquals>a/</KeyPrefixEquals><HttpErrorCodeReturnedEquals>404</HttpErrorCodeReturnedEquals></Condition>
+            <Redirect><HostName>a.example</HostName><Protocol>https</Protocol><HttpRedirectCode>302</HttpRedirectCode>
+            <ReplaceKeyPrefixWith>b/</ReplaceKeyPrefixWith></Redirect></RoutingRule></RoutingRules></WebsiteConfiguration>""";
     private static final String ACL = """
             <AccessControlPolicy><Owner><ID>a</ID></Owner><AccessControlList><Grant>
             <Grantee xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance" xsi:type="Group">
@@ -47,6 +54,7 @@ public final class BucketDocumentTargets {
                 target("s3-xml-lifecycle", BucketDocumentTargets::lifecycle, LIFECYCLE, OLDER_LIFECYCLE),
                 target("s3-xml-encryption", BucketDocumentTargets::encryption, ENCRYPTION),
                 target("s3-xml-cors", CorsRules::parse, CORS),
+                target("s3-xml-website", WebsiteConfig::normalize, WEBSITE),
                 target("s3-xml-acl", AclXml::parse, ACL));
     }
 

@@ -86,7 +86,7 @@ public class RouterTest {
         "PATCH, /object/k, METHOD_NOT_ALLOWED",
         "POST, /object/k, METHOD_NOT_ALLOWED",
         "PUT, /, METHOD_NOT_ALLOWED",
-        "PUT, /object?website, NOT_IMPLEMENTED",
+        "PUT, /object?replication, NOT_IMPLEMENTED",
         "GET, /?acl, NOT_IMPLEMENTED",
         "POST, /object/k?restore, NOT_IMPLEMENTED",
         "PUT, /object/k?v=3, NOT_IMPLEMENTED",
