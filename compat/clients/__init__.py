@@ -7,6 +7,7 @@ from clients import (
     aws_sse_c,
     boto,
     carrierwave,
+    chromium,
     clickhouse,
     curl,
     deltalake,
@@ -51,6 +52,7 @@ APPLICATIONS = [
     postgresql,
     carrierwave,
     verdaccio,
+    chromium,
     s3backer,
     from_minio,
 ]

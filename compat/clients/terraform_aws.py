@@ -16,6 +16,7 @@ terraform {
 variable "endpoint" { type = string }
 variable "bucket" { type = string }
 variable "blocked" { default = "NONE" }
+variable "error_page" { default = "404.html" }
 
 provider "aws" {
   s3_use_path_style           = true
@@ -90,6 +91,42 @@ resource "aws_s3_bucket_cors_configuration" "this" {
     max_age_seconds = 600
   }
 }
+resource "aws_s3_bucket_website_configuration" "this" {
+  bucket = aws_s3_bucket.this.id
+  index_document { suffix = "index.html" }
+  error_document { key = var.error_page }
+  routing_rule {
+    condition { key_prefix_equals = "manual/" }
+    redirect { replace_key_prefix_with = "docs/" }
+  }
+  routing_rule {
+    condition { http_error_code_returned_equals = "404" }
+    redirect {
+      host_name          = "archive.example"
+      protocol           = "https"
+      http_redirect_code = "302"
+      replace_key_with   = "missing.html"
+    }
+  }
+}
+resource "aws_s3_bucket" "site" {
+  for_each = toset(["json", "redirect"])
+  bucket   = "${var.bucket}-${each.key}"
+}
+resource "aws_s3_bucket_website_configuration" "json" {
+  bucket = aws_s3_bucket.site["json"].id
+  index_document { suffix = "index.html" }
+  routing_rules = jsonencode([{ Condition = { KeyPrefixEquals = "old/" }, Redirect = { ReplaceKeyPrefixWith = "" } }])
+}
+resource "aws_s3_bucket_website_configuration" "redirect" {
+  bucket = aws_s3_bucket.site["redirect"].id
+  redirect_all_requests_to { host_name = "www.example" }
+}
+resource "aws_s3_object" "moved" {
+  bucket           = aws_s3_bucket.site["json"].id
+  key              = "about.html"
+  website_redirect = "/team/"
+}
 resource "aws_s3_bucket_object_lock_configuration" "this" {
   bucket = aws_s3_bucket.this.id
   rule {
@@ -149,8 +186,10 @@ def job(c: Context) -> None:
     with c.step("apply all settings; a second plan shows no change", needed=True):
         tofu("init", f"-plugin-dir={os.path.join(c.installed, 'plugins')}")
         apply_and_plan()
-    with c.step("block SSE-C; a second plan shows no change"):
-        apply_and_plan("-var=blocked=SSE-C")
+    with c.step("block SSE-C, change the website; no change after"):
+        apply_and_plan("-var=blocked=SSE-C", "-var=error_page=error.html")
+        website = c.signed(f"{c.endpoint}/{c.bucket}?website=").decode()
+        true("<Key>error.html</Key>" in website, f"the website still has its old error page: {website}")
     with c.step("destroy"):
         tofu("destroy", "-auto-approve")
         true(f"<Name>{c.bucket}</Name>" not in c.signed(f"{c.endpoint}/").decode(), "the bucket still exists")
