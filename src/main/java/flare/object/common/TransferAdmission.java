@@ -57,7 +57,7 @@ public final class TransferAdmission {
     public Reservation admitDownload(long length, long extraBytes) {
         long bytes = Math.min(MAX_DOWNLOAD_BYTES, MIN_DOWNLOAD_BYTES + length) + extraBytes;
         // A very small download budget cannot provide the usual headroom, but must still admit one download.
-        long headroom = Math.min(headroom(bytes), Math.max(0, downloads.limit() - bytes));
+        long headroom = Math.min(headroom(bytes, downloads), Math.max(0, downloads.limit() - bytes));
         Reservation reservation = downloads
                 .tryReserve(bytes, headroom)
                 .orElseThrow(() -> exhausted("downloads", downloads, "that download-memory allows"));
@@ -82,19 +82,21 @@ public final class TransferAdmission {
 
     public boolean areDownloadsUnderPressure() {
         return isHeapUnderPressure()
-                || downloads.reserved() > PRESSURE_THRESHOLD * (downloads.limit() - headroom(MAX_DOWNLOAD_BYTES));
+                || downloads.reserved()
+                        > PRESSURE_THRESHOLD * (downloads.limit() - headroom(MAX_DOWNLOAD_BYTES, downloads));
     }
 
     long downloadBytes() {
         return downloads.reserved();
     }
 
-    private static long headroom(long bytes) {
-        return (HEADROOM_FACTOR - 1) * bytes;
+    /** The headroom is at most half of the budget. Otherwise a small budget would admit only one large transfer. */
+    private static long headroom(long bytes, MemoryBudget budget) {
+        return Math.min((HEADROOM_FACTOR - 1) * bytes, budget.limit() / 2);
     }
 
     private long heapHeadroom(long bytes) {
-        return headroom(bytes) + (isLarge(bytes) ? heap.limit() / CONNECTION_SHARE_DIVISOR : 0);
+        return headroom(bytes, heap) + (isLarge(bytes) ? heap.limit() / CONNECTION_SHARE_DIVISOR : 0);
     }
 
     /**
@@ -103,7 +105,7 @@ public final class TransferAdmission {
      * part for small requests always stays free.
      */
     private long admissionHeadroom(long bytes) {
-        return heapHeadroom(bytes) - (isLarge(bytes) ? Math.min(headroom(bytes), coding.reserved()) : 0);
+        return heapHeadroom(bytes) - (isLarge(bytes) ? Math.min(headroom(bytes, heap), coding.reserved()) : 0);
     }
 
     private static boolean isLarge(long bytes) {

@@ -36,11 +36,12 @@ class DownloadAdmissionTest {
     }
 
     @Test
-    void smallestBudgetAdmitsOneLargeDownload() {
+    void largeDownloadsMayUseHalfOfTheSmallestBudget() {
         TransferAdmission smallest =
                 new TransferAdmission(MemoryBudget.unbounded(), ObjectSettings.MIN_DOWNLOAD_MEMORY);
-        smallest.admitDownload(LARGE, 0);
-        assertThat(smallest.downloadBytes()).isPositive();
+        for (int i = 0; i < 16 * 1024 / 1056; i++) {
+            smallest.admitDownload(LARGE, 0);
+        }
         assertThatThrownBy(() -> smallest.admitDownload(LARGE, 0)).isInstanceOf(FlareException.class);
     }
 

@@ -39,6 +39,16 @@ class TransferAdmissionTest {
     }
 
     @Test
+    void smallestBudgetsAdmitSeveralLargeTransfersAndThenSmallOnes() {
+        TransferAdmission small =
+                new TransferAdmission(new MemoryBudget(ByteSize.mebibytes(48)), ByteSize.mebibytes(32));
+
+        assertThat(count(() -> small.admitDownload(1L << 30, 0))).isEqualTo(15);
+        assertThat(count(() -> small.admitUpload(LARGE))).isEqualTo(5);
+        assertThat(count(() -> small.admitDownload(16 * 1024, 0))).isGreaterThan(32);
+    }
+
+    @Test
     void largeUploadsLeaveMemoryForAThousandConnections() {
         count(() -> admission.admitUpload(LARGE));
         assertThat(heap.available()).isGreaterThan(1_000 * BUSY_CONNECTION);
