@@ -1,6 +1,8 @@
 package flare.cli;
 
 import flare.admin.json.BucketSettings;
+import flare.declare.BucketSetting;
+import flare.declare.DocumentFile;
 import flare.io.IoReason;
 import java.io.IOException;
 import java.io.PrintWriter;

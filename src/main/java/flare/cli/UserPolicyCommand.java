@@ -2,6 +2,7 @@ package flare.cli;
 
 import flare.admin.json.UserStatus;
 import flare.cli.AdminConnection.Body;
+import flare.declare.DocumentFile;
 import flare.io.IoReason;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

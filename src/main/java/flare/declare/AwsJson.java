@@ -1,4 +1,4 @@
-package flare.cli;
+package flare.declare;
 
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;

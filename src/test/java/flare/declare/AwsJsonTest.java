@@ -1,4 +1,4 @@
-package flare.cli;
+package flare.declare;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

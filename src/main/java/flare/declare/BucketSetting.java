@@ -1,4 +1,4 @@
-package flare.cli;
+package flare.declare;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -13,7 +13,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** A bucket setting. Converts between its command-line value and its S3 configuration document. */
-enum BucketSetting {
+public enum BucketSetting {
     VERSIONING("on or off"),
     ENCRYPTION("on or none"),
     LIFECYCLE("a number of days such as 30d, a FILE with rules, or none"),
@@ -42,15 +42,15 @@ enum BucketSetting {
         this.allowed = allowed;
     }
 
-    String cliName() {
+    public String cliName() {
         return name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 
-    String allowed() {
+    public String allowed() {
         return allowed;
     }
 
-    boolean isFileName(String value) {
+    public boolean isFileName(String value) {
         return switch (this) {
             case POLICY, CORS -> true;
             case LIFECYCLE ->
@@ -61,7 +61,7 @@ enum BucketSetting {
     }
 
     /** Returns true if the value removes the setting. Versioning and object lock cannot be removed. */
-    boolean isRemovedBy(String value) {
+    public boolean isRemovedBy(String value) {
         return this != VERSIONING
                 && this != OBJECT_LOCK
                 && List.of("none", "off").contains(value);
@@ -71,7 +71,7 @@ enum BucketSetting {
      * Builds the S3 document. Throws {@link IllegalArgumentException} for an invalid value. The exception has a message
      * only if the value came from a file.
      */
-    String document(String value) {
+    public String document(String value) {
         return switch (this) {
             case VERSIONING -> versioning(value);
             case ENCRYPTION -> encryption(value);
@@ -90,7 +90,7 @@ enum BucketSetting {
     }
 
     /** Summarizes the document, if possible as a value that {@code flare bucket set} accepts. */
-    String summarize(String s3Document) {
+    public String summarize(String s3Document) {
         return switch (this) {
             case VERSIONING -> firstValue(s3Document, "Status", "off");
             case ENCRYPTION -> summarizeEncryption(s3Document);

@@ -1,4 +1,4 @@
-package flare.cli;
+package flare.declare;
 
 import java.nio.ByteBuffer;
 import java.nio.CharBuffer;
@@ -7,7 +7,7 @@ import java.nio.charset.CharsetDecoder;
 import java.nio.charset.StandardCharsets;
 
 /** Decodes a JSON or XML file in any Unicode encoding. Windows PowerShell, for example, writes files as UTF-16. */
-final class DocumentFile {
+public final class DocumentFile {
 
     private static final String BYTE_ORDER_MARK = "\uFEFF";
 
@@ -17,7 +17,7 @@ final class DocumentFile {
      * Accepts UTF-8, UTF-16 and UTF-32, with or without a byte order mark. Throws {@link IllegalArgumentException} for
      * other encodings, because a wrong guess could silently change a prefix or a resource name.
      */
-    static String decode(byte[] bytes) {
+    public static String decode(byte[] bytes) {
         CharsetDecoder decoder = detect(bytes).newDecoder();
         CharBuffer decoded = CharBuffer.allocate(bytes.length);
         boolean invalid = decoder.decode(ByteBuffer.wrap(bytes), decoded, true).isError();
