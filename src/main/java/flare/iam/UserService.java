@@ -47,6 +47,12 @@ public interface UserService {
     /** Adds an access key. Fails with ACCESS_KEY_ALREADY_EXISTS or LIMIT_EXCEEDED. */
     CompletionStage<Void> addKey(CanonicalId user, AccessCredentials key);
 
+    /**
+     * Adds an access key or replaces its secret, and marks the key as declared. Fails with LIMIT_EXCEEDED, or with
+     * ACCESS_KEY_ALREADY_EXISTS if another user has the key.
+     */
+    CompletionStage<Void> declareKey(CanonicalId user, AccessCredentials key);
+
     /** Removes an access key. Fails with NO_SUCH_ACCESS_KEY. */
     CompletionStage<Void> removeKey(CanonicalId user, String accessKey);
 

@@ -585,6 +585,13 @@ public sealed interface Command<R> {
     /** Adds an access key. Fails with NO_SUCH_USER, ACCESS_KEY_ALREADY_EXISTS or LIMIT_EXCEEDED. */
     record AddUserKey(CanonicalId user, AccessCredentials key) implements Command<Done> {}
 
+    /**
+     * Adds an access key, or replaces its secret if the user already has the key, and marks the key as declared. A
+     * disabled key stays disabled. Fails with NO_SUCH_USER, LIMIT_EXCEEDED, or ACCESS_KEY_ALREADY_EXISTS if another user
+     * has the key.
+     */
+    record DeclareUserKey(CanonicalId user, AccessCredentials key) implements Command<Done> {}
+
     /** Removes an access key. Fails with NO_SUCH_USER or NO_SUCH_ACCESS_KEY. */
     record RemoveUserKey(CanonicalId user, String accessKey) implements Command<Done> {}
 

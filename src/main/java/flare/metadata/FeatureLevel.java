@@ -15,7 +15,8 @@ import java.util.stream.Collectors;
  * {@link Command.DropCopy#checkedAt} and the record of sessions ended by a restore. Level 3 adds object lock and
  * quotas. Level 4 adds encryption, lifecycle rules and packs. Level 5 adds blocking of SSE-C, lifecycle rules that are
  * stored without normalization, and {@link Command.ResetTime}. Level 6 adds erasure coding. Level 7 adds
- * recoding and several Raft peers in one process. Level 8 adds website configurations.
+ * recoding and several Raft peers in one process. Level 8 adds website configurations and
+ * {@link Command.DeclareUserKey}.
  */
 public final class FeatureLevel {
 
@@ -36,6 +37,9 @@ public final class FeatureLevel {
 
     /** The level from which the state machine refuses fewer copies than the coding scheme needs. */
     public static final int MINIMUM_COPIES = 7;
+
+    /** The level that the access keys of a declaration require. */
+    public static final int DECLARED_KEYS = 8;
 
     /** The remedy for a level that is too low. It names the highest level, so that one command enables every feature. */
     public static final String HOW_TO_RAISE =

@@ -2,6 +2,7 @@ package flare.metadata.codec;
 
 import com.google.protobuf.ByteString;
 import flare.metadata.Command;
+import flare.metadata.FeatureLevel;
 import flare.metadata.codec.CommandSpec.Trait;
 import flare.metadata.wire.CreateUserOrder;
 import flare.metadata.wire.Operation;
@@ -48,6 +49,17 @@ final class UserSpecs {
                             from -> new Command.AddUserKey(
                                     user(from.getAddUserKey().getUser()),
                                     UserCodec.decode(from.getAddUserKey().getKey())))
+                    .with(Trait.GROWS),
+            CommandSpec.of(
+                            Command.DeclareUserKey.class,
+                            CommandCase.DECLARE_USER_KEY,
+                            (declare, to) -> to.getDeclareUserKeyBuilder()
+                                    .setUser(declare.user().value())
+                                    .setKey(UserCodec.encode(declare.key())),
+                            from -> new Command.DeclareUserKey(
+                                    user(from.getDeclareUserKey().getUser()),
+                                    UserCodec.decode(from.getDeclareUserKey().getKey())))
+                    .since(FeatureLevel.DECLARED_KEYS)
                     .with(Trait.GROWS),
             CommandSpec.of(
                     Command.RemoveUserKey.class,

@@ -28,6 +28,7 @@ final class UserCommands {
             .on(Command.RemoveUser.class, UserCommands::remove)
             .on(Command.EnableUser.class, UserCommands::enable)
             .on(Command.AddUserKey.class, UserCommands::addKey)
+            .on(Command.DeclareUserKey.class, UserCommands::declareKey)
             .on(Command.RemoveUserKey.class, UserCommands::removeKey)
             .on(Command.EnableUserKey.class, UserCommands::enableKey)
             .on(Command.SetUserPolicy.class, UserCommands::setPolicy);
@@ -84,14 +85,31 @@ final class UserCommands {
 
     Command.Done addKey(Command.AddUserKey add) {
         UserRow.Builder user = get(add.user());
-        requireUnused(add.key());
+        addWithinLimit(user, add.key());
+        return save(user);
+    }
+
+    Command.Done declareKey(Command.DeclareUserKey declare) {
+        UserRow.Builder user = get(declare.user());
+        String accessKey = declare.key().accessKey();
+        if (user.getKeysList().stream()
+                .noneMatch(key -> key.getPair().getAccessKey().equals(accessKey))) {
+            addWithinLimit(user, declare.key());
+        }
+        user.getKeysBuilder(indexOf(user, accessKey))
+                .setPair(UserCodec.encode(declare.key()))
+                .setDeclared(true);
+        return save(user);
+    }
+
+    private void addWithinLimit(UserRow.Builder user, AccessCredentials key) {
+        requireUnused(key);
         ApplyContext.require(
                 user.getKeysCount() < UserInfo.MAX_KEYS,
                 Fault.LIMIT_EXCEEDED,
                 () -> "User " + user.getProfile().getName() + " has " + UserInfo.MAX_KEYS
                         + " access keys, which is the limit. Remove one first.");
-        add(user, add.key());
-        return save(user);
+        add(user, key);
     }
 
     Command.Done removeKey(Command.RemoveUserKey remove) {

@@ -117,7 +117,8 @@ final class UserQueries {
                     new UserKey(
                             UserCodec.decode(key.getPair()),
                             Instant.ofEpochMilli(key.getCreatedMillis()),
-                            !key.getDisabled()));
+                            !key.getDisabled(),
+                            key.getDeclared()));
         }
         Map<PolicyName, Document> policies = new HashMap<>();
         for (UserPolicyRow policy : row.getPoliciesList()) {

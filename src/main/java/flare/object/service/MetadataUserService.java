@@ -87,6 +87,11 @@ public final class MetadataUserService implements UserService {
     }
 
     @Override
+    public CompletionStage<Void> declareKey(CanonicalId user, AccessCredentials key) {
+        return done(new Command.DeclareUserKey(user, key));
+    }
+
+    @Override
     public CompletionStage<Void> removeKey(CanonicalId user, String accessKey) {
         return done(new Command.RemoveUserKey(user, accessKey));
     }

@@ -44,7 +44,8 @@ enum Golden {
     RESET_TIME("level-5-reset-time", GoldenResetTime::entry),
     STRIPES("level-6-stripes", GoldenStripes::entry),
     RECODING("level-7-recoding", GoldenRecoding::entry),
-    WEBSITE("level-8-website", GoldenWebsite::entry);
+    WEBSITE("level-8-website", GoldenWebsite::entry),
+    DECLARED_KEYS("level-8-declared-keys", GoldenDeclaredKeys::entry);
 
     /** The log position of every entry except the first. */
     static final Position SECOND = new Position(3, 2);

@@ -147,6 +147,7 @@ public final class ModelState implements ReplicatedState {
                 || command instanceof Command.RemoveUser
                 || command instanceof Command.EnableUser
                 || command instanceof Command.AddUserKey
+                || command instanceof Command.DeclareUserKey
                 || command instanceof Command.RemoveUserKey
                 || command instanceof Command.EnableUserKey
                 || command instanceof Command.SetUserPolicy) {

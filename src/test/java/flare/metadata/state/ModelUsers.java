@@ -35,7 +35,7 @@ final class ModelUsers {
             Map<String, UserKey> keys = new HashMap<>();
             create.key().ifPresent(pair -> {
                 requireFree(pair.accessKey());
-                keys.put(pair.accessKey(), new UserKey(pair, now, true));
+                keys.put(pair.accessKey(), new UserKey(pair, now, true, false));
             });
             all.put(profile.id(), new UserInfo(profile, true, now, version, keys, Map.of()));
         } else if (command instanceof Command.RemoveUser remove) {
@@ -48,7 +48,17 @@ final class ModelUsers {
             UserInfo user = get(add.user());
             requireFree(add.key().accessKey());
             ModelEntry.require(user.keys().size() < UserInfo.MAX_KEYS, Fault.LIMIT_EXCEEDED, "keys");
-            putKey(user, version, new UserKey(add.key(), now, true));
+            putKey(user, version, new UserKey(add.key(), now, true, false));
+        } else if (command instanceof Command.DeclareUserKey declare) {
+            UserInfo user = get(declare.user());
+            UserKey old = user.keys().get(declare.key().accessKey());
+            if (old == null) {
+                requireFree(declare.key().accessKey());
+                ModelEntry.require(user.keys().size() < UserInfo.MAX_KEYS, Fault.LIMIT_EXCEEDED, "keys");
+                putKey(user, version, new UserKey(declare.key(), now, true, true));
+            } else {
+                putKey(user, version, new UserKey(declare.key(), old.created(), old.enabled(), true));
+            }
         } else if (command instanceof Command.RemoveUserKey remove) {
             UserInfo user = get(remove.user());
             key(user, remove.accessKey());
@@ -58,7 +68,7 @@ final class ModelUsers {
         } else if (command instanceof Command.EnableUserKey enable) {
             UserInfo user = get(enable.user());
             UserKey old = key(user, enable.accessKey());
-            putKey(user, version, new UserKey(old.credentials(), old.created(), enable.enabled()));
+            putKey(user, version, new UserKey(old.credentials(), old.created(), enable.enabled(), old.declared()));
         } else if (command instanceof Command.SetUserPolicy set) {
             UserInfo user = get(set.user());
             Map<PolicyName, Document> policies = new HashMap<>(user.policies());

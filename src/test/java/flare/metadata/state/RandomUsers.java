@@ -56,7 +56,8 @@ final class RandomUsers {
                         random.nextBoolean() ? Optional.of(pair()) : Optional.empty());
             case 3 -> new Command.RemoveUser(user);
             case 4 -> new Command.EnableUser(user, random.nextBoolean());
-            case 5, 6 -> new Command.AddUserKey(user, pair());
+            case 5 -> new Command.AddUserKey(user, pair());
+            case 6 -> new Command.DeclareUserKey(user, pair());
             case 7 -> new Command.RemoveUserKey(user, accessKey);
             case 8, 9, 10 -> new Command.EnableUserKey(user, accessKey, random.nextBoolean());
             default ->

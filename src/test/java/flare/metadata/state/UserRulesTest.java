@@ -15,6 +15,7 @@ import flare.model.FlareException;
 import flare.model.user.AccessCredentials;
 import flare.model.user.PolicyName;
 import flare.model.user.UserInfo;
+import flare.model.user.UserKey;
 import flare.model.user.UserName;
 import flare.model.user.UserProfile;
 import java.nio.file.Path;
@@ -141,6 +142,24 @@ final class UserRulesTest {
         accept(create(BOB, "bob", "A1"));
         assertThat(holder("A1").orElseThrow().id()).isEqualTo(BOB);
         reject(Fault.NO_SUCH_ACCESS_KEY, "A1", new Command.RemoveUserKey(ANNA, "A1"));
+    }
+
+    @Test
+    void declaringAKeyReplacesItsSecretAndKeepsItDisabled() throws Exception {
+        accept(create(ANNA, "anna", "A1"));
+        accept(create(BOB, "bob", "B1"));
+        accept(new Command.EnableUserKey(ANNA, "A1", false));
+        UserKey before = anna().key("A1").orElseThrow();
+        assertThat(before.declared()).isFalse();
+
+        AccessCredentials replaced = new AccessCredentials("A1", "a replaced secret");
+        accept(new Command.DeclareUserKey(ANNA, replaced));
+        accept(new Command.DeclareUserKey(ANNA, pair("A0")));
+
+        assertThat(anna().key("A1")).contains(new UserKey(replaced, before.created(), false, true));
+        assertThat(holder("A0").orElseThrow().key("A0").orElseThrow().declared())
+                .isTrue();
+        reject(Fault.ACCESS_KEY_ALREADY_EXISTS, "access key B1", new Command.DeclareUserKey(ANNA, pair("B1")));
     }
 
     @Test
