@@ -12,6 +12,7 @@ public record ApiProcess(
         Locations locations,
         UserAdministration users,
         BucketDocuments buckets,
+        Declarations declarations,
         KeyAdministration keys) {
 
     public RaftAdministration raft() {

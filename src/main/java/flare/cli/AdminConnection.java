@@ -159,7 +159,11 @@ final class AdminConnection {
      * has finished, so this method also checks the body for an error.
      */
     <T> T postAndWait(String path, Class<T> type, Printer<T> printer) {
-        byte[] body = post(path);
+        return postAndWait(path, Body.EMPTY, type, printer);
+    }
+
+    <T> T postAndWait(String path, Body request, Class<T> type, Printer<T> printer) {
+        byte[] body = send(path, withBody("POST", request).timeout(OPERATION_TIMEOUT));
         String error = read(body, ErrorBody.class).error();
         if (error != null) {
             throw new CommandFailedException(ExitCode.FAILURE, error);
@@ -173,13 +177,12 @@ final class AdminConnection {
 
     /** Sends a request with any method and an optional JSON body, and prints the response. */
     <T> T request(String method, String path, Body body, Class<T> type, Printer<T> printer) {
-        HttpRequest.Builder request = HttpRequest.newBuilder()
-                .method(method, BodyPublishers.ofByteArray(body.bytes))
-                .timeout(requestTimeout);
-        if (body.bytes.length > 0) {
-            request.header("Content-Type", "application/json");
-        }
-        return show(send(path, request), type, printer);
+        return show(send(path, withBody(method, body).timeout(requestTimeout)), type, printer);
+    }
+
+    private static HttpRequest.Builder withBody(String method, Body body) {
+        HttpRequest.Builder request = HttpRequest.newBuilder().method(method, BodyPublishers.ofByteArray(body.bytes));
+        return body.bytes.length > 0 ? request.header("Content-Type", "application/json") : request;
     }
 
     record Body(byte[] bytes) {

@@ -2,11 +2,10 @@ package flare.cli;
 
 import flare.admin.json.BucketQuota;
 import flare.admin.json.SpaceStatus;
+import flare.model.ByteSize;
 import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -31,9 +30,6 @@ import picocli.CommandLine.Parameters;
             "  flare bucket quota photos --none                  Remove the quota"
         })
 final class BucketCommand extends CommandGroup {
-
-    private static final Pattern SIZE = Pattern.compile("([0-9]{1,15})(?:([KMGTP])(i?))?B?", Pattern.CASE_INSENSITIVE);
-    private static final String UNITS = "KMGTP";
 
     @Command(name = "list", mixinStandardHelpOptions = true, description = "List buckets with their usage and quotas.")
     void list(
@@ -115,24 +111,16 @@ final class BucketCommand extends CommandGroup {
     }
 
     private long bytes(String text) {
-        Matcher matcher = SIZE.matcher(text.strip());
         try {
-            if (matcher.matches()) {
-                long size = Long.parseLong(matcher.group(1));
-                int power = matcher.group(2) == null
-                        ? 0
-                        : UNITS.indexOf(Character.toUpperCase(matcher.group(2).charAt(0))) + 1;
-                for (int i = 0; i < power; i++) {
-                    size = Math.multiplyExact(size, matcher.group(3).isEmpty() ? 1000L : 1024L);
-                }
-                return size;
-            }
+            return ByteSize.parse(text).bytes();
         } catch (ArithmeticException e) {
             throw new ParameterException(spec.commandLine(), "--max-bytes " + text + " is too large.", e);
+        } catch (IllegalArgumentException e) {
+            throw new ParameterException(
+                    spec.commandLine(),
+                    "Invalid --max-bytes " + text
+                            + ": expected a whole number with an optional unit, such as 1500MB or 50GiB",
+                    e);
         }
-        throw new ParameterException(
-                spec.commandLine(),
-                "Invalid --max-bytes " + text
-                        + ": expected a whole number with an optional unit, such as 1500MB or 50GiB");
     }
 }

@@ -41,6 +41,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
             "  flare metadata export FILE           Back up the metadata while online",
             "  flare object locate KEY --verify     Find and verify an object's copies",
             "  flare user add anna                  Create a user with credentials",
+            "  flare apply state.conf               Create the declared buckets and users",
             "  flare client-config aws              Print a configuration for the AWS CLI",
             "",
             "Exit status: 0 success, 1 the server rejected the request or reported a problem, 2 usage "
@@ -80,6 +81,7 @@ public final class FlareCommand implements Runnable {
                 .addSubcommand(MetadataCommand.class)
                 .addSubcommand(SpaceCommand.class)
                 .addSubcommand(UserCommand.class)
+                .addSubcommand(ApplyCommand.class)
                 .addSubcommand(ClientConfigCommand.class)
                 .addSubcommand(RaftCommand.class)
                 .addSubcommand(ScrubCommand.class)

@@ -40,7 +40,7 @@ final class HoconErrors {
         return new InvalidSettingException("Cannot read the settings: " + describe(failure));
     }
 
-    private static String describe(ConfigException failure) {
+    static String describe(ConfigException failure) {
         String message = String.valueOf(failure.getMessage());
         if (failure.getCause() instanceof FileNotFoundException unopened) {
             return UNOPENED.matcher(String.valueOf(unopened.getMessage())).replaceFirst("$1: $2")

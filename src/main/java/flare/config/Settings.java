@@ -31,6 +31,7 @@ public record Settings(
         LogSettings log,
         NodeTlsSettings nodesTls,
         EncryptionSettings encryption,
+        DeclareSettings declare,
         WarmUpSettings warmUp,
         Config config) {
 
@@ -128,6 +129,7 @@ public record Settings(
                 block.log,
                 block.nodesTls,
                 block.encryption,
+                block.declare,
                 block.warmUp,
                 config);
     }
@@ -174,5 +176,6 @@ public record Settings(
             LogSettings log,
             NodeTlsSettings nodesTls,
             EncryptionSettings encryption,
+            DeclareSettings declare,
             WarmUpSettings warmUp) {}
 }

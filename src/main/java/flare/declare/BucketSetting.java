@@ -50,6 +50,20 @@ public enum BucketSetting {
         return allowed;
     }
 
+    /** Returns the setting's query parameter in the S3 API. */
+    public String subresource() {
+        return switch (this) {
+            case TAGS -> "tagging";
+            case OWNERSHIP -> "ownershipControls";
+            case PUBLIC_ACCESS_BLOCK -> "publicAccessBlock";
+            default -> cliName();
+        };
+    }
+
+    boolean acceptsFile() {
+        return allowed.contains("FILE");
+    }
+
     public boolean isFileName(String value) {
         return switch (this) {
             case POLICY, CORS -> true;
@@ -159,15 +173,21 @@ public enum BucketSetting {
     }
 
     private static String tags(String value) {
-        return Stream.of(value.split(",", -1))
+        return tagging(Stream.of(value.split(",", -1))
                 .map(tag -> {
                     String[] pair = tag.split("=", 2);
                     if (pair.length < 2 || pair[0].isBlank()) {
                         throw new IllegalArgumentException();
                     }
-                    return "<Tag><Key>" + AwsJson.escaped(pair[0].strip()) + "</Key><Value>"
-                            + AwsJson.escaped(pair[1].strip()) + "</Value></Tag>";
+                    return Map.entry(pair[0].strip(), pair[1].strip());
                 })
+                .toList());
+    }
+
+    static String tagging(List<Map.Entry<String, String>> tags) {
+        return tags.stream()
+                .map(tag -> "<Tag><Key>" + AwsJson.escaped(tag.getKey()) + "</Key><Value>"
+                        + AwsJson.escaped(tag.getValue()) + "</Value></Tag>")
                 .collect(Collectors.joining("", "<Tagging><TagSet>", "</TagSet></Tagging>"));
     }
 

@@ -4,6 +4,7 @@ import flare.admin.ApiProcess;
 import flare.admin.BucketDocuments;
 import flare.admin.ClusterNodes;
 import flare.admin.ClusterStatus;
+import flare.admin.Declarations;
 import flare.admin.KeyAdministration;
 import flare.admin.Locations;
 import flare.admin.MetadataReader;
@@ -16,6 +17,7 @@ import flare.admin.json.NodeHealth;
 import flare.config.Settings;
 import flare.data.wire.ConnectedDataNodes;
 import flare.data.wire.DataNodeClients;
+import flare.declare.Cluster;
 import flare.http.server.HttpServer;
 import flare.http.tls.ServedCertificate;
 import flare.iam.Logins;
@@ -107,7 +109,9 @@ final class ApiRole {
             Secrets.Loaded secret,
             ClusterIdentity cluster,
             DataNodeClients clients,
+            DeclaredStartup declared,
             Consumer<Throwable> onFailure) {
+        boolean knewCluster = cluster.known().isPresent();
         ClusterState state = opened.open(cluster.known(), onFailure);
         Metadata metadata = opened.metadata();
         cluster.learn(state.clusterId());
@@ -137,7 +141,9 @@ final class ApiRole {
                 root,
                 telemetry,
                 Materializer.matFromSystem(system.classicSystem()));
-        int bound = bind(port, telemetry, heap);
+        LocalClient operator = LocalClient.forOperator(system, port);
+        Declarations declarations =
+                declared.start(system, new Cluster(metadata, users, operator), knewCluster, shutdown);
         InitialCoding coding = new InitialCoding(settings, metadata, nodes, repair);
         ApiProcess admin = admin(
                 metadata,
@@ -145,7 +151,8 @@ final class ApiRole {
                 nodes::awaitState,
                 repair,
                 users,
-                new S3Documents(LocalClient.forOperator(system, port)),
+                new S3Documents(operator),
+                declarations,
                 new KeyAdministration(objects.keys(), secret.secret()),
                 objects.locator(),
                 local.disks(),
@@ -156,6 +163,14 @@ final class ApiRole {
                         .flatMap(List::stream)
                         .toList());
         coding.start(system, admin.settings(), shutdown);
+        Runnable refreshNodes = () -> {
+            // An earlier refresh could report a ready cluster that lacks nodes or storage formats.
+            if (repair.hasRegisteredNodes() && opened.hasInitialLevel()) {
+                nodes.refresh();
+            }
+        };
+        declared.awaitWritable(admin.status(), refreshNodes);
+        int bound = bind(port, telemetry, heap);
         Doctor doctor = DoctorFactory.ofCluster(
                 system,
                 settings,
@@ -175,12 +190,7 @@ final class ApiRole {
                 doctor,
                 nodes::clusterSettings,
                 opened::hasInitialLevel,
-                () -> {
-                    // An earlier refresh could report a ready cluster that lacks nodes or storage formats.
-                    if (repair.hasRegisteredNodes() && opened.hasInitialLevel()) {
-                        nodes.refresh();
-                    }
-                },
+                refreshNodes,
                 opened.createdCluster());
     }
 
@@ -345,6 +355,7 @@ final class ApiRole {
             Repair repair,
             UserService users,
             BucketDocuments buckets,
+            Declarations declarations,
             KeyAdministration keys,
             ObjectLocator locator,
             LocalDisks disks,
@@ -370,6 +381,7 @@ final class ApiRole {
                 new Locations(locator::page, health),
                 new UserAdministration(users, settings.s3()),
                 buckets,
+                declarations,
                 keys);
     }
 }

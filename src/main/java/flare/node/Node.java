@@ -92,6 +92,7 @@ public final class Node implements AutoCloseable {
 
     private static Node wire(
             Settings settings, ShutdownStack shutdown, Consumer<Throwable> onFailure, Consumer<Metrics> warmUp) {
+        DeclaredStartup declared = new DeclaredStartup(settings);
         Optional<ManagedDisks> listed = openDirectories(settings, shutdown);
         Optional<DiskSet> disks = listed.map(DiskSet.class::cast);
         Secrets.Loaded secret = Secrets.load(settings, disks);
@@ -136,11 +137,11 @@ public final class Node implements AutoCloseable {
                 DoctorFactory.ofProcess(system, settings, secret, tls, data, starting),
                 data.disks(),
                 api.certificate());
-        StartedApi started = api.start(data, secret, cluster, clients, onFailure);
+        StartedApi started = api.start(data, secret, cluster, clients, declared, onFailure);
         started.root().ifPresent(root -> RequiredFiles.addRootSecret(files, settings, root));
         warming.set(true);
         warmUp.accept(metrics);
-        admin.serve(started.admin(), started.doctor().with(files));
+        admin.serve(started.admin(), declared.addCheck(started.doctor().with(files)));
         admin.serveConsole(started, cluster::get, secret.secret(), shutdown);
         shutdown.add("readiness", admin::stopping);
         started.awaitReady();

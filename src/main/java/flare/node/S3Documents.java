@@ -40,10 +40,9 @@ final class S3Documents implements BucketDocuments {
         Map<String, String> documents = new HashMap<>();
         CompletionStage<?> read = CompletableFuture.completedStage(bucket);
         for (Map.Entry<String, String> setting : RESOURCES.entrySet()) {
-            read = read.thenCompose(previous -> s3.getConfig(bucket, setting.getValue())
-                    .thenAccept(document -> documents.put(setting.getKey(), document))
-                    .exceptionallyCompose(
-                            failure -> isUnset(failure) ? CompletableFuture.completedStage(null) : translate(failure)));
+            read = read.thenCompose(previous -> s3.findConfig(bucket, setting.getValue())
+                    .thenAccept(found -> found.ifPresent(document -> documents.put(setting.getKey(), document)))
+                    .exceptionallyCompose(S3Documents::translate));
         }
         return read.thenApply(done -> new BucketSettings(bucket.value(), documents));
     }
@@ -71,13 +70,6 @@ final class S3Documents implements BucketDocuments {
                     "Unknown setting '" + setting + "'. Valid settings are " + String.join(", ", RESOURCES.keySet()));
         }
         return subresource;
-    }
-
-    /** S3 reports a setting that was never set as 404, with an error code specific to that setting. */
-    private static boolean isUnset(Throwable failure) {
-        return FlareException.unwrap(failure) instanceof S3Exception error
-                && error.status() == 404
-                && error.fault() != Fault.NO_SUCH_BUCKET;
     }
 
     /** Maps an S3 error to one of the faults that the admin API reports. */

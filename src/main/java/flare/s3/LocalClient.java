@@ -2,13 +2,16 @@ package flare.s3;
 
 import flare.iam.Login;
 import flare.model.BucketName;
+import flare.model.Fault;
 import flare.model.FlareException;
 import flare.model.PercentCode;
 import flare.object.ObjectService.Listing;
+import flare.s3.op.ConfigDocuments;
 import flare.s3.op.ListHandlers;
 import flare.s3.wire.Responses;
 import flare.s3.wire.XmlWriter;
 import java.net.InetAddress;
+import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
@@ -16,6 +19,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.StreamSupport;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -94,6 +98,35 @@ public final class LocalClient {
     /** Returns the XML or JSON document of a bucket subresource, such as {@code cors}. */
     public CompletionStage<String> getConfig(BucketName bucket, String subresource) {
         return config(HttpMethods.GET, bucket, subresource, new byte[0]);
+    }
+
+    /** Like {@link #getConfig}, but returns empty if the setting was never set. */
+    public CompletionStage<Optional<String>> findConfig(BucketName bucket, String subresource) {
+        return getConfig(bucket, subresource)
+                .thenApply(Optional::of)
+                .exceptionallyCompose(failure -> isUnset(failure)
+                        ? CompletableFuture.completedStage(Optional.empty())
+                        : CompletableFuture.failedStage(failure));
+    }
+
+    /** S3 reports a setting that was never set as 404, with an error code specific to that setting. */
+    private static boolean isUnset(Throwable failure) {
+        return FlareException.unwrap(failure) instanceof S3Exception error
+                && error.status() == 404
+                && error.fault() != Fault.NO_SUCH_BUCKET;
+    }
+
+    /**
+     * Returns what {@link #getConfig} would return after {@link #putConfig} with this document. It sends no request.
+     * Throws {@link FlareException} if the document is invalid.
+     */
+    public static String normalizeConfig(BucketName bucket, String subresource, String document) {
+        byte[] normalized = ConfigDocuments.normalize(bucket, subresource, document.getBytes(StandardCharsets.UTF_8));
+        return new String(normalized, StandardCharsets.UTF_8);
+    }
+
+    public CompletionStage<?> createBucket(BucketName bucket) {
+        return call(template.withMethod(HttpMethods.PUT), "/" + bucket);
     }
 
     public CompletionStage<?> putConfig(BucketName bucket, String subresource, byte[] document) {

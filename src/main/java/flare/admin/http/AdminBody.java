@@ -18,18 +18,20 @@ import org.apache.pekko.util.ByteString;
 
 /** The body of an admin request. It is always read, because an unread body would stall the connection. */
 public final class AdminBody {
-    /** The maximum body size. If a body is longer, reading stops and the connection is closed. */
-    private static final long MAX_BYTES = 64 * 1024;
+    /** The usual maximum body size. If a body is longer, reading stops and the connection is closed. */
+    static final long MAX_BYTES = 64 * 1024;
 
     private static final AttributeKey<AdminBody> ATTRIBUTE = AttributeKey.create("body", AdminBody.class);
 
     private final String contentType;
+    private final long maxBytes;
     private final CompletableFuture<ByteString> bytes;
 
-    private AdminBody(HttpRequest request, ActorSystem<?> system) {
+    private AdminBody(HttpRequest request, long maxBytes, ActorSystem<?> system) {
+        this.maxBytes = maxBytes;
         contentType = request.entity().getContentType().toString();
         bytes = request.entity()
-                .withSizeLimit(MAX_BYTES)
+                .withSizeLimit(maxBytes)
                 .getDataBytes()
                 .runFold(ByteString.emptyByteString(), ByteString::concat, system)
                 .toCompletableFuture();
@@ -42,8 +44,8 @@ public final class AdminBody {
     }
 
     /** Starts reading the body and attaches it to the returned request. Use {@link #of} to retrieve it. */
-    static HttpRequest attach(HttpRequest request, ActorSystem<?> system) {
-        return request.addAttribute(ATTRIBUTE, new AdminBody(request, system));
+    static HttpRequest attach(HttpRequest request, long maxBytes, ActorSystem<?> system) {
+        return request.addAttribute(ATTRIBUTE, new AdminBody(request, maxBytes, system));
     }
 
     /** Completes when the whole body has arrived. */
@@ -53,7 +55,7 @@ public final class AdminBody {
             if (failure != null) {
                 throw new FlareException(
                         Fault.INVALID_REQUEST,
-                        "The request body is incomplete or longer than " + MAX_BYTES + " bytes",
+                        "The request body is incomplete or longer than " + body.maxBytes + " bytes",
                         failure);
             }
             return body;

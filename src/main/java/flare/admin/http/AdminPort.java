@@ -95,6 +95,7 @@ public final class AdminPort {
                 new BucketRoutes(api.buckets(), api.space()),
                 new ObjectRoutes(api.locations(), api.uploads()),
                 new UserRoutes(api.users()),
+                new ApplyRoutes(api.declarations(), slow),
                 new EncryptionRoutes(api.keys(), blocking(system)));
     }
 
@@ -129,8 +130,11 @@ public final class AdminPort {
     }
 
     private CompletionStage<HttpResponse> handle(HttpRequest request, Function<HttpRequest, Verdict> check) {
+        // The body is read before the routes check access, so only an authorized caller may send a large one.
+        boolean isLarge = request.getUri().path().equals(ApplyRoutes.PATH) && check.apply(request) == Verdict.GRANTED;
+        long maxBytes = isLarge ? ApplyRoutes.MAX_BODY_BYTES : AdminBody.MAX_BYTES;
         // Remove the Accept header so that Pekko never responds with 406. Every response has a fixed media type.
-        HttpRequest prepared = AdminBody.attach(request, system).removeHeader("Accept");
+        HttpRequest prepared = AdminBody.attach(request, maxBytes, system).removeHeader("Accept");
         return handler.thenCompose(routes -> routes.apply(prepared.addAttribute(ACCESS, check.apply(request))))
                 .exceptionally(failure -> ErrorResponses.of(request.getUri().path(), failure));
     }

@@ -98,29 +98,37 @@ public final class AccessHandlers {
             Ownership ownership = BucketAccess.of(bucket)
                     .ownership()
                     .orElseThrow(() -> S3Errors.notConfigured(Fault.NO_OWNERSHIP_CONTROLS, name, "ownership controls"));
-            return Responses.xml(200, XmlWriter.document("OwnershipControls", out -> {
-                out.open("Rule");
-                out.element("ObjectOwnership", ownership.label());
-                out.close();
-            }));
+            return Responses.xml(200, document(ownership));
+        });
+    }
+
+    static byte[] document(Ownership ownership) {
+        return XmlWriter.document("OwnershipControls", out -> {
+            out.open("Rule");
+            out.element("ObjectOwnership", ownership.label());
+            out.close();
         });
     }
 
     public CompletionStage<HttpResponse> putOwnership(BucketRef name, AuthorizedRequest request) {
         return bodies.read(request).thenCompose(document -> {
-            String label = XmlElement.parse(document, "OwnershipControls")
-                    .allowOnly("Rule")
-                    .only("Rule")
-                    .allowOnly("ObjectOwnership")
-                    .value("ObjectOwnership");
-            Ownership ownership = Ownership.of(label)
-                    .orElseThrow(() -> XmlElement.malformed("Invalid ObjectOwnership '" + label
-                            + "'; expected BucketOwnerEnforced, BucketOwnerPreferred or ObjectWriter"));
+            Ownership ownership = parseOwnership(document);
             return buckets.withBucket(name, bucket -> {
                 requireNoGrants(BucketAccess.of(bucket, EnumSet.of(DocumentKind.ACL)), ownership);
                 return buckets.setDocument(bucket, DocumentKind.OWNERSHIP_CONTROLS, bytes(ownership.label()), 200);
             });
         });
+    }
+
+    static Ownership parseOwnership(byte[] document) {
+        String label = XmlElement.parse(document, "OwnershipControls")
+                .allowOnly("Rule")
+                .only("Rule")
+                .allowOnly("ObjectOwnership")
+                .value("ObjectOwnership");
+        return Ownership.of(label)
+                .orElseThrow(() -> XmlElement.malformed("Invalid ObjectOwnership '" + label
+                        + "'; expected BucketOwnerEnforced, BucketOwnerPreferred or ObjectWriter"));
     }
 
     /** Requires grants to be revoked explicitly before ACLs are disabled, so that nobody loses access by accident. */
@@ -142,31 +150,39 @@ public final class AccessHandlers {
                     .block()
                     .orElseThrow(() -> S3Errors.notConfigured(
                             Fault.NO_PUBLIC_ACCESS_BLOCK, name, "public access block configuration"));
-            return Responses.xml(200, XmlWriter.document("PublicAccessBlockConfiguration", out -> {
-                for (String part : PublicAccessBlock.NAMES) {
-                    out.element(part, Boolean.toString(block.isEnabled(part)));
-                }
-            }));
+            return Responses.xml(200, document(block));
+        });
+    }
+
+    static byte[] document(PublicAccessBlock block) {
+        return XmlWriter.document("PublicAccessBlockConfiguration", out -> {
+            for (String part : PublicAccessBlock.NAMES) {
+                out.element(part, Boolean.toString(block.isEnabled(part)));
+            }
         });
     }
 
     public CompletionStage<HttpResponse> putPublicAccess(BucketRef name, AuthorizedRequest request) {
         return bodies.read(request).thenCompose(document -> {
-            XmlElement root = XmlElement.parse(document, "PublicAccessBlockConfiguration")
-                    .allowOnly(PublicAccessBlock.NAMES.toArray(String[]::new));
-            Set<String> blocked = new HashSet<>();
-            for (String part : PublicAccessBlock.NAMES) {
-                String value = root.optionalValue(part).orElse("false");
-                if (value.equalsIgnoreCase("true")) {
-                    blocked.add(part);
-                } else if (!value.equalsIgnoreCase("false")) {
-                    throw XmlElement.malformed(part + " must be true or false, but is '" + value + "'");
-                }
-            }
-            byte[] text = bytes(PublicAccessBlock.of(blocked).text());
+            byte[] text = bytes(parsePublicAccess(document).text());
             return buckets.withBucket(
                     name, bucket -> buckets.setDocument(bucket, DocumentKind.PUBLIC_ACCESS_BLOCK, text, 200));
         });
+    }
+
+    static PublicAccessBlock parsePublicAccess(byte[] document) {
+        XmlElement root = XmlElement.parse(document, "PublicAccessBlockConfiguration")
+                .allowOnly(PublicAccessBlock.NAMES.toArray(String[]::new));
+        Set<String> blocked = new HashSet<>();
+        for (String part : PublicAccessBlock.NAMES) {
+            String value = root.optionalValue(part).orElse("false");
+            if (value.equalsIgnoreCase("true")) {
+                blocked.add(part);
+            } else if (!value.equalsIgnoreCase("false")) {
+                throw XmlElement.malformed(part + " must be true or false, but is '" + value + "'");
+            }
+        }
+        return PublicAccessBlock.of(blocked);
     }
 
     public CompletionStage<HttpResponse> acl(BucketRef name) {

@@ -228,24 +228,27 @@ public final class BucketHandlers {
 
     public CompletionStage<HttpResponse> setVersioning(BucketRef name, AuthorizedRequest request) {
         return bodies.read(request).thenCompose(document -> {
-            XmlElement root =
-                    XmlElement.parse(document, "VersioningConfiguration").allowOnly("Status", "MfaDelete");
-            String mfaDelete = root.optionalValue("MfaDelete").orElse("");
-            if (mfaDelete.equals("Enabled")) {
-                throw new FlareException(Fault.NOT_IMPLEMENTED, "MfaDelete is not implemented");
-            }
-            if (!mfaDelete.isEmpty() && !mfaDelete.equalsIgnoreCase("Disabled")) {
-                throw XmlElement.malformed("MfaDelete must be Enabled or Disabled, but is '" + mfaDelete + "'");
-            }
-            boolean enabled = switch (root.value("Status")) {
-                case "Enabled" -> true;
-                case "Suspended" -> false;
-                default -> throw XmlElement.malformed("Status must be Enabled or Suspended");
-            };
+            boolean enabled = parseVersioning(document) == BucketInfo.Versioning.ENABLED;
             return withBucket(name, bucket -> buckets.setVersioning(bucket.id(), enabled))
                     .exceptionallyCompose(failure -> CompletableFuture.failedFuture(withS3Message(failure)))
                     .thenApply(done -> Responses.empty(200));
         });
+    }
+
+    static BucketInfo.Versioning parseVersioning(byte[] document) {
+        XmlElement root = XmlElement.parse(document, "VersioningConfiguration").allowOnly("Status", "MfaDelete");
+        String mfaDelete = root.optionalValue("MfaDelete").orElse("");
+        if (mfaDelete.equals("Enabled")) {
+            throw new FlareException(Fault.NOT_IMPLEMENTED, "MfaDelete is not implemented");
+        }
+        if (!mfaDelete.isEmpty() && !mfaDelete.equalsIgnoreCase("Disabled")) {
+            throw XmlElement.malformed("MfaDelete must be Enabled or Disabled, but is '" + mfaDelete + "'");
+        }
+        return switch (root.value("Status")) {
+            case "Enabled" -> BucketInfo.Versioning.ENABLED;
+            case "Suspended" -> BucketInfo.Versioning.SUSPENDED;
+            default -> throw XmlElement.malformed("Status must be Enabled or Suspended");
+        };
     }
 
     /**

@@ -27,6 +27,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 
 /** Parses and renders lifecycle configurations. Invalid documents get the same error codes as in S3. */
@@ -43,6 +45,16 @@ final class LifecycleXml {
 
     /** Parses the rules. Throws {@link FlareException} if they are invalid or use transitions (not implemented). */
     static LifecycleRules parse(byte[] document, String minimumSize) {
+        return parse(document, minimumSize, () -> UUID.randomUUID().toString());
+    }
+
+    /** Numbers the rules that have no ID instead of giving them random IDs, so that the result can be compared. */
+    static LifecycleRules parseWithStableIds(byte[] document) {
+        AtomicInteger count = new AtomicInteger();
+        return parse(document, LifecycleRules.DEFAULT_MINIMUM_SIZE, () -> "unnamed-rule-" + count.incrementAndGet());
+    }
+
+    private static LifecycleRules parse(byte[] document, String minimumSize, Supplier<String> newId) {
         XmlElement root = XmlElement.parse(document, ROOT, MAX_ELEMENTS).allowOnly("Rule");
         List<XmlElement> listed = root.all("Rule");
         if (listed.isEmpty() || listed.size() > LifecycleRules.MAX_RULES) {
@@ -50,7 +62,7 @@ final class LifecycleXml {
                     + " rules, but has " + listed.size());
         }
         Set<String> ids = new HashSet<>();
-        List<LifecycleRule> rules = RuleList.parse(listed, "Lifecycle rule", LifecycleXml::rule);
+        List<LifecycleRule> rules = RuleList.parse(listed, "Lifecycle rule", rule -> rule(rule, newId));
         for (LifecycleRule rule : rules) {
             if (!ids.add(rule.id())) {
                 throw FlareException.ofArgument(
@@ -60,7 +72,7 @@ final class LifecycleXml {
         return new LifecycleRules(rules, minimumSize);
     }
 
-    private static LifecycleRule rule(XmlElement rule) {
+    private static LifecycleRule rule(XmlElement rule, Supplier<String> newId) {
         if (!rule.all("Transition").isEmpty()
                 || !rule.all("NoncurrentVersionTransition").isEmpty()) {
             throw new FlareException(
@@ -97,7 +109,8 @@ final class LifecycleXml {
                 .flatMap(action -> action.child("ExpiredObjectDeleteMarker"))
                 .filter(markers -> !parseBoolean(markers))
                 .isPresent();
-        return new LifecycleRule(id(rule), isEnabled(rule), filter, expiration, noncurrent, abort, loneMarkersOff);
+        return new LifecycleRule(
+                id(rule, newId), isEnabled(rule), filter, expiration, noncurrent, abort, loneMarkersOff);
     }
 
     private static FlareException incompatibleWithFilter(String action) {
@@ -106,13 +119,13 @@ final class LifecycleXml {
                 action + " cannot be used in a rule that filters by tags or object size. Move it to a separate rule");
     }
 
-    private static String id(XmlElement rule) {
+    private static String id(XmlElement rule, Supplier<String> newId) {
         String id = rule.child("ID").map(XmlElement::text).orElse("");
         if (id.length() > LifecycleRule.MAX_ID_LENGTH) {
             throw FlareException.ofArgument(
                     "ID", id, "The ID must be at most " + LifecycleRule.MAX_ID_LENGTH + " characters long");
         }
-        return id.isEmpty() ? UUID.randomUUID().toString() : id;
+        return id.isEmpty() ? newId.get() : id;
     }
 
     private static boolean isEnabled(XmlElement rule) {

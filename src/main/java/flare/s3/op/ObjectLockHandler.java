@@ -53,10 +53,14 @@ public final class ObjectLockHandler {
         return buckets.respond(name, bucket -> {
             BucketLock lock = bucket.lock()
                     .orElseThrow(() -> S3Errors.notConfigured(Fault.NO_OBJECT_LOCK, name, "Object Lock configuration"));
-            return Responses.xml(200, XmlWriter.document("ObjectLockConfiguration", out -> {
-                out.element("ObjectLockEnabled", "Enabled");
-                lock.defaultRetention().ifPresent(retention -> write(out, retention));
-            }));
+            return Responses.xml(200, document(lock));
+        });
+    }
+
+    static byte[] document(BucketLock lock) {
+        return XmlWriter.document("ObjectLockConfiguration", out -> {
+            out.element("ObjectLockEnabled", "Enabled");
+            lock.defaultRetention().ifPresent(retention -> write(out, retention));
         });
     }
 
@@ -75,15 +79,18 @@ public final class ObjectLockHandler {
 
     public CompletionStage<HttpResponse> put(BucketRef name, AuthorizedRequest request) {
         return bodies.read(request).thenCompose(document -> {
-            XmlElement root =
-                    XmlElement.parse(document, "ObjectLockConfiguration").allowOnly("ObjectLockEnabled", "Rule");
-            if (!root.value("ObjectLockEnabled").equals("Enabled")) {
-                throw XmlElement.malformed("ObjectLockEnabled must be Enabled. Object Lock cannot be disabled");
-            }
-            BucketLock lock = new BucketLock(root.child("Rule").map(ObjectLockHandler::parseDefaultRetention));
+            BucketLock lock = parse(document);
             return buckets.withBucket(
                     name, bucket -> service.setObjectLock(bucket.id(), lock).thenApply(done -> Responses.empty(200)));
         });
+    }
+
+    static BucketLock parse(byte[] document) {
+        XmlElement root = XmlElement.parse(document, "ObjectLockConfiguration").allowOnly("ObjectLockEnabled", "Rule");
+        if (!root.value("ObjectLockEnabled").equals("Enabled")) {
+            throw XmlElement.malformed("ObjectLockEnabled must be Enabled. Object Lock cannot be disabled");
+        }
+        return new BucketLock(root.child("Rule").map(ObjectLockHandler::parseDefaultRetention));
     }
 
     private static DefaultRetention parseDefaultRetention(XmlElement rule) {

@@ -13,6 +13,7 @@ import flare.admin.ServingCheck;
 import flare.admin.UserAdministration;
 import flare.admin.doctor.Doctor;
 import flare.admin.doctor.ReadyCheck;
+import flare.admin.json.ApplyResult;
 import flare.admin.json.DiskStatus;
 import flare.admin.json.NodeHealth;
 import flare.config.Settings;
@@ -107,6 +108,7 @@ abstract class AdminPortFixture {
                 new Locations(this::locate, () -> List.copyOf(health)),
                 userAdministration,
                 buckets,
+                (request, dryRun) -> CompletableFuture.completedStage(new ApplyResult(List.of(), List.of())),
                 keys);
     }
 

@@ -1,0 +1,197 @@
+package flare.declare;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import flare.access.BucketAccess;
+import flare.access.Policy;
+import flare.model.BucketInfo;
+import flare.model.BucketInfo.DocumentKind;
+import flare.model.BucketName;
+import flare.model.ByteSize;
+import flare.model.Quota;
+import flare.model.user.UserName;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Computes the changes to one declared bucket. */
+final class BucketPlanner {
+
+    private final Declaration.Bucket wanted;
+    private final BucketName name;
+    private final List<Declaration.User> declaredUsers;
+    private final Snapshot snapshot;
+    private final Optional<Snapshot.Bucket> existing;
+    private final List<Plan.Change> changes = new ArrayList<>();
+
+    BucketPlanner(Declaration.Bucket wanted, List<Declaration.User> declaredUsers, Snapshot snapshot) {
+        this.wanted = wanted;
+        this.name = wanted.name();
+        this.declaredUsers = declaredUsers;
+        this.snapshot = snapshot;
+        this.existing = Optional.ofNullable(snapshot.buckets().get(name));
+    }
+
+    /** Versioning precedes object lock, which needs it. The policy is last, so a bucket is public only when it is set up. */
+    List<Plan.Change> plan() {
+        if (existing.isEmpty()) {
+            add("create", cluster -> cluster.createBucket(name), Optional.empty());
+        }
+        wanted.settings().forEach((setting, document) -> {
+            if (setting != BucketSetting.POLICY) {
+                document.ifPresentOrElse(text -> set(setting, text), () -> remove(setting));
+            }
+        });
+        wanted.quota().ifPresent(this::planQuota);
+        if (namesPolicy()) {
+            planPolicy();
+        }
+        return changes;
+    }
+
+    /** Warns if a bucket is public although its declaration suggests that it is private. */
+    Optional<String> warning() {
+        if (!namesPolicy() && PolicyText.hasPublicRead(storedPolicy())) {
+            return Optional.of("Bucket " + name + " is still public because of an earlier declaration. To make it "
+                    + "private, declare it as " + name + ":private, or with public = false");
+        }
+        boolean wantsPrivate = wanted.publicRead().equals(Optional.of(false));
+        if (wantsPrivate
+                && wantedPolicy()
+                        .filter(json -> Policy.ofBucket(json, name).isPublic())
+                        .isPresent()) {
+            return Optional.of("Bucket " + name + " is still public because of another statement in its policy. To "
+                    + "see the policy, run 'flare bucket show " + name + " policy'");
+        }
+        return Optional.empty();
+    }
+
+    private void set(BucketSetting setting, String document) {
+        if (isSatisfied(setting, document)) {
+            return;
+        }
+        boolean isLocked = existing.flatMap(bucket -> bucket.info().lock()).isPresent();
+        add(
+                "set " + setting.cliName() + " to " + setting.summarize(document),
+                cluster -> cluster.setDocument(name, setting, Optional.of(document.getBytes(UTF_8))),
+                setting == BucketSetting.VERSIONING && isLocked
+                        ? Optional.of("The bucket has object lock, which needs versioning")
+                        : Optional.empty());
+    }
+
+    private boolean isSatisfied(BucketSetting setting, String document) {
+        // A bucket that never had versioning need not be suspended.
+        boolean isUnversioned = existing.map(bucket -> bucket.info().versioning() == BucketInfo.Versioning.UNVERSIONED)
+                .orElse(true);
+        if (setting == BucketSetting.VERSIONING && isUnversioned) {
+            return setting.summarize(document).equals("off");
+        }
+        // Every encryption configuration means "on", and replacing one could unblock SSE-C.
+        return stored(setting)
+                .filter(current -> setting == BucketSetting.ENCRYPTION || current.equals(document))
+                .isPresent();
+    }
+
+    private void remove(BucketSetting setting) {
+        boolean isDefaultOfNewBucket =
+                existing.isEmpty() && (setting == BucketSetting.ENCRYPTION || setting == BucketSetting.OWNERSHIP);
+        if (isDefaultOfNewBucket || stored(setting).isPresent()) {
+            add(
+                    "set " + setting.cliName() + " to none",
+                    cluster -> cluster.setDocument(name, setting, Optional.empty()),
+                    Optional.empty());
+        }
+    }
+
+    private void planQuota(Quota quota) {
+        if (quota.equals(existing.map(Snapshot.Bucket::quota).orElse(Quota.NONE))) {
+            return;
+        }
+        String limits = Stream.of(
+                        quota.maxBytes().map(bytes -> new ByteSize(bytes).format()),
+                        quota.maxObjects().map(objects -> objects + " objects"))
+                .flatMap(Optional::stream)
+                .collect(Collectors.joining(" and "));
+        add(
+                "set quota to " + (quota.isNone() ? "none" : limits),
+                cluster -> cluster.setQuota(name, quota),
+                Optional.empty());
+    }
+
+    private void planPolicy() {
+        Optional<byte[]> stored = storedPolicy();
+        Optional<byte[]> policy = wantedPolicy();
+        boolean same = (stored.isPresent() && policy.isPresent())
+                ? PolicyText.same(stored.get(), policy.get())
+                : stored.isEmpty() && policy.isEmpty();
+        if (!same) {
+            add(
+                    describePolicyChange(policy),
+                    cluster -> cluster.setDocument(name, BucketSetting.POLICY, policy),
+                    policy.flatMap(this::policyConflict));
+        }
+    }
+
+    private String describePolicyChange(Optional<byte[]> policy) {
+        boolean isPublic = wanted.publicRead().orElse(false);
+        if (!wanted.settings().containsKey(BucketSetting.POLICY)) {
+            return isPublic ? "allow anonymous downloads" : "stop allowing anonymous downloads";
+        }
+        return policy.isEmpty()
+                ? "remove the policy"
+                : "set the policy" + (isPublic ? ", with anonymous downloads" : "");
+    }
+
+    private Optional<String> policyConflict(byte[] json) {
+        Policy policy = Policy.ofBucket(json, name);
+        if (policy.isPublic() && blocksPublicPolicies()) {
+            return Optional.of("The bucket has a public access block. Declare public-access-block = none");
+        }
+        return policy.userNames().stream()
+                .map(UserName::new)
+                .filter(user -> !snapshot.users().containsKey(user)
+                        && declaredUsers.stream()
+                                .noneMatch(declared -> declared.name().equals(user)))
+                .findFirst()
+                .map(user -> "The policy names user " + user + ", who does not exist. Declare the user");
+    }
+
+    private boolean blocksPublicPolicies() {
+        if (wanted.settings().containsKey(BucketSetting.PUBLIC_ACCESS_BLOCK)) {
+            return wanted.document(BucketSetting.PUBLIC_ACCESS_BLOCK).isPresent();
+        }
+        return existing.map(bucket -> BucketAccess.of(bucket.info(), EnumSet.of(DocumentKind.PUBLIC_ACCESS_BLOCK)))
+                .filter(access -> access.blockOrNone().blockPublicPolicy())
+                .isPresent();
+    }
+
+    private boolean namesPolicy() {
+        return wanted.settings().containsKey(BucketSetting.POLICY)
+                || wanted.publicRead().isPresent();
+    }
+
+    private Optional<byte[]> wantedPolicy() {
+        Optional<byte[]> base = wanted.settings().containsKey(BucketSetting.POLICY)
+                ? wanted.document(BucketSetting.POLICY).map(json -> json.getBytes(UTF_8))
+                : storedPolicy();
+        return wanted.publicRead()
+                .map(isPublic -> PolicyText.withPublicRead(base, name, isPublic))
+                .orElse(base);
+    }
+
+    private Optional<byte[]> storedPolicy() {
+        return existing.flatMap(bucket -> bucket.info().document(DocumentKind.POLICY));
+    }
+
+    private Optional<String> stored(BucketSetting setting) {
+        return existing.map(bucket -> bucket.documents().get(setting));
+    }
+
+    private void add(String action, Consumer<Cluster> step, Optional<String> conflict) {
+        changes.add(new Plan.Change("bucket " + name, action, step, conflict));
+    }
+}

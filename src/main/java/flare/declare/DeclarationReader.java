@@ -1,0 +1,44 @@
+package flare.declare;
+
+import flare.config.HoconDocument;
+import flare.config.HoconNode;
+import flare.config.InvalidSettingException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** Parses a declaration, and checks everything that does not depend on the cluster's state. */
+final class DeclarationReader {
+
+    private static final List<String> SECTIONS = List.of("buckets", "policies", "users");
+
+    private DeclarationReader() {}
+
+    /**
+     * Throws {@link InvalidSettingException} for the first mistake. The message names the file and the line.
+     *
+     * @param rootAccessKey the access key that no user may have
+     */
+    static Declaration read(String name, String text, Inputs inputs, Optional<String> rootAccessKey) {
+        Map<String, HoconNode> sections =
+                HoconDocument.parse(name, text, inputs::variable).fields(SECTIONS);
+        Values values = new Values(inputs);
+        BucketReader bucketReader = new BucketReader(values);
+        UserReader userReader = new UserReader(values, rootAccessKey);
+        List<Declaration.Bucket> buckets = new ArrayList<>();
+        List<Declaration.User> users = new ArrayList<>();
+        entries(sections, "buckets").forEach((bucket, node) -> buckets.add(bucketReader.read(bucket, node)));
+        entries(sections, "policies").forEach(userReader::definePolicy);
+        entries(sections, "users").forEach((user, node) -> users.add(userReader.read(user, node)));
+        return new Declaration(buckets, users, userReader.warnings());
+    }
+
+    private static Map<String, HoconNode> entries(Map<String, HoconNode> sections, String name) {
+        HoconNode section = sections.get(name);
+        if (section != null && section.isList()) {
+            throw section.mistake("expected a block with one entry for each name, such as " + name + " { first {…} }");
+        }
+        return section == null ? Map.of() : section.entries();
+    }
+}

@@ -1,0 +1,35 @@
+package flare.declare;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/** The changes that bring the cluster to the declared state. Planning does no I/O. */
+record Plan(List<Change> changes, List<String> warnings) {
+
+    /**
+     * A change that takes one metadata command.
+     *
+     * @param action a phrase such as {@code set versioning to on}. It never contains a secret.
+     * @param conflict the reason why the cluster would reject the change
+     */
+    record Change(String subject, String action, Consumer<Cluster> step, Optional<String> conflict) {}
+
+    static Plan of(Declaration declaration, Snapshot current) {
+        List<Change> changes = new ArrayList<>();
+        List<String> warnings = new ArrayList<>(declaration.warnings());
+        // Users come first, because a bucket policy may name only users who exist.
+        changes.addAll(new UserPlanner(declaration.users(), current).plan());
+        for (Declaration.Bucket bucket : declaration.buckets()) {
+            BucketPlanner planner = new BucketPlanner(bucket, declaration.users(), current);
+            changes.addAll(planner.plan());
+            planner.warning().ifPresent(warnings::add);
+        }
+        return new Plan(changes, warnings);
+    }
+
+    boolean hasConflict() {
+        return changes.stream().anyMatch(change -> change.conflict().isPresent());
+    }
+}

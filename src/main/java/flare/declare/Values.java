@@ -1,0 +1,51 @@
+package flare.declare;
+
+import flare.config.HoconNode;
+import flare.model.FlareException;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Supplier;
+
+/** Reads the values of a declaration that may come from other files. */
+record Values(Inputs inputs) {
+
+    private static final String FILE = "file";
+
+    /** Returns the text of a document that is written in place, given as a string, or kept in a file. */
+    String document(HoconNode node) {
+        if (node.isBlock()) {
+            Map<String, HoconNode> entries = node.entries();
+            HoconNode file = entries.get(FILE);
+            if (file == null) {
+                return node.json();
+            }
+            node.fields(Set.of(FILE));
+            return file(file);
+        }
+        if (node.isList()) {
+            return node.json();
+        }
+        return isDocumentText(node.text()) ? node.text() : file(node);
+    }
+
+    static boolean isDocumentText(String text) {
+        return text.stripLeading().matches("(?s)[{\\[<].*");
+    }
+
+    /** Returns the text of the file that the value names. */
+    String file(HoconNode node) {
+        if (node.text().isBlank()) {
+            throw node.mistake("expected the path of a file, but the value is empty");
+        }
+        return checked(node, () -> inputs.file(node.text()));
+    }
+
+    /** Runs a validation, and reports its failure as a mistake at the given value. */
+    static <T> T checked(HoconNode node, Supplier<T> validation) {
+        try {
+            return validation.get();
+        } catch (IllegalArgumentException | FlareException e) {
+            throw node.mistake(String.valueOf(e.getMessage()));
+        }
+    }
+}

@@ -1,0 +1,125 @@
+package flare.node;
+
+import flare.StartFailedException;
+import flare.admin.ProcessStatus;
+import flare.admin.doctor.Doctor;
+import flare.config.InvalidSettingException;
+import flare.config.Settings;
+import flare.declare.Applier;
+import flare.declare.Cluster;
+import flare.declare.ConfiguredDeclaration;
+import flare.declare.DeclarationKeeper;
+import flare.metadata.peer.RaftMetadata;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import org.apache.pekko.actor.Cancellable;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.DispatcherSelector;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Wires the declared state of an API node. */
+final class DeclaredStartup {
+
+    private static final Logger LOG = LoggerFactory.getLogger(DeclaredStartup.class);
+    private static final Duration WAIT_LIMIT = Duration.ofSeconds(30);
+    private static final Duration WRITABLE_LIMIT = Duration.ofSeconds(10);
+    private static final Duration POLL_PAUSE = Duration.ofMillis(20);
+    private static final Duration RETRY_PAUSE = Duration.ofMillis(500);
+
+    private final Settings settings;
+    private final Optional<ConfiguredDeclaration> configured;
+    private final boolean hadMetadata;
+    private Optional<DeclarationKeeper> keeper = Optional.empty();
+    private boolean isNewStore;
+
+    /** Checks the whole declaration. Call it before anything is opened, so that a mistake leaves no trace. */
+    DeclaredStartup(Settings settings) {
+        this.settings = settings;
+        this.configured = settings.node().isApi() && !settings.declare().isEmpty()
+                ? Optional.of(read(settings))
+                : Optional.empty();
+        this.hadMetadata = configured.isPresent()
+                && RaftMetadata.isUsed(settings.node().dataDir().resolve("meta"));
+    }
+
+    private static ConfiguredDeclaration read(Settings settings) {
+        try {
+            return new ConfiguredDeclaration(settings.declare(), settings.s3().rootAccessKey());
+        } catch (InvalidSettingException e) {
+            throw StartFailedException.misconfigured("Invalid declaration: " + e.getMessage(), e);
+        }
+    }
+
+    /**
+     * Applies the declaration, and keeps applying it in the background. Call it before the S3 port is bound. A change
+     * that the cluster rejects does not stop the startup, because a rolling upgrade could then never finish.
+     *
+     * @param knewCluster true if the data directories of this process already belonged to a cluster when it started
+     * @return the service for the admin API
+     */
+    Applier start(ActorSystem<?> system, Cluster cluster, boolean knewCluster, ShutdownStack shutdown) {
+        var dispatcher = system.dispatchers().lookup(DispatcherSelector.blocking());
+        Applier applier = new Applier(cluster, settings.s3().rootAccessKey(), dispatcher);
+        isNewStore = !knewCluster && !hadMetadata;
+        keeper = configured.map(declaration -> new DeclarationKeeper(declaration, applier));
+        keeper.ifPresent(present -> {
+            shutdown.runInterruptibly(() -> applyFirst(present));
+            Duration interval = settings.declare().reloadInterval();
+            Cancellable polls =
+                    system.scheduler().scheduleWithFixedDelay(interval, interval, () -> poll(present), dispatcher);
+            shutdown.add("declaration", polls::cancel);
+        });
+        return applier;
+    }
+
+    private boolean applyFirst(DeclarationKeeper present) {
+        long deadlineNanos = System.nanoTime() + WAIT_LIMIT.toNanos();
+        // A new cluster raises its feature level in the background, as soon as all of its founders are running.
+        if (isNewStore) {
+            retry(present::supportsAllFeatures, POLL_PAUSE, deadlineNanos);
+        }
+        return retry(present::apply, RETRY_PAUSE, deadlineNanos);
+    }
+
+    /**
+     * Gives a new store time to register its data nodes, because scripts upload to a declared bucket as soon as the S3
+     * port accepts a connection.
+     */
+    void awaitWritable(ProcessStatus status, Runnable refreshNodes) {
+        if (keeper.isEmpty() || !isNewStore || !settings.node().isData()) {
+            return;
+        }
+        BooleanSupplier isWritable = () -> {
+            refreshNodes.run();
+            return Await.started("Checking readiness", status.notReadyReasons(), WAIT_LIMIT)
+                    .isEmpty();
+        };
+        retry(isWritable, POLL_PAUSE, System.nanoTime() + WRITABLE_LIMIT.toNanos());
+    }
+
+    private static boolean retry(BooleanSupplier attempt, Duration pause, long deadlineNanos) {
+        while (!attempt.getAsBoolean()) {
+            if (System.nanoTime() - deadlineNanos > 0) {
+                return false;
+            }
+            Await.pause(pause);
+        }
+        return true;
+    }
+
+    private static void poll(DeclarationKeeper keeper) {
+        try {
+            keeper.poll();
+        } catch (RuntimeException e) {
+            // An exception would cancel all later polls.
+            LOG.error("Cannot apply the declaration", e);
+        }
+    }
+
+    /** Adds the check of the declaration, if this process has one. */
+    Doctor addCheck(Doctor doctor) {
+        return keeper.map(doctor::with).orElse(doctor);
+    }
+}

@@ -1,0 +1,49 @@
+package flare.s3.op;
+
+import flare.access.Policy;
+import flare.model.BucketInfo.DocumentKind;
+import flare.model.BucketName;
+import flare.model.Fault;
+import flare.model.FlareException;
+import flare.s3.web.WebsiteConfig;
+import flare.s3.wire.S3Xml;
+import flare.s3.wire.TagSet;
+
+/** Validates the configuration documents of a bucket with the parsers of their handlers, without storing them. */
+public final class ConfigDocuments {
+
+    private ConfigDocuments() {}
+
+    /**
+     * Returns the document that a GET of the subresource would return after a PUT of {@code document}. Throws
+     * {@link FlareException} if the document is invalid for the bucket in every state.
+     */
+    public static byte[] normalize(BucketName bucket, String subresource, byte[] document) {
+        return switch (subresource) {
+            case "versioning" -> S3Xml.versioning(BucketHandlers.parseVersioning(document));
+            case "object-lock" -> ObjectLockHandler.document(ObjectLockHandler.parse(document));
+            case "encryption" -> EncryptionRules.parse(document);
+            case "lifecycle" -> LifecycleXml.write(LifecycleXml.parseWithStableIds(document));
+            case "cors" -> limit(DocumentKind.CORS, CorsRules.parse(document).document());
+            case "tagging" ->
+                limit(DocumentKind.TAGGING, S3Xml.tagging(TagSet.ofDocument(document, BucketConfigHandlers.MAX_TAGS)));
+            case "ownershipControls" -> AccessHandlers.document(AccessHandlers.parseOwnership(document));
+            case "publicAccessBlock" -> AccessHandlers.document(AccessHandlers.parsePublicAccess(document));
+            case "website" -> WebsiteConfig.normalize(document);
+            case "policy" -> {
+                Policy.ofNewBucketPolicy(document, bucket);
+                yield document;
+            }
+            default -> throw new IllegalStateException("No parser for the subresource " + subresource);
+        };
+    }
+
+    private static byte[] limit(DocumentKind kind, byte[] document) {
+        if (document.length > kind.maxBytes()) {
+            throw new FlareException(
+                    Fault.INVALID_ARGUMENT,
+                    "The document has " + document.length + " bytes, but the limit is " + kind.maxBytes());
+        }
+        return document;
+    }
+}

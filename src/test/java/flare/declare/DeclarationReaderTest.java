@@ -1,0 +1,158 @@
+package flare.declare;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import flare.admin.json.ApplyRequest;
+import flare.config.InvalidSettingException;
+import flare.model.Quota;
+import flare.model.user.AccessCredentials;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class DeclarationReaderTest {
+
+    private static final Map<String, String> FILES = Map.of(
+            "backups.json",
+            "{\"Version\": \"2012-10-17\", \"Statement\": [{\"Effect\": \"Allow\", \"Action\": \"s3:*\", \"Resource\": \"*\"}]}",
+            "cors.json",
+            "{\"CORSRules\": [{\"AllowedOrigins\": [\"*\"], \"AllowedMethods\": [\"GET\"]}]}",
+            "/run/secrets/velero",
+            "hunter2-hunter2\r\n");
+
+    static Declaration read(String text) {
+        ApplyRequest request = new ApplyRequest(null, text, FILES, Map.of("SECRET", "hunter2-variable"));
+        return DeclarationReader.read("state.conf", text, new SentInputs(request), Optional.of("root"));
+    }
+
+    @Test
+    void readsTheExamplesOfTheManual() throws IOException {
+        List<Declaration> examples = Pattern.compile("(?s)```(?:hocon|json)\n(.*?)```")
+                .matcher(Files.readString(Path.of("docs/declared-state.md")))
+                .results()
+                .map(block -> read(block.group(1)))
+                .toList();
+
+        assertThat(examples).hasSize(2).allSatisfy(example -> {
+            assertThat(example.buckets())
+                    .filteredOn(bucket -> bucket.name().value().equals("backups"))
+                    .singleElement()
+                    .satisfies(bucket -> {
+                        assertThat(bucket.quota()).contains(new Quota(Optional.of(50L << 30), Optional.empty()));
+                        assertThat(bucket.document(BucketSetting.OBJECT_LOCK).orElseThrow())
+                                .contains("<Mode>GOVERNANCE</Mode><Days>30</Days>");
+                    });
+            assertThat(example.users().get(0).keys())
+                    .contains(List.of(new AccessCredentials("velero", "hunter2-hunter2")));
+        });
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            quoteCharacter = '~',
+            value = {
+                "bucket.abc {}| bucket: unknown key; did you mean buckets?",
+                "buckets = [abc]| one entry for each name",
+                "buckets.Photos {}| Invalid bucket name 'Photos'",
+                "buckets.logs.example.com {}| double quotes around a bucket name",
+                "buckets.abc.versionning = on| did you mean versioning?",
+                "buckets.abc.versioning = maybe| invalid value 'maybe': expected on or off",
+                "buckets.abc.versioning = [on]| expected a single value",
+                "buckets.abc { versioning = off, object-lock = on }| object-lock needs versioning",
+                "buckets.abc.object-lock = governance:30d| double quotes",
+                "buckets.abc.object-lock = \"compliance:101y\"| between 1 and 100",
+                "buckets.abc.lifecycle = 30| expected a number of days",
+                "buckets.abc.lifecycle.Rules = [{ Status = Enabled, Expiration.Days = 1 }]| has no Filter",
+                "buckets.abc.cors = [{ AllowedOrigins = [\"*\"], AllowedMethods = [FETCH] }]| AllowedMethod 'FETCH'",
+                "buckets.abc.cors = missing.json| missing.json",
+                "buckets.abc.cors { file = cors.json, CORSRules = [] }| CORSRules: unknown key",
+                "buckets.abc.policy = backups.json| Principal",
+                "buckets.abc.ownership = me| Invalid ObjectOwnership",
+                "buckets.abc { public = true, public-access-block = on }| also declared as public",
+                "buckets.abc.public = sometimes| expected true or false",
+                "buckets.abc.quota = 1.5GB| invalid size '1.5GB'",
+                "buckets.abc.quota.max-objects = 0| at least 1",
+                "policies.readonly.file = backups.json| a built-in policy has this name",
+                "policies.mine.file = cors.json| policies.mine",
+                "users.anna.policies = [readwrit]| did you mean readwrite?",
+                "users.anna.policies = readwrite| expected a list",
+                "users.anna.keys = [{ access-key = anna }]| either secret-key or secret-key-file",
+                "users.anna.keys = [{ access-key = anna, secret-key = hunter2 }]| 8 to 128 bytes",
+                "users.anna.keys = [{ access-key = root, secret-key = ${SECRET} }]| belongs to the root account",
+                "users.anna.keys = [{ access-key = a, secret-key = ${UNSET} }]| ${UNSET} has no value",
+                "users.anna.keys = [{ access-key = a, secret-key = abcdefgh,hunter2=x }]| unknown key",
+                "users.anna.keys = [{ access-key = a, secret-key = hunter2@hunter2 }]| double quotes",
+                "users.anna.keys = [{ access-key = a, secret-key = hunter2 {} }]| one value each",
+                "users { a.keys = [{ access-key = k, secret-key = ${SECRET} }], b = ${users.a} }| already declared",
+                "include \"other.conf\"| include is not supported",
+                "include file(\"other.conf\")| include is not supported",
+                "include classpath(\"reference.conf\")| include is not supported",
+                "include url(\"file:other.conf\")| include is not supported"
+            })
+    void mistakeNamesTheLineButNoSecret(String line, String expected) {
+        assertThatThrownBy(() -> read("# A comment\r\n\r\n" + line + "\r\n"))
+                .isInstanceOf(InvalidSettingException.class)
+                .hasMessageStartingWith("state.conf, line 3: ")
+                .hasMessageContaining(expected)
+                .hasMessageNotContaining("hunter2");
+    }
+
+    @Test
+    void rejectsMoreKeysThanAUserCanHave() {
+        String keys = IntStream.rangeClosed(1, 17)
+                .mapToObj(i -> "{ access-key = k" + i + ", secret-key = ${SECRET} }")
+                .collect(Collectors.joining(","));
+        assertThatThrownBy(() -> read("users.anna.keys = [" + keys + "]"))
+                .hasMessageContaining("17 entries, but the limit is 16");
+    }
+
+    @Test
+    void acceptsWhatYamlToolsAndOldEditorsWrite() {
+        Declaration declaration = read("""
+                # A comment that ends with a carriage return\r"buckets": {"one": null, "two": {"encryption": false, "cors": null,},},
+                "users": {"anna": {"keys": [{"access-key": 42, "secret-key": 0012345678}]}}, "policies": null
+                """);
+
+        assertThat(declaration.buckets().get(0).settings()).isEmpty();
+        assertThat(declaration.buckets().get(1).settings())
+                .isEqualTo(Map.of(BucketSetting.ENCRYPTION, Optional.empty()));
+        assertThat(declaration.users().get(0).keys()).contains(List.of(new AccessCredentials("42", "0012345678")));
+    }
+
+    @Test
+    void bucketListIsMergedWithTheFile() {
+        Declaration merged =
+                BucketList.addTo(read("buckets.assets.versioning = on"), " uploads, assets : Public;logs:private,\r\n");
+
+        assertThat(merged.buckets())
+                .extracting(bucket -> bucket.name() + " " + bucket.publicRead().orElse(null) + " "
+                        + bucket.settings().keySet())
+                .containsExactly("assets true [VERSIONING]", "uploads null []", "logs false []");
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "my_bucket| Invalid bucket name 'my_bucket'",
+                "assets:download| write assets, assets:public or assets:private",
+                "assets:public,assets:private| both public and private"
+            })
+    void rejectsInvalidBucketList(String list, String expected) {
+        assertThatThrownBy(() -> BucketList.addTo(Declaration.EMPTY, list))
+                .isInstanceOf(InvalidSettingException.class)
+                .hasMessageContaining("FLARE_BUCKETS")
+                .hasMessageContaining(expected);
+    }
+}

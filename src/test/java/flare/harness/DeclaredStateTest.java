@@ -1,0 +1,183 @@
+package flare.harness;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import flare.StartFailedException;
+import flare.sigv4.AccessKeyId;
+import flare.sigv4.SecretKey;
+import flare.sigv4.Signer;
+import flare.sigv4.WireRequest;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests declarations against a real server. {@link DeclaredClusterTest} covers restarts and several processes. */
+class DeclaredStateTest {
+
+    private static final String WATCHED = """
+            users.app { policies = [readwrite], keys = [{ access-key = app, secret-key-file = secret }] }
+            users.ops { policies = [readwrite], keys = [{ access-key = ops, secret-key = secret of ops }] }
+            """;
+
+    private static Path directory;
+    private static EmbeddedServer server;
+
+    @BeforeAll
+    static void start(@TempDir Path temporary) throws IOException {
+        directory = temporary;
+        Files.writeString(directory.resolve("secret"), "first secret\n");
+        Path file = Files.writeString(directory.resolve("watched.conf"), WATCHED);
+        server = new EmbeddedServer(directory.resolve("data"), """
+                flare.s3 { root-access-key = root, root-secret-key = root-secret-key }
+                flare.declare { buckets = "uploads,assets:public", file = "%s", reload-interval = 20ms }
+                """.formatted(file));
+    }
+
+    @AfterAll
+    static void stop() {
+        server.close();
+    }
+
+    private static int signed(String accessKey, String secret, String method, String path) throws IOException {
+        WireRequest request = new WireRequest(
+                method, path, "", Map.of("host", List.of(server.flare.objects().getAuthority())));
+        String query = new Signer(new AccessKeyId(accessKey), SecretKey.of(secret), "us-east-1")
+                .presign(request, Instant.now(), Duration.ofMinutes(5))
+                .rawQuery();
+        return anonymous(method, path + "?" + query);
+    }
+
+    private static int anonymous(String method, String target) throws IOException {
+        return server.objects.send(method, target, new byte[0]).statusCode();
+    }
+
+    private static EmbeddedServer.Result apply(String text, boolean dryRun) throws IOException {
+        String file = Files.writeString(directory.resolve("applied.conf"), text).toString();
+        return dryRun ? server.command("apply", file, "--dry-run") : server.command("apply", file);
+    }
+
+    private static String apply(String text) throws IOException {
+        EmbeddedServer.Result result = apply(text, false);
+        assertThat(result.status()).as(result.output()).isZero();
+        return result.output();
+    }
+
+    private static int statusOfBucket(String name) throws IOException {
+        return server.admin("/admin/buckets/settings?bucket=" + name).statusCode();
+    }
+
+    @Test
+    void publicBucketAllowsOnlyAnonymousDownloads() throws IOException {
+        assertThat(signed("ops", "secret of ops", "PUT", "/assets/logo")).isEqualTo(200);
+        assertThat(signed("ops", "secret of ops", "PUT", "/uploads/file")).isEqualTo(200);
+
+        assertThat(anonymous("GET", "/assets/logo")).isEqualTo(200);
+        assertThat(anonymous("GET", "/assets")).isEqualTo(403);
+        assertThat(anonymous("PUT", "/assets/logo")).isEqualTo(403);
+        assertThat(anonymous("GET", "/uploads/file")).isEqualTo(403);
+    }
+
+    @Test
+    void applyingEverySettingTwiceChangesNothing() throws IOException {
+        String all = """
+                users.anna { policies = [readonly], enabled = false }
+                buckets.all {
+                  object-lock = "governance:30d", encryption = on, ownership = ObjectWriter, public-access-block = on
+                  quota { max-bytes = 50GiB, max-objects = 7 }, tags { team = "a&b", cost = "1,5" }
+                  cors = [{ AllowedOrigins = ["*"], AllowedMethods = [PUT, GET] }], website = "index=start.html"
+                  lifecycle.Rules = [
+                    { Status = Enabled, Filter.And.Tags = [{ Key = z, Value = 1 }, { Key = a, Value = 2 }], Expiration.Days = 3 }
+                    { Status = Enabled, Prefix = "tmp/", AbortIncompleteMultipartUpload.DaysAfterInitiation = 1 }
+                  ]
+                  policy { Version = "2012-10-17", Statement = [{ Effect = Allow, Action = "s3:GetObject",
+                    Principal.AWS = "arn:aws:iam:::user/anna", Resource = "arn:aws:s3:::all/*" }] }
+                }
+                """;
+        assertThat(apply(all, true).output()).contains("bucket all: create", "Dry run: 15 changes");
+        assertThat(statusOfBucket("all")).isEqualTo(404);
+
+        assertThat(apply(all)).contains("Applied 15 changes");
+        assertThat(server.command("bucket", "show", "all").output())
+                .contains("governance:30d", "2 rules", "cost=1,5,team=a&b", "ObjectWriter", "AES256");
+        assertThat(apply(all)).startsWith("No changes");
+
+        String less = "buckets.all { lifecycle = none, cors = none, tags = {}, quota = none, policy = none }";
+        assertThat(apply(less)).contains("Applied 5 changes");
+        assertThat(apply(less)).startsWith("No changes");
+        assertThat(apply("")).startsWith("No changes");
+        assertThat(statusOfBucket("all")).isEqualTo(200);
+        assertThat(server.json("/admin/users/anna").path("enabled").asBoolean(true))
+                .isFalse();
+    }
+
+    @Test
+    void bucketStaysPublicUntilItIsDeclaredPrivate() throws IOException {
+        // The comment makes the request larger than other admin requests may be.
+        apply("buckets.site.public = true\n#" + "x".repeat(200_000));
+        assertThat(signed("ops", "secret of ops", "PUT", "/site/page")).isEqualTo(200);
+
+        assertThat(apply("buckets.site {}")).contains("Bucket site is still public");
+        assertThat(anonymous("GET", "/site/page")).isEqualTo(200);
+        apply("buckets.site.public = false");
+        assertThat(anonymous("GET", "/site/page")).isEqualTo(403);
+    }
+
+    @Test
+    void applyChangesNothingAfterAMistakeOrAConflict() throws IOException {
+        String text = "buckets.never {}\nusers.bob.keys = [{ access-key = %s, secret-key = secret of bob }]";
+        Map<String, String> expected = Map.of("ops", "belongs to user ops", "root", "applied.conf, line 2");
+        for (Map.Entry<String, String> key : expected.entrySet()) {
+            EmbeddedServer.Result result = apply(text.formatted(key.getKey()), false);
+
+            assertThat(result.status()).isEqualTo(1);
+            assertThat(result.output()).contains(key.getValue()).doesNotContain("secret of bob");
+            assertThat(statusOfBucket("never")).isEqualTo(404);
+        }
+    }
+
+    @Test
+    void serverFollowsItsFilesAndRetriesARejectedChange() throws IOException {
+        assertThat(signed("app", "first secret", "GET", "/uploads")).isEqualTo(200);
+        Files.writeString(directory.resolve("secret"), "other secret\n");
+        await().until(() -> signed("app", "other secret", "GET", "/uploads") == 200);
+        assertThat(signed("app", "first secret", "GET", "/uploads")).isEqualTo(403);
+
+        Path file = directory.resolve("watched.conf");
+        Files.writeString(file, WATCHED + "buckets.late {}\nbuckets.late.quota = much");
+        await().until(() -> server.admin("/admin/doctor").body().contains("watched.conf, line 4"));
+        assertThat(statusOfBucket("late")).isEqualTo(404);
+
+        apply("users.holder.keys = [{ access-key = shared, secret-key = first secret }]");
+        Files.writeString(file, WATCHED + """
+                buckets.late {}
+                users.heir { policies = [readonly], keys = [{ access-key = shared, secret-key = other secret }] }
+                """);
+        await().until(() -> server.admin("/admin/doctor").body().contains("belongs to user holder"));
+        assertThat(statusOfBucket("late")).isEqualTo(200);
+        apply("users.holder.keys = []");
+        await().until(() -> signed("shared", "other secret", "GET", "/late") == 200);
+    }
+
+    @Test
+    void mistakeStopsTheStartBeforeAnythingIsCreated() throws IOException {
+        Path file = Files.writeString(directory.resolve("wrong.conf"), "buckets.good {}\nbuckets.good.versioning = 2");
+        Path data = directory.resolve("unused");
+
+        assertThatThrownBy(() -> new EmbeddedServer(data, "flare.declare.file = \"" + file + "\"").close())
+                .isInstanceOfSatisfying(
+                        StartFailedException.class,
+                        failure -> assertThat(failure.isMisconfiguration()).isTrue())
+                .hasMessageContaining("wrong.conf, line 2: buckets.good.versioning");
+        assertThat(data).doesNotExist();
+    }
+}
