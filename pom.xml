@@ -185,6 +185,14 @@
       <artifactId>jspecify</artifactId>
     </dependency>
 
+    <!-- Creates the certificates of flare.nodes-tls.auto, for which the JDK has no API. It is the last library, so that
+         a server without that setting finds its classes before it reaches these large jars. -->
+    <dependency>
+      <groupId>org.bouncycastle</groupId>
+      <artifactId>bcpkix-jdk18on</artifactId>
+      <version>1.87</version>
+    </dependency>
+
     <dependency>
       <groupId>org.apache.pekko</groupId>
       <artifactId>pekko-actor-testkit-typed_${scala.binary}</artifactId>

@@ -24,7 +24,7 @@ import java.util.zip.ZipOutputStream;
  */
 final class Libraries {
 
-    private static final Pattern LICENSE = Pattern.compile("(?i)(?:.*/)?(licen[sc]e|notice|copying)[^/]*");
+    private static final Pattern LICENSE = Pattern.compile("(?i)(?:.*/)?(licen[sc]e|notice|copying)[^/]*(?<!\\.class)");
     private static final Pattern ROCKSDB_NATIVE = Pattern.compile("librocksdbjni-(.*)\\.(so|jnilib|dll)");
     private static final LocalDateTime DATE = LocalDateTime.of(2026, 1, 1, 0, 0);
 

@@ -144,6 +144,15 @@ class ArchitectureTest {
     static final ArchRule RATIS_IS_USED_ONLY_FOR_THE_LOG =
             onlyIn("org.apache.ratis..", "flare.metadata.raft", "flare.metadata.group", "flare.metadata.files");
 
+    /** A server that does not derive certificates must not pay for loading this large, signed library. */
+    @ArchTest
+    static final ArchRule BOUNCY_CASTLE_ONLY_DERIVES_CERTIFICATES = noClasses()
+            .that()
+            .doNotHaveSimpleName("DerivedAuthority")
+            .should()
+            .dependOnClassesThat()
+            .resideInAPackage("org.bouncycastle..");
+
     @ArchTest
     static final ArchRule ROCKSDB_IS_USED_ONLY_FOR_ROWS = noClasses()
             .that()

@@ -59,8 +59,9 @@ final class AdminConnection {
             names = "--token",
             paramLabel = "TOKEN",
             defaultValue = "${env:FLARE_ADMIN_TOKEN}",
-            description = "Admin token, if the server requires one (default: FLARE_ADMIN_TOKEN). Prefer the "
-                    + "variable, because other users can see options in the process list.")
+            description =
+                    "Admin token, if the server requires one (default: FLARE_ADMIN_TOKEN, or for a local "
+                            + "server the file admin-token in its data directory). Prefer the variable, because other users can see options in the process list.")
     private @Nullable String token;
 
     @Option(names = "--json", description = "Print the output as JSON.")
@@ -101,17 +102,28 @@ final class AdminConnection {
      * the token: this connection uses TLS or loopback, but the new connection would use neither.
      */
     Optional<AdminConnection> to(String url) {
-        boolean isTokenSafe = isPrivate(admin) && token != null && !token.isEmpty();
+        Optional<String> used = findToken();
+        boolean isTokenSafe = isPrivate(admin) && used.isPresent();
         if (isTokenSafe && !isPrivate(url)) {
             return Optional.empty();
         }
         AdminConnection other = new AdminConnection();
         other.admin = url;
-        other.token = token;
+        other.token = used.orElse(null);
         other.json = json;
         other.command = command;
         other.requestTimeout = PEER_TIMEOUT;
         return Optional.of(other);
+    }
+
+    /** The token of the local server is never sent to an address that the user has given for another machine. */
+    private Optional<String> findToken() {
+        if (token != null && !token.isEmpty()) {
+            return Optional.of(token);
+        }
+        return LOOPBACK.matcher(admin).lookingAt()
+                ? LocalToken.find(System.getenv("FLARE_DATA_DIR"))
+                : Optional.empty();
     }
 
     private static boolean isPrivate(String url) {
@@ -301,9 +313,7 @@ final class AdminConnection {
     }
 
     private HttpResponse<InputStream> exchange(HttpClient client, String path, HttpRequest.Builder request) {
-        if (token != null && !token.isEmpty()) {
-            authorize(request, token);
-        }
+        findToken().ifPresent(found -> authorize(request, found));
         HttpRequest built = request.uri(target(path)).build();
         try {
             return client.send(built, BodyHandlers.ofInputStream());
@@ -366,6 +376,8 @@ final class AdminConnection {
             }
             return status == 401
                     ? "Missing or invalid admin token. Set FLARE_ADMIN_TOKEN to the server's flare.admin.token."
+                            + " A server with flare.peers stores its token in the file admin-token in its data"
+                            + " directory: run the command as root on that machine, or set FLARE_DATA_DIR."
                     : error;
         } catch (IOException e) {
             return wrongPort(" (HTTP status " + status + ")");

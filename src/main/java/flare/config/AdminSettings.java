@@ -10,6 +10,9 @@ import java.util.Optional;
  */
 public record AdminSettings(int port, @Secret Optional<String> token, int bucketMetrics) {
 
+    /** The file in the data directory that contains the token if it is derived from the cluster secret. */
+    public static final String TOKEN_FILE = "admin-token";
+
     /** The upper limit of {@code bucket-metrics}. It is needed because each bucket adds several time series. */
     private static final int MAX_BUCKET_METRICS = 10_000;
 

@@ -3,6 +3,8 @@ package flare.config;
 import java.net.InetAddress;
 import java.net.URI;
 import java.net.UnknownHostException;
+import java.util.ArrayList;
+import java.util.List;
 
 /** Validates combinations of settings, such as whether a port may be exposed and whether a cluster secret is needed. */
 final class Exposure {
@@ -10,6 +12,9 @@ final class Exposure {
     private Exposure() {}
 
     static void check(NodeSettings node, S3Settings s3, RaftSettings raft) {
+        if (!node.peers().isEmpty()) {
+            requireSharedSecrets(node, s3);
+        }
         if (node.isApi() && !s3.hasCredentials() && !isLoopback(node.bind())) {
             throw new InvalidSettingException("flare.bind = \"" + node.bind()
                     + "\" is not allowed: without credentials, anyone would have full access to the S3 "
@@ -22,6 +27,21 @@ final class Exposure {
             throw new InvalidSettingException(
                     "flare.cluster-secret is not set: a cluster with more than one process requires it. Set"
                             + " it or flare.cluster-secret-file to the same secret in every process.");
+        }
+    }
+
+    private static void requireSharedSecrets(NodeSettings node, S3Settings s3) {
+        List<String> missing = new ArrayList<>();
+        if (!s3.hasCredentials() && !isLoopback(node.bind())) {
+            missing.add("the root credentials in FLARE_ROOT_ACCESS_KEY and FLARE_ROOT_SECRET_KEY");
+        }
+        if (node.clusterSecret().isEmpty() && node.clusterSecretFile().isEmpty()) {
+            missing.add("a secret in FLARE_CLUSTER_SECRET or FLARE_CLUSTER_SECRET_FILE (create one with"
+                    + " 'openssl rand -hex 32')");
+        }
+        if (!missing.isEmpty()) {
+            throw new InvalidSettingException("A cluster with flare.peers needs " + String.join(", and ", missing)
+                    + ". Use the same values on all machines.");
         }
     }
 

@@ -11,12 +11,18 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** The roles, directories and addresses of this process. */
+/**
+ * The roles, directories and addresses of this process.
+ *
+ * @param advertise this machine's name in the cluster; always present if {@code peers} is not empty
+ */
 public record NodeSettings(
         Set<Role> roles,
         Path dataDir,
         List<Path> disks,
         String bind,
+        List<String> peers,
+        Optional<String> advertise,
         List<URI> dataNodes,
         @Secret Optional<String> clusterSecret,
         Optional<Path> clusterSecretFile,
@@ -39,6 +45,12 @@ public record NodeSettings(
         Allowed.positive("cluster-secret-reload-interval", clusterSecretReloadInterval);
         Allowed.positive("shutdown-limit", shutdownLimit);
         Allowed.notBlank("bind", bind, "an address of this machine, such as 127.0.0.1");
+        if (peers.isEmpty() && advertise.isPresent()) {
+            throw new NotAllowedException("advertise", advertise.get(), "no value unless flare.peers is set");
+        }
+        if (!peers.isEmpty() && !roles.containsAll(Set.of(Role.API, Role.DATA))) {
+            throw new NotAllowedException("roles", roles, "[api, data], because flare.peers is set");
+        }
         for (URI url : dataNodes) {
             boolean http = "http".equals(url.getScheme()) || "https".equals(url.getScheme());
             if (!http || url.getHost() == null || url.getPort() <= 0) {

@@ -7,14 +7,18 @@ import java.util.Optional;
 /**
  * Settings for mutual TLS between the processes of a cluster, on the data ports and the Raft port.
  *
+ * @param auto true to derive the certificates from the cluster secret
  * @param ca the certificate authority that issues the nodes' certificates
  * @param certificate this process's certificate, used both as a server and as a client
  */
 public record NodeTlsSettings(
-        Optional<Path> ca, Optional<Path> certificate, Optional<Path> key, Duration reloadInterval) {
+        boolean auto, Optional<Path> ca, Optional<Path> certificate, Optional<Path> key, Duration reloadInterval) {
 
     public NodeTlsSettings {
         if (ca.isPresent() || certificate.isPresent() || key.isPresent()) {
+            if (auto) {
+                throw new NotAllowedException("auto", true, "false if ca, certificate or key is set");
+            }
             needed("ca", ca, "the CA certificate file");
             needed("certificate", certificate, "this process's certificate file");
             needed("key", key, "the private key file");
@@ -30,7 +34,7 @@ public record NodeTlsSettings(
     }
 
     public boolean isOn() {
-        return ca.isPresent();
+        return auto || ca.isPresent();
     }
 
     public String scheme() {

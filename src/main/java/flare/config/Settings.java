@@ -84,6 +84,11 @@ public record Settings(
         }
     }
 
+    /** Returns true if {@code flare.peers} is set in the overrides or in any other source. */
+    public static boolean hasPeers(String overrides) {
+        return PeerDefaults.hasPeers(stack(ConfigFactory.parseString(overrides)));
+    }
+
     /**
      * Merges all configuration sources. The environment variables are added explicitly, because their mapping to
      * settings is in application.conf, which is not read if {@code -Dconfig.file} is set.
@@ -108,7 +113,7 @@ public record Settings(
 
     /** Validates a configuration. Throws {@link InvalidSettingException} for the first invalid setting. */
     public static Settings of(Config given) {
-        Config config = DiskDefaults.apply(given);
+        Config config = DiskDefaults.apply(PeerDefaults.apply(given, new LocalHost.Actual()));
         Block block = new RecordBinder(ROOT).bind(block(config), Block.class);
         return new Settings(
                 block.node,

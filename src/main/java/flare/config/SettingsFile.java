@@ -37,6 +37,7 @@ public final class SettingsFile {
             "cluster-secret-file",
             "http.tls.certificate",
             "http.tls.key",
+            "nodes-tls.auto",
             "nodes-tls.ca",
             "nodes-tls.certificate",
             "nodes-tls.key");

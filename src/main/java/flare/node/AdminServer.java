@@ -23,6 +23,7 @@ import java.net.InetSocketAddress;
 import java.net.URI;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
@@ -56,6 +57,7 @@ final class AdminServer {
     private final ActorSystem<?> system;
     private final Settings settings;
     private final Metrics metrics;
+    private final Supplier<List<String>> tokens;
     private final AtomicReference<@Nullable AdminPort> port = new AtomicReference<>();
     private Optional<HttpServer> server = Optional.empty();
     private Cancellable history = Cancellable.alreadyCancelled();
@@ -63,7 +65,8 @@ final class AdminServer {
     private volatile @Nullable Console console;
     private volatile @Nullable PeerCalls peerCalls;
 
-    AdminServer(ActorSystem<?> system, Settings settings, Metrics metrics) {
+    AdminServer(ActorSystem<?> system, Settings settings, Metrics metrics, Supplier<List<String>> tokens) {
+        this.tokens = tokens;
         this.system = system;
         this.settings = settings;
         this.metrics = metrics;
@@ -103,8 +106,7 @@ final class AdminServer {
     }
 
     private AdminAccess access() {
-        return new AdminAccess(
-                settings.admin().token(), Hosts.isLoopback(settings.node().bind()));
+        return new AdminAccess(tokens, Hosts.isLoopback(settings.node().bind()));
     }
 
     /** Starts to serve calls from other API processes and, if it is enabled, the console. */

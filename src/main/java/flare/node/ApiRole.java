@@ -209,8 +209,10 @@ final class ApiRole {
     }
 
     private Repair repair(DataRole local, DataNodeClients clients, KnownNodes nodes, BlobRewriter rewriter) {
-        List<URI> ownNodes =
-                Hosts.isAny(settings.node().bind()) ? local.urlsAt(opened.raft().host()) : local.urls();
+        List<URI> ownNodes = Hosts.isAny(settings.node().bind())
+                        || settings.node().advertise().isPresent()
+                ? local.urlsAt(opened.raft().host())
+                : local.urls();
         Repair repair = new Repair(
                 new Repair.Dependencies(
                         opened.metadata(),

@@ -105,9 +105,10 @@ public final class Node implements AutoCloseable {
         });
         reportTermination(system, shutdown, onFailure);
         secret.watch(system, settings.node().clusterSecretReloadInterval(), metrics, shutdown);
-        AdminServer admin = new AdminServer(system, settings, metrics);
+        AdminServer admin = new AdminServer(
+                system, settings, metrics, AdminTokens.start(system, settings, secret.secret(), shutdown));
         shutdown.add("admin port", admin::close);
-        NodesTls tls = NodesTls.start(system, settings, metrics, shutdown);
+        NodesTls tls = NodesTls.start(system, settings, secret.secret(), metrics, shutdown);
         ClusterIdentity cluster = new ClusterIdentity();
         DataNodeClients clients = new DataNodeClients(
                 system,

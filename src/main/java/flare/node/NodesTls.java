@@ -4,6 +4,7 @@ import flare.config.NodeTlsSettings;
 import flare.config.Settings;
 import flare.http.tls.InvalidCertificateException;
 import flare.http.tls.NodeCertificate;
+import flare.http.token.ClusterSecret;
 import flare.metadata.group.RaftTransport;
 import flare.telemetry.Metrics;
 import java.time.Clock;
@@ -12,12 +13,16 @@ import org.apache.pekko.actor.Cancellable;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.DispatcherSelector;
 
-/** The optional certificate for TLS between nodes. It is loaded at startup and reloaded when its files change. */
+/** The optional certificate for TLS between nodes. It follows changes of its files or of the cluster secret. */
 record NodesTls(Optional<NodeCertificate> certificate) {
 
-    static NodesTls start(ActorSystem<?> system, Settings settings, Metrics metrics, ShutdownStack shutdown) {
+    static NodesTls start(
+            ActorSystem<?> system, Settings settings, ClusterSecret secret, Metrics metrics, ShutdownStack shutdown) {
         NodeTlsSettings set = settings.nodesTls();
-        NodesTls tls = new NodesTls(load(set));
+        NodesTls tls = new NodesTls(
+                set.auto()
+                        ? Optional.of(NodeCertificate.derived(secret::authoritySeeds, Clock.systemUTC()))
+                        : load(set));
         tls.certificate.ifPresent(used -> {
             Cancellable checks = system.scheduler()
                     .scheduleWithFixedDelay(

@@ -157,7 +157,11 @@ final class OpenedMetadata {
     }
 
     private RaftMetadata start(Optional<UUID> known, Consumer<Throwable> onFailure) {
-        if (!settings.raft().peers().isEmpty()) {
+        if (!settings.node().peers().isEmpty()) {
+            logOwnName();
+            step = "is looking for its cluster on " + settings.node().peers()
+                    + ". The log shows which machines are missing";
+        } else if (!settings.raft().peers().isEmpty()) {
             step = "is opening its metadata. The first start waits for every peer in flare.raft.peers, "
                     + settings.raft().peers() + ". The log shows which peers are missing";
         }
@@ -172,7 +176,12 @@ final class OpenedMetadata {
                     : RaftMetadata.start(
                             system,
                             options,
-                            new RaftMetadata.Disks(disks.get(), known, otherPorts(), waiting -> step = waiting),
+                            new RaftMetadata.Disks(
+                                    disks.get(),
+                                    known,
+                                    otherPorts(),
+                                    waiting -> step = waiting,
+                                    settings.node().advertise()),
                             Clock.systemUTC(),
                             onFailure);
             shutdown.add("metadata", opened);
@@ -180,6 +189,22 @@ final class OpenedMetadata {
             return opened;
         } catch (IOException e) {
             throw new StartFailedException("Cannot open the metadata: " + IoReason.of(e), e);
+        }
+    }
+
+    private void logOwnName() {
+        String name = settings.node().advertise().orElseThrow();
+        if (settings.raft().join()) {
+            LOG.info(
+                    "This machine is {}, which is not in flare.peers {}, so it joins the cluster of those machines."
+                            + " If it should be one of them, correct its host name or set FLARE_ADVERTISE.",
+                    name,
+                    settings.node().peers());
+        } else {
+            LOG.info(
+                    "This machine is {} in flare.peers {}",
+                    name,
+                    settings.node().peers());
         }
     }
 

@@ -17,6 +17,7 @@ import java.util.concurrent.CountDownLatch;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
@@ -31,6 +32,7 @@ import picocli.CommandLine.Spec;
             "  flare server",
             "  flare server /srv/flare",
             "  flare server /mnt/disk{1...6}",
+            "  flare server --peers 'node{1...3}.example.com' /mnt/disk{1...4}",
             "  FLARE_DATA_DIR=/srv/flare FLARE_PORT=9900 flare server",
             "  flare server -Dflare.copies=2 -Dflare.etag=fast",
             "  flare server -Dconfig.file=/etc/flare.conf",
@@ -52,6 +54,9 @@ public final class ServerCommand implements Callable<Integer> {
                     + " (flare.disks), and the server survives the loss of disks. {1...6} is expanded.")
     private List<String> directories = List.of();
 
+    @Mixin
+    private ClusterOptions cluster = new ClusterOptions();
+
     /** Returns the settings that the directories on the command line stand for, in HOCON syntax. */
     static String overrides(List<String> directories) {
         List<String> paths = DiskList.expand(directories).stream()
@@ -66,7 +71,9 @@ public final class ServerCommand implements Callable<Integer> {
 
     /** A single directory is meant to hold all data, which it would not if disks are configured elsewhere. */
     static void rejectConflictWithDisks(List<String> directories, Settings settings) {
-        if (DiskList.expand(directories).size() == 1 && !settings.node().disks().isEmpty()) {
+        if (DiskList.expand(directories).size() == 1
+                && !settings.node().disks().isEmpty()
+                && settings.node().peers().isEmpty()) {
             throw new InvalidSettingException("Cannot keep all data in " + directories.get(0)
                     + ", because flare.disks (FLARE_DISKS) lists "
                     + settings.node().disks()
@@ -82,7 +89,7 @@ public final class ServerCommand implements Callable<Integer> {
             long begin = System.nanoTime();
             DnsCache.shorten();
             List<String> warnings = SettingsFile.check();
-            String overrides = overrides(directories);
+            String overrides = cluster.addTo(overrides(directories), directories);
             Settings settings = Settings.load(overrides);
             rejectConflictWithDisks(directories, settings);
             Logging.configure(settings.log(), !settings.node().disks().isEmpty());

@@ -32,6 +32,21 @@ class ServerCommandTest {
     }
 
     @Test
+    void oneDirectoryIsADiskOfAClusterMember() {
+        ClusterOptions options =
+                CommandLine.populateCommand(new ClusterOptions(), "--peers", "a", "--peers=b,c", "--advertise", "b");
+        List<String> directories = List.of("/d1");
+
+        Settings settings = Settings.load(options.addTo(ServerCommand.overrides(directories), directories)
+                + "\nflare { bind = localhost, cluster-secret-file = secret }");
+
+        ServerCommand.rejectConflictWithDisks(directories, settings);
+        assertThat(settings.node().peers()).containsExactly("a", "b", "c");
+        assertThat(settings.node().disks()).containsExactly(Path.of("/d1"));
+        assertThat(settings.node().dataDir()).isNotEqualTo(Path.of("/d1"));
+    }
+
+    @Test
     void oneDirectoryConflictsWithConfiguredDisks() {
         Settings withDisks = Settings.load(ServerCommand.overrides(List.of("/d{1...2}")));
         ServerCommand.rejectConflictWithDisks(List.of(), withDisks);

@@ -3,8 +3,10 @@ package flare.admin.http;
 import flare.io.SecretFile;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 import org.apache.pekko.http.javadsl.model.Host;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 
@@ -25,17 +27,23 @@ public final class AdminAccess {
 
     private static final Set<String> NOT_CROSS_SITE = Set.of("none", "same-origin");
 
-    private final Optional<byte[]> token;
+    private final Supplier<List<String>> tokens;
     private final boolean loopback;
 
     /** @param loopback whether the port is bound to loopback only */
     public AdminAccess(Optional<String> token, boolean loopback) {
-        this.token = token.map(text -> text.getBytes(StandardCharsets.UTF_8));
+        this(() -> token.stream().toList(), loopback);
+    }
+
+    /** @param tokens returns the accepted tokens, of which there are several while the cluster secret is rotated */
+    public AdminAccess(Supplier<List<String>> tokens, boolean loopback) {
+        this.tokens = tokens;
         this.loopback = loopback;
     }
 
     Verdict check(HttpRequest request) {
-        if (token.isEmpty()) {
+        List<String> accepted = tokens.get();
+        if (accepted.isEmpty()) {
             return !loopback ? Verdict.CLOSED : isFromWebPage(request) ? Verdict.WEB_PAGE : Verdict.GRANTED;
         }
         boolean valid = request.getHeader("authorization")
@@ -43,7 +51,8 @@ public final class AdminAccess {
                 .filter(value -> value.regionMatches(true, 0, "Bearer ", 0, "Bearer ".length()))
                 .map(value ->
                         SecretFile.clean(value.substring("Bearer ".length())).getBytes(StandardCharsets.UTF_8))
-                .filter(candidate -> MessageDigest.isEqual(candidate, token.get()))
+                .filter(candidate -> accepted.stream()
+                        .anyMatch(token -> MessageDigest.isEqual(candidate, token.getBytes(StandardCharsets.UTF_8))))
                 .isPresent();
         return valid ? Verdict.GRANTED : Verdict.TOKEN_REQUIRED;
     }

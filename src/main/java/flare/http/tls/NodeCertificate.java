@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.X509ExtendedKeyManager;
@@ -16,7 +17,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Mutual TLS between nodes: both sides must present a certificate from the nodes' certificate authority. The
- * certificate, key and certificate authority are reloaded when their files change.
+ * certificate, key and certificate authority are reloaded when their files change, or are derived from the cluster
+ * secret.
  */
 public final class NodeCertificate implements PortTls {
 
@@ -25,25 +27,30 @@ public final class NodeCertificate implements PortTls {
     /** Rejected connections are logged at most this often, because a rejected peer keeps retrying. */
     private static final Duration LOG_INTERVAL = Duration.ofSeconds(10);
 
-    private final NodeKeys.Files files;
     private final Clock clock;
-    private final ReloadingCertificate<NodeKeys> certificate;
+    private final NodeKeySource certificate;
     private Instant nextLog = Instant.MIN;
     private int suppressed;
 
     /** The subject and expiry of the certificate in use, and the error of the last reload if it failed. */
     public record State(String subject, Instant notAfter, Optional<String> problem) {}
 
-    private NodeCertificate(NodeKeys.Files files, Clock clock) {
-        this.files = files;
+    /** Secret bytes from which a certificate authority is derived, and the fingerprint of their cluster secret. */
+    public record Seed(String fingerprint, byte[] bytes) {}
+
+    private NodeCertificate(NodeKeySource certificate, Clock clock) {
         this.clock = clock;
-        this.certificate = new ReloadingCertificate<>(
-                List.of(files.chain(), files.key(), files.ca()), () -> NodeKeys.load(files, clock.instant()), clock);
+        this.certificate = certificate;
+    }
+
+    /** @param seeds returns a seed for each accepted secret. The first one issues this process's certificate */
+    public static NodeCertificate derived(Supplier<List<Seed>> seeds, Clock clock) {
+        return new NodeCertificate(new NodeKeySource.FromSecret(seeds), clock);
     }
 
     /** Loads the configured certificate, if there is one. Throws {@link InvalidCertificateException}. */
     public static Optional<NodeCertificate> of(NodeTlsSettings settings, Clock clock) {
-        return settings.isOn() ? Optional.of(new NodeCertificate(files(settings), clock)) : Optional.empty();
+        return settings.ca().map(ca -> new NodeCertificate(new NodeKeySource.FromFiles(files(settings), clock), clock));
     }
 
     /** Validates the files as at startup, and throws {@link InvalidCertificateException} if they are invalid. */
@@ -90,7 +97,7 @@ public final class NodeCertificate implements PortTls {
     /** Returns a trust manager that always uses the most recently loaded certificate authorities. */
     public X509ExtendedTrustManager trust() {
         return new CaOnlyTrustManager(
-                () -> certificate.current().trust(), reason -> logRejection("a Raft peer", reason));
+                () -> certificate.current().trust(), reason -> logRejection("a Raft peer", true, reason));
     }
 
     public State state() {
@@ -100,10 +107,10 @@ public final class NodeCertificate implements PortTls {
 
     @Override
     public void onHandshakeFailed(InetSocketAddress from, String reason) {
-        logRejection(from.toString(), reason);
+        logRejection(from.toString(), false, reason);
     }
 
-    private synchronized void logRejection(String peer, String reason) {
+    private synchronized void logRejection(String peer, boolean untrusted, String reason) {
         Instant now = clock.instant();
         if (now.isBefore(nextLog)) {
             suppressed++;
@@ -111,9 +118,8 @@ public final class NodeCertificate implements PortTls {
         }
         nextLog = now.plus(LOG_INTERVAL);
         LOG.warn(
-                "Rejected a connection with {}. Nodes must have a certificate issued by the CA in {}. Cause: {}{}",
-                peer,
-                files.ca(),
+                "{}. Cause: {}{}",
+                certificate.describeRejection(peer, untrusted),
                 reason,
                 suppressed == 0 ? "" : " (" + suppressed + " similar messages suppressed)");
         suppressed = 0;

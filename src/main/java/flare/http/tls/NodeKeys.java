@@ -70,16 +70,24 @@ record NodeKeys(
         try {
             X509ExtendedTrustManager trust = trust(authorities);
             checkIssued(files, chain, trust);
-            X509ExtendedKeyManager keys = ServerCertificate.keyManager(files.chain(), chain, key);
-            SSLContext context = SSLContext.getInstance("TLS");
-            context.init(
-                    new KeyManager[] {keys},
-                    new TrustManager[] {new CaOnlyTrustManager(() -> trust, reason -> {})},
-                    null);
-            return new NodeKeys(chain.get(0), ServerCertificate.notAfter(chain), keys, trust, context);
+            return of(trust, chain, ServerCertificate.keyManager(files.chain(), chain, key));
         } catch (GeneralSecurityException | IOException e) {
             throw new InvalidCertificateException(files.chain(), "cannot use the certificate: " + e.getMessage(), e);
         }
+    }
+
+    /** Combines certificates that this process has created itself. */
+    static NodeKeys of(List<X509Certificate> authorities, List<X509Certificate> chain, PrivateKey key)
+            throws GeneralSecurityException, IOException {
+        return of(trust(authorities), chain, ServerCertificate.keyManager(chain, key));
+    }
+
+    private static NodeKeys of(X509ExtendedTrustManager trust, List<X509Certificate> chain, X509ExtendedKeyManager keys)
+            throws GeneralSecurityException {
+        SSLContext context = SSLContext.getInstance("TLS");
+        context.init(
+                new KeyManager[] {keys}, new TrustManager[] {new CaOnlyTrustManager(() -> trust, reason -> {})}, null);
+        return new NodeKeys(chain.get(0), ServerCertificate.notAfter(chain), keys, trust, context);
     }
 
     @Override

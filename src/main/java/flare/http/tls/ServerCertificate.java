@@ -85,14 +85,8 @@ final class ServerCertificate implements ReloadingCertificate.Loaded {
 
     static X509ExtendedKeyManager keyManager(Path chainFile, List<X509Certificate> chain, PrivateKey key)
             throws GeneralSecurityException, IOException {
-        char[] noPassword = {};
         try {
-            KeyStore store = KeyStore.getInstance("PKCS12");
-            store.load(null, noPassword);
-            store.setKeyEntry("key", key, noPassword, chain.toArray(new Certificate[0]));
-            KeyManagerFactory factory = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
-            factory.init(store, noPassword);
-            return (X509ExtendedKeyManager) factory.getKeyManagers()[0];
+            return keyManager(chain, key);
         } catch (KeyStoreException e) {
             throw new InvalidCertificateException(
                     chainFile,
@@ -100,6 +94,17 @@ final class ServerCertificate implements ReloadingCertificate.Loaded {
                             + " followed by its issuer",
                     e);
         }
+    }
+
+    static X509ExtendedKeyManager keyManager(List<X509Certificate> chain, PrivateKey key)
+            throws GeneralSecurityException, IOException {
+        char[] noPassword = {};
+        KeyStore store = KeyStore.getInstance("PKCS12");
+        store.load(null, noPassword);
+        store.setKeyEntry("key", key, noPassword, chain.toArray(new Certificate[0]));
+        KeyManagerFactory factory = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
+        factory.init(store, noPassword);
+        return (X509ExtendedKeyManager) factory.getKeyManagers()[0];
     }
 
     /** Returns true for cipher suites with forward secrecy and authenticated encryption. */

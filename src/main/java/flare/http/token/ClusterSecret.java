@@ -1,6 +1,7 @@
 package flare.http.token;
 
 import flare.config.NodeSettings;
+import flare.http.tls.NodeCertificate;
 import flare.io.SecretFile;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
@@ -105,8 +106,24 @@ public final class ClusterSecret {
 
     /** Returns a short hash of each secret, in order, so that operators can compare secrets without revealing them. */
     public List<String> fingerprints() {
+        return keys.stream().map(ClusterSecret::fingerprint).toList();
+    }
+
+    private static String fingerprint(Key key) {
+        return HexFormat.of().formatHex(sign(key.clean(), "flare-fingerprint-v1"), 0, FINGERPRINT_BYTES);
+    }
+
+    /** Returns the seed of a certificate authority for each secret, in order. */
+    public List<NodeCertificate.Seed> authoritySeeds() {
         return keys.stream()
-                .map(key -> HexFormat.of().formatHex(sign(key.clean(), "flare-fingerprint-v1"), 0, FINGERPRINT_BYTES))
+                .map(key -> new NodeCertificate.Seed(fingerprint(key), sign(key.clean(), "flare-nodes-ca-v1")))
+                .toList();
+    }
+
+    /** Returns an admin token for each secret, in order. A token does not reveal its secret. */
+    public List<String> adminTokens() {
+        return keys.stream()
+                .map(key -> HexFormat.of().formatHex(sign(key.clean(), "flare-admin-token-v1")))
                 .toList();
     }
 

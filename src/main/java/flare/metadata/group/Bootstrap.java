@@ -15,7 +15,6 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import org.apache.ratis.protocol.GroupInfoReply;
 import org.apache.ratis.protocol.RaftGroupId;
-import org.apache.ratis.protocol.RaftPeer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -37,15 +36,17 @@ final class Bootstrap {
 
     private final MetaDirectory directory;
     private final Identity own;
-    private final List<Member> others;
+    private final RaftMembers members;
     private final PeerRpc rpc;
     private Map<Member, Response> lastLogged = Map.of();
     private long nextLogNanos = System.nanoTime();
+    /** The last time at which an initial peer did not respond. */
+    private long incompleteNanos = System.nanoTime();
 
-    private Bootstrap(MetaDirectory directory, Identity own, List<Member> others, PeerRpc rpc) {
+    private Bootstrap(MetaDirectory directory, Identity own, RaftMembers members, PeerRpc rpc) {
         this.directory = directory;
         this.own = own;
-        this.others = others;
+        this.members = members;
         this.rpc = rpc;
     }
 
@@ -53,11 +54,8 @@ final class Bootstrap {
     static void await(MetaDirectory directory, RaftMembers members, String bind, PeerRpc rpc, RaftTransport transport)
             throws IOException {
         Identity own = new Identity(members.own().id(), members.group());
-        List<Member> others = members.all().stream()
-                .filter(member -> !member.id().equals(own.peer()))
-                .toList();
-        if (!others.isEmpty()) {
-            new Bootstrap(directory, own, others, rpc)
+        if (!members.others().isEmpty()) {
+            new Bootstrap(directory, own, members, rpc)
                     .await(new InetSocketAddress(bind, members.own().port()), transport);
         }
     }
@@ -67,15 +65,24 @@ final class Bootstrap {
         try (BootstrapPort port = BootstrapPort.open(address, own.group(), own.peer(), stage, transport)) {
             while (true) {
                 Map<Member, Response> responses = new LinkedHashMap<>();
-                others.forEach(other -> responses.put(other, query(other)));
+                for (Member other : members.others()) {
+                    responses.put(other, query(other, stage));
+                }
                 Step step = BootstrapRule.next(
                         stage, responses.values().stream().map(Response::stage).toList());
+                if (step == Step.WAIT) {
+                    incompleteNanos = System.nanoTime();
+                }
                 switch (step) {
                     case REJECT -> throw lostLogError(responses);
                     case CREATE -> {
                         return;
                     }
                     case MARK -> {
+                        if (members.byName() && mayHaveUnlistedMembers(port)) {
+                            pause();
+                            continue;
+                        }
                         directory.markFounding(own);
                         stage = Stage.MARKED;
                         port.advertise(stage);
@@ -89,24 +96,54 @@ final class Bootstrap {
         }
     }
 
-    private Response query(Member other) {
+    /** Returns false once the machines that joined an earlier cluster have had time to make contact, and none did. */
+    private boolean mayHaveUnlistedMembers(BootstrapPort port) {
+        long now = System.nanoTime();
+        if (port.wasContactedByMember() && now - nextLogNanos >= 0) {
+            nextLogNanos = now + LOG_INTERVAL.toNanos();
+            LOG.error("Not creating a new cluster: all machines in flare.peers are empty, but another machine still"
+                    + " belongs to an earlier cluster. Add that machine to flare.peers, and restart this server to"
+                    + " rejoin it. If that cluster has lost most of its voters, see 'flare metadata recover' in"
+                    + " docs/disks.md. To start over instead, empty all machines and restart them.");
+        }
+        return port.wasContactedByMember() || now - incompleteNanos < GroupBeacon.LISTEN_TIME.toNanos();
+    }
+
+    private Response query(Member other, Stage ownStage) throws GroupExistsException {
         List<RaftGroupId> groups;
         try {
-            groups = rpc.groups(peer(other));
+            groups = rpc.groups(other.toPeer());
         } catch (IOException | RuntimeException e) {
             LOG.debug("{} does not respond yet", other, e);
-            return new Response(Optional.empty(), "does not respond");
+            return new Response(Optional.empty(), PeerRpc.describeFailure(e));
         }
         for (Stage stage : Stage.values()) {
             if (groups.contains(BootstrapPort.advertisedId(own.group(), other.id(), stage))) {
                 return new Response(Optional.of(stage), "has not reached all other peers yet");
             }
         }
+        if (members.byName()) {
+            // The group has another id if the list was changed after its creation, or if the metadata was restored.
+            if (ownStage == Stage.FRESH && groups.stream().anyMatch(group -> isRunning(other, group))) {
+                throw new GroupExistsException(other.id() + " already has a Raft group");
+            }
+            return new Response(Optional.empty(), "has a different list in flare.peers, or another name for itself");
+        }
         return new Response(
                 Optional.empty(),
                 "has different flare.raft.peers than " + own.peer()
                         + " (use the same list everywhere, or join an existing group with flare.raft.join = true and "
                         + "a new flare.raft.peer)");
+    }
+
+    /** Returns false for the synthetic group of a peer that is bootstrapping too. */
+    private boolean isRunning(Member other, RaftGroupId group) {
+        try {
+            return rpc.info(other.toPeer(), group).getConf().isPresent();
+        } catch (IOException | RuntimeException e) {
+            LOG.debug("{} does not run the group {}", other, group, e);
+            return false;
+        }
     }
 
     private void logWaiting(Map<Member, Response> responses) {
@@ -120,9 +157,9 @@ final class Bootstrap {
         nextLogNanos = now + LOG_INTERVAL.toNanos();
         if (!first) {
             LOG.info(
-                    "Peer {} is waiting to bootstrap the Raft group, which requires all of flare.raft.peers"
-                            + " to be running: {}",
+                    "Peer {} is waiting to bootstrap the Raft group, which requires all of {} to be running: {}",
                     own.peer(),
+                    members.setting(),
                     responses.entrySet().stream()
                             .filter(entry -> entry.getValue().stage().isEmpty()
                                     || entry.getValue().stage().get() == Stage.FRESH)
@@ -147,7 +184,7 @@ final class Bootstrap {
 
     private boolean wasRemoved(Member other) {
         try {
-            GroupInfoReply info = rpc.info(peer(other), RaftGroupId.valueOf(own.group()));
+            GroupInfoReply info = rpc.info(other.toPeer(), RaftGroupId.valueOf(own.group()));
             return info.getConf()
                     .filter(conf -> conf.getPeersCount() > 0)
                     .filter(conf -> conf.getPeersList().stream()
@@ -157,13 +194,6 @@ final class Bootstrap {
             LOG.debug("Cannot get the group's members from {}", other, e);
             return false;
         }
-    }
-
-    private static RaftPeer peer(Member member) {
-        return RaftPeer.newBuilder()
-                .setId(member.id())
-                .setAddress(member.address())
-                .build();
     }
 
     private static void pause() throws IOException {

@@ -9,6 +9,8 @@ import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import org.apache.ratis.client.impl.ClientProtoUtils;
+import org.apache.ratis.proto.RaftProtos.GroupInfoReplyProto;
+import org.apache.ratis.proto.RaftProtos.GroupInfoRequestProto;
 import org.apache.ratis.proto.RaftProtos.GroupListReplyProto;
 import org.apache.ratis.proto.RaftProtos.GroupListRequestProto;
 import org.apache.ratis.proto.grpc.AdminProtocolServiceGrpc.AdminProtocolServiceImplBase;
@@ -30,6 +32,7 @@ final class BootstrapPort implements Closeable {
     private final UUID group;
     private final String peer;
     private volatile Stage stage;
+    private volatile boolean contactedByMember;
 
     private BootstrapPort(InetSocketAddress address, UUID group, String peer, Stage stage, RaftTransport transport)
             throws IOException {
@@ -61,6 +64,11 @@ final class BootstrapPort implements Closeable {
         stage = now;
     }
 
+    /** Returns true if a process that has a Raft group has asked for this peer's view of that group. */
+    boolean wasContactedByMember() {
+        return contactedByMember;
+    }
+
     @Override
     public void close() throws IOException {
         server.shutdownNow();
@@ -81,6 +89,17 @@ final class BootstrapPort implements Closeable {
                     ClientProtoUtils.toGroupListRequest(request), List.of(advertisedId(group, peer, stage)));
             response.onNext(ClientProtoUtils.toGroupListReplyProto(reply));
             response.onCompleted();
+        }
+
+        @Override
+        public void groupInfo(GroupInfoRequestProto request, StreamObserver<GroupInfoReplyProto> response) {
+            // A process that is still looking for a group asks only for the ids that this port has advertised.
+            RaftGroupId requested = ClientProtoUtils.toGroupInfoRequest(request).getRaftGroupId();
+            if (!requested.equals(advertisedId(group, peer, Stage.FRESH))
+                    && !requested.equals(advertisedId(group, peer, Stage.MARKED))) {
+                contactedByMember = true;
+            }
+            super.groupInfo(request, response);
         }
     }
 }

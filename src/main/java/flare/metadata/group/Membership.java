@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.function.Consumer;
 import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.protocol.GroupInfoReply;
@@ -32,6 +33,7 @@ public record Membership(Identity identity, Member own, List<RaftPeer> initialPe
 
     private static final Logger LOG = LoggerFactory.getLogger(Membership.class);
     private static final Duration QUERY_TIMEOUT = Duration.ofSeconds(2);
+    private static final Duration LOG_INTERVAL = Duration.ofSeconds(10);
 
     public Membership {
         initialPeers = List.copyOf(initialPeers);
@@ -53,7 +55,7 @@ public record Membership(Identity identity, Member own, List<RaftPeer> initialPe
         try (PeerRpc rpc = new PeerRpc(QUERY_TIMEOUT, transport)) {
             if (members.joins()) {
                 Member own = members.own().withId(members.own().id() + "-" + randomSuffix());
-                return join(directory, members, own, rpc, limit);
+                return join(directory, members, own, rpc, Optional.of(limit));
             }
             Bootstrap.await(directory, members, bind, rpc, transport);
             Identity identity = new Identity(members.own().id(), members.group());
@@ -81,12 +83,14 @@ public record Membership(Identity identity, Member own, List<RaftPeer> initialPe
         return new Membership(new Identity(own.id(), group), own, first, true);
     }
 
-    /** Returns the membership of a new peer that finds its group through the configured peers. */
+    /**
+     * Returns the membership of a new peer that finds its group through the configured peers. Waits indefinitely,
+     * because the other machines may start much later.
+     */
     public static Membership joinConfigured(
-            MetaDirectory directory, RaftMembers members, Member own, Duration limit, RaftTransport transport)
-            throws IOException {
+            MetaDirectory directory, RaftMembers members, Member own, RaftTransport transport) throws IOException {
         try (PeerRpc rpc = new PeerRpc(QUERY_TIMEOUT, transport)) {
-            return join(directory, members, own, rpc, limit);
+            return join(directory, members, own, rpc, Optional.empty());
         }
     }
 
@@ -108,28 +112,43 @@ public record Membership(Identity identity, Member own, List<RaftPeer> initialPe
     }
 
     private static Membership join(
-            MetaDirectory directory, RaftMembers members, Member own, PeerRpc rpc, Duration limit) throws IOException {
-        long deadline = System.nanoTime() + limit.toNanos();
+            MetaDirectory directory, RaftMembers members, Member own, PeerRpc rpc, Optional<Duration> limit)
+            throws IOException {
+        long startNanos = System.nanoTime();
+        long nextLogNanos = startNanos + LOG_INTERVAL.toNanos();
         while (true) {
-            for (Member seed : members.all()) {
-                Optional<Membership> found = joinBy(seed, own, rpc);
+            List<String> problems = new ArrayList<>();
+            for (Member seed : members.others()) {
+                Optional<Membership> found = joinBy(seed, own, rpc, problem -> problems.add(seed + " " + problem));
                 if (found.isPresent()) {
                     directory.setJoining(true);
                     return found.get();
                 }
             }
-            if (System.nanoTime() > deadline) {
+            if (limit.isPresent()
+                    && System.nanoTime() - startNanos > limit.get().toNanos()) {
                 throw new IOException("Cannot join the cluster: none of flare.raft.peers " + members.all()
-                        + " reported a Raft group within " + limit.toSeconds() + " s");
+                        + " reported a Raft group within " + limit.get().toSeconds() + " s");
+            }
+            if (System.nanoTime() - nextLogNanos >= 0) {
+                nextLogNanos = System.nanoTime() + LOG_INTERVAL.toNanos();
+                LOG.info(
+                        "Peer {} is waiting to join the cluster, which requires a running member in {}: {}",
+                        own.id(),
+                        members.setting(),
+                        String.join("; ", problems));
             }
             GroupClient.pause();
         }
     }
 
-    private static Optional<Membership> joinBy(Member seed, Member own, PeerRpc rpc) {
+    private static Optional<Membership> joinBy(Member seed, Member own, PeerRpc rpc, Consumer<String> onProblem) {
+        boolean responded = false;
         try {
             RaftPeer peer = peer(seed).build();
-            for (RaftGroupId group : rpc.groups(peer)) {
+            List<RaftGroupId> groups = rpc.groups(peer);
+            responded = true;
+            for (RaftGroupId group : groups) {
                 GroupInfoReply info = rpc.info(peer, group);
                 Optional<RaftConfigurationProto> conf = info.getConf();
                 if (conf.isPresent() && conf.get().getPeersCount() > 0) {
@@ -154,6 +173,7 @@ public record Membership(Identity identity, Member own, List<RaftPeer> initialPe
             }
         } catch (IOException | RuntimeException e) {
             LOG.debug("{} does not respond yet", seed, e);
+            onProblem.accept(responded ? "has no cluster yet" : PeerRpc.describeFailure(e));
         }
         return Optional.empty();
     }

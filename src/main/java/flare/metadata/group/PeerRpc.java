@@ -3,11 +3,13 @@ package flare.metadata.group;
 import flare.metadata.files.RatisProperties;
 import java.io.Closeable;
 import java.io.IOException;
+import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import javax.net.ssl.SSLException;
 import org.apache.ratis.client.RaftClientRpc;
 import org.apache.ratis.grpc.GrpcFactory;
 import org.apache.ratis.protocol.ClientId;
@@ -89,6 +91,18 @@ public final class PeerRpc implements Closeable {
                 leader,
                 new TransferLeadershipRequest(
                         id, leader.getId(), group, calls.getAndIncrement(), to, limit.toMillis())));
+    }
+
+    /** Describes why a peer could not be queried, as a phrase such as "does not respond". */
+    static String describeFailure(Throwable failure) {
+        for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+            if (cause instanceof SSLException) {
+                return "fails the TLS handshake, so it has a different cluster secret or different flare.nodes-tls settings";
+            } else if (cause instanceof UnknownHostException) {
+                return "has a name that does not resolve";
+            }
+        }
+        return "does not respond";
     }
 
     private static void successful(RaftClientReply reply) throws IOException {

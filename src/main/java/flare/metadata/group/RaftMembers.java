@@ -5,9 +5,11 @@ import flare.config.RaftSettings;
 import java.nio.charset.StandardCharsets;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Collectors;
+import org.apache.ratis.protocol.RaftPeer;
 
 /**
  * The configured Raft peers, including this process. The group id is derived from the ids of the initial peers, so only
@@ -16,8 +18,9 @@ import java.util.stream.Collectors;
  * @param own this process's entry, including the port to listen on
  * @param all the peers that bootstrap the group
  * @param joins true if this process joins an existing group instead of bootstrapping it
+ * @param byName true if the members come from {@code flare.peers}, whose list may change after the group is created
  */
-public record RaftMembers(Member own, List<Member> all, boolean joins) {
+public record RaftMembers(Member own, List<Member> all, boolean joins, boolean byName) {
 
     private static final String ALONE = "api-1";
     private static final Set<String> ANY = Set.of("0.0.0.0", "::", "[::]");
@@ -51,6 +54,10 @@ public record RaftMembers(Member own, List<Member> all, boolean joins) {
             return port != 0 && !ANY.contains(host);
         }
 
+        RaftPeer toPeer() {
+            return RaftPeer.newBuilder().setId(id).setAddress(address()).build();
+        }
+
         Member withId(String other) {
             return new Member(other, host, port);
         }
@@ -63,6 +70,25 @@ public record RaftMembers(Member own, List<Member> all, boolean joins) {
 
     public RaftMembers {
         all = List.copyOf(all);
+    }
+
+    public RaftMembers(Member own, List<Member> all, boolean joins) {
+        this(own, all, joins, false);
+    }
+
+    /** @param advertise this machine's name if the members come from {@code flare.peers} */
+    public static RaftMembers of(RaftSettings settings, String bind, Optional<String> advertise) {
+        RaftMembers members = of(settings, advertise.orElse(bind));
+        return new RaftMembers(members.own, members.all, members.joins, advertise.isPresent());
+    }
+
+    /** Returns the name of the setting that lists the members. */
+    String setting() {
+        return byName ? "flare.peers" : "flare.raft.peers";
+    }
+
+    List<Member> others() {
+        return all.stream().filter(member -> !member.id.equals(own.id)).toList();
     }
 
     /** Throws {@link InvalidSettingException} if the settings are inconsistent. */

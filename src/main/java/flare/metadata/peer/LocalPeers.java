@@ -2,6 +2,7 @@ package flare.metadata.peer;
 
 import flare.metadata.PeerIds;
 import flare.metadata.files.RestoreRecord;
+import flare.metadata.group.GroupBeacon;
 import flare.metadata.raft.PeerCondition;
 import flare.metadata.raft.PeerStart;
 import flare.metadata.raft.RatisNode;
@@ -38,6 +39,7 @@ final class LocalPeers implements Peers {
     private final PeerSlots slots;
     private final PeerLauncher launcher;
     private final PeerManager manager;
+    private final GroupBeacon beacon;
     private final double reserve;
     private final Consumer<Throwable> onFailure;
     private final AtomicLong appliedIndex = new AtomicLong(-1);
@@ -62,6 +64,8 @@ final class LocalPeers implements Peers {
         this.reserve = reserve;
         this.onFailure = onFailure;
         this.manager = new PeerManager(this::choose, slots, startup, reserve, clock);
+        this.beacon =
+                new GroupBeacon(launcher.configured(), serving.node().members().group(), launcher.transport());
     }
 
     /**
@@ -83,6 +87,7 @@ final class LocalPeers implements Peers {
             var unused =
                     peers.monitor.scheduleWithFixedDelay(peers::check, 0, PERIOD.toMillis(), TimeUnit.MILLISECONDS);
             peers.manager.start();
+            peers.beacon.start();
             return peers;
         } catch (IOException | RuntimeException | Error e) {
             slots.close(slot -> true);
@@ -215,6 +220,7 @@ final class LocalPeers implements Peers {
         closed = true;
         monitor.shutdown();
         manager.close();
+        beacon.close();
         try {
             if (!monitor.awaitTermination(ELECTION_LIMIT.toMillis(), TimeUnit.MILLISECONDS)) {
                 LOG.warn("A check of the local Raft peers is still running");

@@ -49,12 +49,12 @@ final class PeerLauncher implements Closeable {
     private Optional<Seed> seed = Optional.empty();
 
     PeerLauncher(
-            RaftMetadata.Options options, RatisNode.Replicated replicated, String process, Set<Integer> otherPorts) {
+            RaftMetadata.Options options, RaftMetadata.Disks disks, RatisNode.Replicated replicated, String process) {
         this.settings = options.raft();
         this.bind = options.bind();
-        this.configured = RaftMembers.of(settings, bind);
+        this.configured = RaftMembers.of(settings, bind, disks.advertise());
         this.process = process;
-        Set<Integer> reserved = new HashSet<>(otherPorts);
+        Set<Integer> reserved = new HashSet<>(disks.otherPorts());
         if (!isStandalone()) {
             reserved.add(configured.own().port());
             configured.all().forEach(member -> reserved.add(member.port()));
@@ -70,6 +70,10 @@ final class PeerLauncher implements Closeable {
 
     String process() {
         return process;
+    }
+
+    RaftMembers configured() {
+        return configured;
     }
 
     PeerPorts ports() {
@@ -169,7 +173,7 @@ final class PeerLauncher implements Closeable {
             Member own = claim(id, 0);
             return start(slot, onFailure, directory -> {
                 prepare(directory, new PeerRecord(own.port(), Optional.empty()));
-                return Membership.joinConfigured(directory, configured, own, PeerStart.JOIN_TIMEOUT, transport());
+                return Membership.joinConfigured(directory, configured, own, transport());
             });
         });
     }

@@ -89,7 +89,7 @@ final class PeerStartup {
         List<FoundPeer> own = used.stream()
                 .filter(found -> Ownership.of(found, origin) == Ownership.OWN)
                 .toList();
-        PeerLauncher launcher = new PeerLauncher(options, replicated, process(own), disks.otherPorts());
+        PeerLauncher launcher = new PeerLauncher(options, disks, replicated, process(own));
         launcher.restorePorts(own);
         boolean founds =
                 used.isEmpty() && disks.cluster().isEmpty() && !options.raft().join();
@@ -115,7 +115,9 @@ final class PeerStartup {
 
     /** Returns the process's name. It has a random suffix if the process joined before it had {@code flare.disks}. */
     private String process(List<FoundPeer> own) throws IOException {
-        String name = RaftMembers.of(options.raft(), options.bind()).own().id();
+        String name = RaftMembers.of(options.raft(), options.bind(), disks.advertise())
+                .own()
+                .id();
         for (FoundPeer found : own) {
             Optional<String> process = found.id().map(PeerIds::processOf);
             if (process.isPresent()) {

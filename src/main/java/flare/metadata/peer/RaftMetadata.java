@@ -76,8 +76,19 @@ public final class RaftMetadata implements Metadata, AutoCloseable {
      * @param cluster the cluster that the process is known to belong to
      * @param otherPorts the process's other ports, which may not be bound yet
      * @param onStep receives a phrase such as "is waiting for the disks" while the start is delayed
+     * @param advertise this machine's name if the cluster is configured with {@code flare.peers}
      */
-    public record Disks(DiskSet set, Optional<UUID> cluster, Set<Integer> otherPorts, Consumer<String> onStep) {}
+    public record Disks(
+            DiskSet set,
+            Optional<UUID> cluster,
+            Set<Integer> otherPorts,
+            Consumer<String> onStep,
+            Optional<String> advertise) {
+
+        public Disks(DiskSet set, Optional<UUID> cluster, Set<Integer> otherPorts, Consumer<String> onStep) {
+            this(set, cluster, otherPorts, onStep, Optional.empty());
+        }
+    }
 
     private static final Logger LOG = LoggerFactory.getLogger(RaftMetadata.class);
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(5);

@@ -163,6 +163,17 @@ public final class DataDirRecords {
         List<Path> unlisted = list("data-[0-9]+").stream()
                 .filter(node -> Files.exists(StoreIdentity.file(node)) && !isListed(node, contents))
                 .toList();
+        if (!settings.node().peers().isEmpty()
+                && (!unlisted.isEmpty() || Files.exists(directory.resolve("meta/identity")))
+                && !disks.contains(directory)) {
+            throw StartFailedException.misconfigured(
+                    "flare.data-dir = " + directory + " already holds a store, which cannot become part of a cluster"
+                            + " with flare.peers. The Linux package creates such a store when it is installed. Move the"
+                            + " directory aside, as in 'mv " + directory + " " + directory
+                            + ".single', and start again."
+                            + " The cluster will not contain that store's objects.",
+                    null);
+        }
         String separate = " To start a separate, new store, set FLARE_DATA_DIR to another directory.";
         if (!unlisted.isEmpty()) {
             throw StartFailedException.misconfigured(

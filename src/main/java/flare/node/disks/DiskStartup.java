@@ -235,7 +235,10 @@ final class DiskStartup {
                 "Waiting for the disks of cluster {}, because none of them is available. Mount them, and the start"
                         + " continues. {}. {}",
                 record.cluster().map(String::valueOf).orElse("unknown"),
-                DiskRules.describeAlternativeToWaiting(record, contents, files),
+                settings.node().peers().isEmpty() || files.isEmpty()
+                        ? DiskRules.describeAlternativeToWaiting(record, contents, files)
+                        : "If all disks of this machine are gone, delete " + files
+                                + " and restart. The machine then rejoins its cluster with empty disks",
                 disks);
     }
 

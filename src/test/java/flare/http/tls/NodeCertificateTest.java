@@ -71,7 +71,7 @@ class NodeCertificateTest {
         Path key = copy("node.key", "own.key");
         NodeCertificate certificate = NodeCertificate.of(
                         new NodeTlsSettings(
-                                Optional.of(ca), Optional.of(chain), Optional.of(key), Duration.ofSeconds(1)),
+                                false, Optional.of(ca), Optional.of(chain), Optional.of(key), Duration.ofSeconds(1)),
                         Clock.systemUTC())
                 .orElseThrow();
         copy("stranger.crt", "own.crt");
@@ -99,6 +99,7 @@ class NodeCertificateTest {
         SetClock clock = SetClock.right();
         NodeCertificate certificate = NodeCertificate.of(
                         new NodeTlsSettings(
+                                false,
                                 Optional.of(TlsFiles.path("nodes-ca.crt")),
                                 Optional.of(chain),
                                 Optional.of(key),

@@ -59,6 +59,7 @@ public final class TlsFiles {
     public static NodeCertificate node(String ca, String chain, String key) {
         return NodeCertificate.of(
                         new NodeTlsSettings(
+                                false,
                                 Optional.of(path(ca)),
                                 Optional.of(path(chain)),
                                 Optional.of(path(key)),

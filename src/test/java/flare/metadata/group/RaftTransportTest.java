@@ -54,6 +54,7 @@ class RaftTransportTest {
 
     private static NodeCertificate node(Path ca, String name) {
         NodeTlsSettings files = new NodeTlsSettings(
+                false,
                 Optional.of(ca),
                 Optional.of(TlsFiles.path(name + ".crt")),
                 Optional.of(TlsFiles.path(name + ".key")),

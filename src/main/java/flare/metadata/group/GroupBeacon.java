@@ -1,0 +1,79 @@
+package flare.metadata.group;
+
+import flare.metadata.group.RaftMembers.Member;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.UUID;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import org.apache.ratis.protocol.RaftGroupId;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps showing the machines in {@code flare.peers} that this process has a Raft group. Wiped machines query only the
+ * machines in their own list. If all of those are wiped, they would otherwise create a second cluster next to the
+ * machines that joined later. Every member does this, because it cannot know whether the others list it.
+ */
+public final class GroupBeacon implements AutoCloseable {
+
+    /** A founder that has listened for this long has heard from every running member that can reach it. */
+    static final Duration LISTEN_TIME = Duration.ofSeconds(5);
+
+    private static final Logger LOG = LoggerFactory.getLogger(GroupBeacon.class);
+    private static final Duration PERIOD = Duration.ofSeconds(1);
+    private static final Duration TIMEOUT = Duration.ofSeconds(2);
+    private static final int THREADS = 4;
+
+    private final List<Member> targets;
+    private final RaftGroupId group;
+    private final RaftTransport transport;
+    private final ScheduledExecutorService timer = Executors.newScheduledThreadPool(THREADS, work -> {
+        Thread thread = new Thread(work, "raft-beacon");
+        thread.setDaemon(true);
+        return thread;
+    });
+    private @Nullable PeerRpc rpc;
+
+    public GroupBeacon(RaftMembers members, UUID group, RaftTransport transport) {
+        this.targets = members.byName() ? members.others() : List.of();
+        this.group = RaftGroupId.valueOf(group);
+        this.transport = transport;
+    }
+
+    public synchronized void start() {
+        if (targets.isEmpty()) {
+            return;
+        }
+        PeerRpc opened = new PeerRpc(TIMEOUT, transport);
+        rpc = opened;
+        for (Member target : targets) {
+            var unused = timer.scheduleWithFixedDelay(
+                    () -> contact(opened, target), 0, PERIOD.toMillis(), TimeUnit.MILLISECONDS);
+        }
+    }
+
+    /** The request itself is the signal, so its response does not matter. See {@link BootstrapPort}. */
+    private void contact(PeerRpc opened, Member target) {
+        try {
+            opened.info(target.toPeer(), group);
+        } catch (IOException | RuntimeException e) {
+            LOG.trace("{} does not have the group", target, e);
+        }
+    }
+
+    @Override
+    public synchronized void close() {
+        timer.shutdownNow();
+        try {
+            if (rpc != null) {
+                rpc.close();
+            }
+        } catch (IOException e) {
+            LOG.debug("Cannot close the connections to {}", targets, e);
+        }
+    }
+}

@@ -1,0 +1,70 @@
+package flare.http.token;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import flare.http.tls.NodeCertificate;
+import java.security.cert.CertificateException;
+import java.security.cert.X509Certificate;
+import java.security.interfaces.ECPublicKey;
+import java.time.Clock;
+import org.junit.jupiter.api.Test;
+
+/** Tests the certificates and admin tokens that are derived from the cluster secret. */
+class DerivedCredentialsTest {
+
+    private static final String OLD = "a".repeat(32);
+    private static final String NEW = "b".repeat(32);
+
+    /** The expected values come from Python's hmac and OpenSSL. A change would split a cluster during an upgrade. */
+    @Test
+    void theDerivationNeverChanges() {
+        ClusterSecret secret = ClusterSecret.of(OLD);
+        X509Certificate authority = node(secret).trust().getAcceptedIssuers()[0];
+
+        assertThat(authority.getSubjectX500Principal().getName()).isEqualTo("CN=Flare cluster secret 568b1ecc");
+        assertThat(((ECPublicKey) authority.getPublicKey()).getW().getAffineX().toString(16))
+                .isEqualTo("ac93c197dd42d08ee7a86dde03aae3ff0f6b03ea046b7e35a0345b04773e24f5");
+        assertThat(secret.adminTokens())
+                .containsExactly("4c21dfe46577cc887ab207407d4cee8e53dba04db7d79f9ae215038364d1960e");
+    }
+
+    @Test
+    void nodesTrustEachOtherOnlyWithTheSameSecret() throws CertificateException {
+        NodeCertificate node = node(ClusterSecret.of(OLD));
+        connect(node, node(ClusterSecret.of("\uFEFF" + OLD + "\r\n")));
+
+        NodeCertificate stranger = node(ClusterSecret.of(NEW));
+        assertThatThrownBy(() -> connect(node, stranger)).isInstanceOf(CertificateException.class);
+    }
+
+    @Test
+    void nodesTrustEachOtherInEveryStepOfARotation() throws CertificateException {
+        ClusterSecret first = ClusterSecret.of(OLD);
+        ClusterSecret second = ClusterSecret.of(OLD);
+        NodeCertificate one = node(first);
+        NodeCertificate other = node(second);
+        for (String step : new String[] {OLD + "\n" + NEW, NEW + "\n" + OLD, NEW}) {
+            first.replace(step);
+            connect(one, other);
+            assertThat(second.adminTokens()).contains(first.adminTokens().get(0));
+            second.replace(step);
+        }
+
+        NodeCertificate outdated = node(ClusterSecret.of(OLD));
+        assertThatThrownBy(() -> connect(one, outdated)).isInstanceOf(CertificateException.class);
+    }
+
+    private static NodeCertificate node(ClusterSecret secret) {
+        return NodeCertificate.derived(secret::authoritySeeds, Clock.systemUTC());
+    }
+
+    private static void connect(NodeCertificate server, NodeCertificate client) throws CertificateException {
+        server.trust().checkClientTrusted(chain(client), "UNKNOWN");
+        client.trust().checkServerTrusted(chain(server), "UNKNOWN");
+    }
+
+    private static X509Certificate[] chain(NodeCertificate node) {
+        return node.keys().getCertificateChain(node.keys().getServerAliases("EC", null)[0]);
+    }
+}
