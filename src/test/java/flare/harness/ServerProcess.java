@@ -35,6 +35,7 @@ final class ServerProcess implements AutoCloseable {
     private final Map<String, String> environment = new LinkedHashMap<>();
     private final List<String> arguments = new ArrayList<>();
     private Ports ports;
+    private String host = "127.0.0.1";
     /** The class path of a different build, if one is used. */
     private Optional<String> classPath = Optional.empty();
 
@@ -62,6 +63,14 @@ final class ServerProcess implements AutoCloseable {
         ports = new Ports(first, first + 1, first + 2, first + 2 + raftPorts);
         setPorts();
         return this;
+    }
+
+    /** Makes the process listen on another loopback address, so that several processes can use the same ports. */
+    ServerProcess at(String address, Ports shared) {
+        host = address;
+        ports = shared;
+        setPorts();
+        return set("flare.bind", address);
     }
 
     /** Adds arguments after {@code flare server}. */
@@ -264,11 +273,11 @@ final class ServerProcess implements AutoCloseable {
     }
 
     URI object(String path) {
-        return URI.create("http://127.0.0.1:" + ports.http() + path);
+        return URI.create("http://" + host + ":" + ports.http() + path);
     }
 
     URI admin(String path) {
-        return URI.create("http://127.0.0.1:" + ports.admin() + path);
+        return URI.create("http://" + host + ":" + ports.admin() + path);
     }
 
     /** Returns the log output of all runs of this process. */

@@ -111,8 +111,9 @@ public final class DiskReplacements {
                 // replaced.
                 .filter(other -> Machine.of(other.url()).equals(Machine.of(node.url())))
                 .filter(other -> views.apply(other.id())
-                        .filter(view ->
-                                view.responding() && view.space().replaces().contains(node.uuid()))
+                        .filter(view -> view.responding()
+                                && (view.space().replaces().contains(node.uuid())
+                                        || isReinstalled(node, view, members)))
                         .isPresent())
                 .findFirst();
         if (successor.isEmpty() || !isSilent(node) || alreadyReplaced >= MAX_REPLACED) {
@@ -122,6 +123,21 @@ public final class DiskReplacements {
             metadata.submit(new Command.PlaceNode(successor.get().id(), Optional.of(node.zone()), Optional.empty()));
         }
         return true;
+    }
+
+    /**
+     * A reinstalled machine has no record of its former nodes. It is recognized by a listed disk at the node's address,
+     * on a machine where only newer nodes respond.
+     */
+    private boolean isReinstalled(NodeInfo node, NodeView successor, List<Query.NodeUsage> members) {
+        return successor.node().url().equals(node.url())
+                && !successor.space().directory().isEmpty()
+                && successor.node().id().compareTo(node.id()) > 0
+                && members.stream()
+                        .map(Query.NodeUsage::node)
+                        .filter(other -> Machine.of(other.url()).equals(Machine.of(node.url())))
+                        .filter(other -> other.id().compareTo(node.id()) < 0)
+                        .allMatch(this::isSilent);
     }
 
     private boolean isSilent(NodeInfo node) {

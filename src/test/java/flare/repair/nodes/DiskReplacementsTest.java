@@ -134,6 +134,26 @@ class DiskReplacementsTest {
         assertThat(node(4).zone()).isEqualTo("shelf");
     }
 
+    @Test
+    void retiresTheNodesOfAReinstalledMachineOnlyIfNoOlderNodeRespondsThere() {
+        URI first = URI.create("http://machine:9000");
+        URI second = URI.create("http://machine:9001");
+        world.blockingMetadata.submit(new Command.UpdateNode(new NodeId(1), first, 9));
+        world.blockingMetadata.submit(new Command.UpdateNode(new NodeId(2), second, 9));
+        world.blockingMetadata.submit(new Command.AddNode(UUID.randomUUID(), second, "", 1));
+        show(1, true, List.of());
+        show(2, false, List.of());
+        show(4, true, List.of());
+        step();
+        assertThat(state(2)).isEqualTo(NodeState.ACTIVE);
+
+        show(1, false, List.of());
+        step();
+
+        assertThat(List.of(state(1), state(2), state(4)))
+                .containsExactly(NodeState.ACTIVE, NodeState.LOST, NodeState.ACTIVE);
+    }
+
     /** Runs one step with a new instance, as after a change of the leader. */
     private void step() {
         step(world.metadata.term());
