@@ -12,6 +12,7 @@ COPY --from=build /flare/target/rootfs/ /
 ENV PATH=/usr/bin:/bin \
     FLARE_DATA_DIR=/data \
     FLARE_BIND=0.0.0.0 \
+    FLARE_ALLOW_MINCORE=true \
     FLARE_JAVA_OPTS="-XX:MaxRAMPercentage=50 -XX:-UsePerfData"
 USER 10001
 WORKDIR /data

@@ -134,6 +134,13 @@ class PackagingTest {
                 .isEqualTo(fixedAddresses);
     }
 
+    /** systemd kills a process for a system call that its filter does not list. */
+    @Test
+    void theUnitAllowsMincoreAndSaysSo() throws Exception {
+        assertThat(Files.readAllLines(Path.of("dist/flare.service")))
+                .contains("SystemCallFilter=@system-service mincore", "Environment=FLARE_ALLOW_MINCORE=true");
+    }
+
     /** Runs the launcher of a package with the environment variable, and returns the arguments that Java receives. */
     private String javaArguments(String variable) throws IOException, InterruptedException {
         write("runtime/bin/java", "#!/bin/sh\necho \"$@\"\n");

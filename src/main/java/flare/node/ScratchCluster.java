@@ -5,12 +5,16 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.URI;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
+import java.util.concurrent.CompletionService;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.FutureTask;
+import java.util.concurrent.ExecutorCompletionService;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
@@ -21,27 +25,32 @@ import java.util.stream.IntStream;
 final class ScratchCluster {
 
     private static final int MEMBERS = 3;
+    private static final Duration START_LIMIT = Duration.ofMinutes(2);
 
     private ScratchCluster() {}
 
     /** Starts the members and returns their S3 endpoints. Closing {@code shutdown} stops them, also during the start. */
     static List<URI> start(ScratchStore store, ShutdownStack shutdown, Consumer<Throwable> onFailure)
             throws IOException, InterruptedException {
-        List<FutureTask<Node>> starts = new ArrayList<>();
+        CompletionService<Node> starts = new ExecutorCompletionService<>(start -> {
+            Thread thread = new Thread(start, "flare-warm-up-start");
+            thread.setDaemon(true);
+            thread.start();
+        });
         for (Settings member : settings(store, freePorts())) {
             ShutdownStack components = new ShutdownStack();
             shutdown.add("member of the scratch cluster", components);
             // A new cluster waits for all its members, so they must start concurrently.
-            FutureTask<Node> start = new FutureTask<>(() -> Node.start(member, components, onFailure));
-            Thread thread = new Thread(start, "flare-warm-up-start");
-            thread.setDaemon(true);
-            thread.start();
-            starts.add(start);
+            var unused = starts.submit(() -> Node.start(member, components, onFailure));
         }
         List<URI> endpoints = new ArrayList<>();
-        for (FutureTask<Node> start : starts) {
+        while (endpoints.size() < MEMBERS) {
+            Future<Node> started = starts.poll(START_LIMIT.toSeconds(), TimeUnit.SECONDS);
+            if (started == null) {
+                throw new IOException("The scratch cluster did not start within " + START_LIMIT.toSeconds() + " s");
+            }
             try {
-                endpoints.add(start.get().objectPort().orElseThrow());
+                endpoints.add(started.get().objectPort().orElseThrow());
             } catch (ExecutionException e) {
                 throw new IOException("Cannot start the scratch cluster", e.getCause());
             }

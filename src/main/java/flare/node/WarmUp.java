@@ -168,7 +168,7 @@ final class WarmUp {
                         .objectPort()
                         .orElseThrow()));
             }
-            if (settings.warmUp().cluster()) {
+            if (settings.warmUp().cluster() && hasFreeSpace() && (isBeforeReady() || awaitIdle())) {
                 exercise(ScratchCluster.start(store, scratch, onFailure));
             }
         } finally {

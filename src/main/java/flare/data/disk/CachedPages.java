@@ -6,6 +6,9 @@ import java.lang.reflect.Method;
 import java.nio.ByteBuffer;
 import java.nio.MappedByteBuffer;
 import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -23,6 +26,9 @@ public final class CachedPages implements AutoCloseable {
     /** Empty if this JVM cannot remove a mapping. The mapping would keep a deleted file's space until it is collected. */
     private static final Optional<Unmapper> UNMAPPER = Unmapper.find();
 
+    private static final boolean MAY_CALL_MINCORE =
+            mayCallMincore(Path.of("/proc/self/status"), System.getenv("FLARE_ALLOW_MINCORE"));
+
     private @Nullable MappedByteBuffer mapping;
 
     private CachedPages(MappedByteBuffer mapping) {
@@ -30,22 +36,41 @@ public final class CachedPages implements AutoCloseable {
     }
 
     /**
+     * Returns false if a system call filter might forbid the call. A filter can kill the process instead of failing the
+     * call, as the systemd units of earlier releases do.
+     *
+     * @param status the process's status file
+     * @param allowed "true" if whoever has set up the filter allows the call
+     */
+    static boolean mayCallMincore(Path status, @Nullable String allowed) {
+        try {
+            return "true".equals(allowed)
+                    || Files.readAllLines(status, StandardCharsets.ISO_8859_1).contains("Seccomp:\t0");
+        } catch (IOException e) {
+            return false;
+        }
+    }
+
+    /**
      * Returns empty unless the file is cached from the position to its end. In a partly cached file, even a read of a
      * cached range can wait for the disk, because it makes the kernel read ahead. This method may block.
      */
     static Optional<CachedPages> ifCachedFrom(FileChannel file, long position) {
-        if (UNMAPPER.isEmpty()) {
+        if (!MAY_CALL_MINCORE || UNMAPPER.isEmpty()) {
             return Optional.empty();
         }
+        CachedPages pages = null;
         try {
             int size = Math.toIntExact(file.size());
-            CachedPages pages = new CachedPages(file.map(FileChannel.MapMode.READ_ONLY, 0, size));
+            pages = new CachedPages(file.map(FileChannel.MapMode.READ_ONLY, 0, size));
             if (pages.contains(position, (int) (size - position))) {
                 return Optional.of(pages);
             }
-            pages.close();
         } catch (IOException | RuntimeException e) {
             LOG.debug("Cannot check whether a file is in the page cache", e);
+        }
+        if (pages != null) {
+            pages.close();
         }
         return Optional.empty();
     }

@@ -176,7 +176,10 @@ public final class LocalDisk implements Disk {
 
         @Override
         public Optional<CachedPages> cachedPages(long position) {
-            return isOnLocalFileSystem(path) ? CachedPages.ifCachedFrom(channel, position) : Optional.empty();
+            // Linux reports all pages as cached if the process may not write to the file.
+            return isOnLocalFileSystem(path) && Files.isWritable(path)
+                    ? CachedPages.ifCachedFrom(channel, position)
+                    : Optional.empty();
         }
 
         @Override

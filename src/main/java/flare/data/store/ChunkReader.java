@@ -158,10 +158,14 @@ final class ChunkReader implements Closeable {
      * call of {@link #read(int, int)} then reports.
      */
     Optional<byte[]> readIfCached(int firstBlock, int blocks) {
+        if (cached.isEmpty() || !cached.get().contains(position(firstBlock), length(firstBlock, blocks))) {
+            // The file is now only partly cached, so later reads could wait for the kernel's read-ahead.
+            cached.ifPresent(CachedPages::close);
+            cached = Optional.empty();
+            return Optional.empty();
+        }
         try {
-            return cached.isPresent() && cached.get().contains(position(firstBlock), length(firstBlock, blocks))
-                    ? Optional.of(read(firstBlock, blocks))
-                    : Optional.empty();
+            return Optional.of(read(firstBlock, blocks));
         } catch (IOException | CorruptChunkException e) {
             return Optional.empty();
         }

@@ -85,8 +85,8 @@ final class MetadataActor extends AbstractBehavior<MetadataActor.Message> {
     private static final int MIN_BATCH_COMMANDS = 8;
 
     /**
-     * The default of {@code pipelineThreshold}. Each entry costs an fsync and several messages on every peer, so fewer
-     * commands are better served by waiting for a larger batch.
+     * The default of {@code pipelineThreshold}. Each entry costs an fsync and several messages on every peer, so smaller
+     * batches wait for the entry in flight.
      */
     static final int PIPELINE_THRESHOLD = 32;
 

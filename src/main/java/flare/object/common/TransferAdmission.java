@@ -16,7 +16,7 @@ import java.util.Optional;
  */
 public final class TransferAdmission {
 
-    /** A transfer is admitted only if the budget has room for this many transfers of the same size. */
+    /** A transfer is admitted only if this many of its size would fit, or if half of the budget stays free. */
     private static final int HEADROOM_FACTOR = 32;
 
     private static final double PRESSURE_THRESHOLD = 0.75;

@@ -27,6 +27,9 @@ class CachedPagesTest {
         String type = Files.getFileStore(directory).type();
         assumeTrue(
                 Set.of("ext4", "xfs", "btrfs", "tmpfs", "overlay").contains(type), "needs a local Linux file system");
+        assumeTrue(
+                CachedPages.mayCallMincore(Path.of("/proc/self/status"), System.getenv("FLARE_ALLOW_MINCORE")),
+                "needs the system call mincore");
         file = Files.write(directory.resolve("file"), new byte[8 * MIB]);
     }
 
@@ -67,6 +70,19 @@ class CachedPagesTest {
             assertThat(mappings()).doesNotContain(file.toString());
             assertThat(pages.contains(0, MIB)).isFalse();
         }
+    }
+
+    @Test
+    void avoidsMincoreUnderASystemCallFilterUnlessItIsAllowed() throws IOException {
+        Path status = directory.resolve("status");
+        assertThat(CachedPages.mayCallMincore(status, null)).as("unknown").isFalse();
+
+        Files.writeString(status, "Name:\tjava\nSeccomp:\t2\nSeccomp_filters:\t0\n");
+        assertThat(CachedPages.mayCallMincore(status, null)).isFalse();
+        assertThat(CachedPages.mayCallMincore(status, "true")).isTrue();
+
+        Files.writeString(status, "Name:\tjava\nSeccomp:\t0\n");
+        assertThat(CachedPages.mayCallMincore(status, null)).isTrue();
     }
 
     private void setLength(long length) throws IOException {
