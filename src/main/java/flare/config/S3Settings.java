@@ -12,6 +12,7 @@ public record S3Settings(
         String region,
         Duration clockSkew,
         boolean presignedV2,
+        boolean minioApi,
         List<String> domain,
         List<String> websiteDomain,
         List<String> ignoredHeaders,

@@ -93,7 +93,7 @@ public record Settings(
      * Merges all configuration sources. The environment variables are added explicitly, because their mapping to
      * settings is in application.conf, which is not read if {@code -Dconfig.file} is set.
      */
-    private static Config stack(Config top) {
+    static Config stack(Config top) {
         try {
             ConfigFactory.invalidateCaches();
             return top.withFallback(ConfigFactory.defaultOverrides())

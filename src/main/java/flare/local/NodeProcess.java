@@ -77,8 +77,8 @@ final class NodeProcess {
                 .redirectErrorStream(true)
                 .redirectOutput(
                         ProcessBuilder.Redirect.appendTo(directory.log(node).toFile()));
-        // FLARE_ variables would override the node's configuration file.
-        builder.environment().keySet().removeIf(name -> name.startsWith(OWN_VARIABLES));
+        // FLARE_ variables would override the node's configuration file, and MINIO_ variables would add to it.
+        builder.environment().keySet().removeIf(name -> name.startsWith(OWN_VARIABLES) || name.startsWith("MINIO_"));
         try {
             Files.writeString(directory.pid(node), builder.start().pid() + "\n");
         } catch (IOException e) {

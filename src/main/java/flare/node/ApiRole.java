@@ -39,6 +39,7 @@ import flare.object.service.ObjectLocator;
 import flare.object.service.StreamingObjectService;
 import flare.repair.Repair;
 import flare.s3.LocalClient;
+import flare.s3.MinioHealth;
 import flare.s3.RequestTelemetry;
 import flare.s3.S3Endpoint;
 import flare.s3.S3EndpointSettings;
@@ -54,7 +55,9 @@ import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.Cancellable;
@@ -62,6 +65,8 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.apache.pekko.actor.typed.Props;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
+import org.apache.pekko.http.javadsl.model.HttpRequest;
+import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.javadsl.settings.ServerSettings;
 import org.apache.pekko.pattern.Patterns;
 import org.apache.pekko.stream.Materializer;
@@ -170,7 +175,7 @@ final class ApiRole {
             }
         };
         declared.awaitWritable(admin.status(), refreshNodes);
-        int bound = bind(port, telemetry, heap);
+        int bound = bind(withMinioHealth(port, admin.status()), telemetry, heap);
         Doctor doctor = DoctorFactory.ofCluster(
                 system,
                 settings,
@@ -312,7 +317,18 @@ final class ApiRole {
         return new RequestTelemetry(new RequestIds(), Clock.systemUTC(), finished);
     }
 
-    private int bind(S3Endpoint port, RequestTelemetry telemetry, MemoryBudget heap) {
+    private Function<HttpRequest, CompletionStage<HttpResponse>> withMinioHealth(
+            S3Endpoint port, ClusterStatus status) {
+        return settings.s3().minioApi()
+                ? new MinioHealth(
+                        port,
+                        new MinioHealth.Checks(status::notReadyReasons, status::notServingReasons),
+                        Materializer.matFromSystem(system.classicSystem()))
+                : port;
+    }
+
+    private int bind(
+            Function<HttpRequest, CompletionStage<HttpResponse>> port, RequestTelemetry telemetry, MemoryBudget heap) {
         HttpServer server = ListenPort.OBJECTS.awaitBound(
                 settings.http().port(),
                 HttpServer.bind(

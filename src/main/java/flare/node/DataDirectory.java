@@ -47,7 +47,7 @@ final class DataDirectory {
     }
 
     /** Returns the numeric user id if possible, because the user often has no name in a container. */
-    private static Object user() {
+    static Object user() {
         try {
             return Files.getAttribute(Path.of("/proc/self"), "unix:uid");
         } catch (IOException | UnsupportedOperationException | IllegalArgumentException e) {

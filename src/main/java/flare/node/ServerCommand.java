@@ -5,11 +5,13 @@ import flare.StartFailedException;
 import flare.cli.ExitCode;
 import flare.config.DiskList;
 import flare.config.InvalidSettingException;
+import flare.config.MinioEnvironment;
 import flare.config.Settings;
 import flare.config.SettingsFile;
 import flare.memory.MemoryTrimmer;
 import flare.telemetry.Logging;
 import java.io.PrintWriter;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -57,6 +59,9 @@ public final class ServerCommand implements Callable<Integer> {
     @Mixin
     private ClusterOptions cluster = new ClusterOptions();
 
+    @Mixin
+    private MinioOptions minioOptions = new MinioOptions();
+
     /** Returns the settings that the directories on the command line stand for, in HOCON syntax. */
     static String overrides(List<String> directories) {
         List<String> paths = DiskList.expand(directories).stream()
@@ -90,10 +95,17 @@ public final class ServerCommand implements Callable<Integer> {
             DnsCache.shorten();
             List<String> warnings = SettingsFile.check();
             String overrides = cluster.addTo(overrides(directories), directories);
-            Settings settings = Settings.load(overrides);
+            MinioMode minio = MinioMode.resolve(
+                    new MinioEnvironment(System.getenv(), Path.of("/")),
+                    minioOptions,
+                    overrides,
+                    !directories.isEmpty());
+            Settings settings = minio.settings();
             rejectConflictWithDisks(directories, settings);
             Logging.configure(settings.log(), !settings.node().disks().isEmpty());
             warnings.forEach(LOG::warn);
+            minio.beforeStart();
+            minio.publishAdminPort();
             ShutdownStack shutdown = new ShutdownStack();
             CountDownLatch stopped = new CountDownLatch(1);
             Thread stop = new Thread(() -> stop(shutdown, stopped, err), "shutdown");
@@ -102,7 +114,8 @@ public final class ServerCommand implements Callable<Integer> {
             try {
                 Node node = Node.start(
                         settings, shutdown, ServerCommand::halt, metrics -> WarmUp.begin(settings, metrics, shutdown));
-                RequiredFiles.addSettingsFile(node.requiredFiles(), settings, overrides);
+                RequiredFiles.addSettingsFile(node.requiredFiles(), settings, overrides + minio.overrides());
+                minio.afterStart(node.listedDisks());
                 Banner.print(out, settings, node, Duration.ofNanos(System.nanoTime() - begin));
                 shutdown.add("memory trimmer", MemoryTrimmer.start());
             } catch (RuntimeException | Error e) {

@@ -10,6 +10,7 @@ public final class LauncherCommands {
             Usage: flare ready
             Check that the local server accepts writes. Use this command for health checks.
             It connects to FLARE_BIND (default: 127.0.0.1) at FLARE_ADMIN_PORT (default: 8001).
+            With MINIO_ROOT_USER, it finds the admin port of a server that uses MinIO's variables.
 
             Exit status: 0 ready, 1 not ready, 3 server unreachable.
             """, "package", """

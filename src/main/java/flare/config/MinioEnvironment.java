@@ -1,0 +1,156 @@
+package flare.config;
+
+import flare.io.SecretFile;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/** The environment variables and well-known files with which MinIO's own image and Bitnami's image are configured. */
+public final class MinioEnvironment {
+
+    /** The names of the root user's and the root password's variables, current names first. */
+    static final List<String> USER = List.of("MINIO_ROOT_USER", "MINIO_ACCESS_KEY");
+
+    static final List<String> PASSWORD = List.of("MINIO_ROOT_PASSWORD", "MINIO_SECRET_KEY");
+    static final String FILE_SUFFIX = "_FILE";
+
+    private static final String BITNAMI_DATA = "/bitnami/minio/data";
+    private static final Set<String> BITNAMI_MOUNTS = Set.of("/bitnami", "/bitnami/minio", BITNAMI_DATA);
+    private static final int MOUNT_POINT_FIELD = 4;
+
+    private static final Set<String> OFF = Set.of("off", "false", "no", "0", "disable", "disabled");
+
+    /** Prefixes of variables whose absence would weaken security or lose events, each with the reason and remedy. */
+    private static final List<Map.Entry<String, String>> UNSUPPORTED = List.of(
+            Map.entry(
+                    "MINIO_KMS_",
+                    "Flare has no KMS. It encrypts with its own key (docs/encryption.md), so turn on the default"
+                            + " encryption of each bucket instead"),
+            Map.entry(
+                    "MINIO_IDENTITY_",
+                    "Flare has no external identity providers. Create users in Flare instead (docs/security.md)"),
+            Map.entry("MINIO_NOTIFY_", "Flare sends no bucket notifications"),
+            Map.entry("MINIO_AUDIT_", "Flare sends no audit events. Set flare.http.access-log = true to log requests"),
+            Map.entry("MINIO_POLICY_", "Flare has no policy plugins. Use user and bucket policies instead"),
+            Map.entry("MINIO_LAMBDA_", "Flare does not transform objects with functions"),
+            Map.entry("MINIO_ETCD_", "Flare keeps its users and settings in its own metadata"),
+            Map.entry("MINIO_WORM", "Flare has no server-wide write protection. Use object lock instead"),
+            Map.entry(
+                    "MINIO_CONFIG_ENV_FILE",
+                    "Flare does not read this file. Pass its variables directly, for example with env_file"),
+            Map.entry("MINIO_DISTRIBUTED_MODE_ENABLED", "A Flare cluster is set up differently (docs/cluster.md)"));
+
+    /**
+     * A value with the variable, option or file that it comes from.
+     *
+     * @param source safe to log, unlike the value
+     */
+    public record Value(String source, String text) {
+
+        boolean isOff() {
+            return OFF.contains(text.toLowerCase(Locale.ROOT));
+        }
+
+        @Override
+        public String toString() {
+            return source;
+        }
+    }
+
+    private final SortedMap<String, String> variables = new TreeMap<>();
+    private final Path root;
+
+    /** @param root the root of the file system, below which well-known paths such as /run/secrets are looked up */
+    public MinioEnvironment(Map<String, String> environment, Path root) {
+        environment.forEach((name, value) -> {
+            // An environment file with CRLF line endings leaves a carriage return in each value.
+            String text = SecretFile.clean(value);
+            if (name.startsWith("MINIO_") && !text.isEmpty()) {
+                variables.put(name, text);
+            }
+        });
+        this.root = root;
+    }
+
+    /** Returns true if a variable for the root user or its password is set. */
+    public boolean hasRootCredentials() {
+        return Stream.concat(USER.stream(), PASSWORD.stream())
+                .anyMatch(name -> first(name, name + FILE_SUFFIX).isPresent());
+    }
+
+    /** Returns the directories that MinIO would use if its command line named none. */
+    public Optional<Value> volumes() {
+        return first("MINIO_VOLUMES", "MINIO_DATA_DIR")
+                .or(() -> hasBitnamiVolume()
+                        ? Optional.of(new Value(
+                                "the mounted volume", path(BITNAMI_DATA).toString()))
+                        : Optional.empty());
+    }
+
+    private boolean hasBitnamiVolume() {
+        Path mounts = path("/proc/self/mountinfo");
+        try {
+            return Files.exists(mounts)
+                    && Files.readAllLines(mounts, StandardCharsets.ISO_8859_1).stream()
+                            .map(line -> line.split(" ", -1))
+                            .anyMatch(fields -> fields.length > MOUNT_POINT_FIELD
+                                    && BITNAMI_MOUNTS.contains(fields[MOUNT_POINT_FIELD]));
+        } catch (IOException e) {
+            throw new InvalidSettingException(
+                    SecretFile.explain(mounts, e) + " Name the data directory, as in 'server /data'.");
+        }
+    }
+
+    /** Throws {@link InvalidSettingException} with every variable that turns on a feature which Flare lacks. */
+    void rejectUnsupported() {
+        List<String> problems = new ArrayList<>();
+        for (Map.Entry<String, String> feature : UNSUPPORTED) {
+            List<String> names = variables.keySet().stream()
+                    .filter(name -> name.startsWith(feature.getKey()))
+                    .filter(name -> !first(name).orElseThrow().isOff())
+                    .toList();
+            if (!names.isEmpty()) {
+                problems.add(String.join(", ", names) + ": " + feature.getValue() + ".");
+            }
+        }
+        first("MINIO_API_ROOT_ACCESS")
+                .filter(Value::isOff)
+                .ifPresent(value -> problems.add(value.source() + ": Flare cannot disable the root user."));
+        if (!problems.isEmpty()) {
+            throw new InvalidSettingException("Cannot start with MinIO features that Flare lacks. Remove these"
+                    + " variables if you can do without the features (docs/from-minio.md).\n  "
+                    + String.join("\n  ", problems));
+        }
+    }
+
+    /** Returns the first of the variables that is set and not blank. */
+    Optional<Value> first(String... names) {
+        return Stream.of(names)
+                .flatMap(name -> Optional.ofNullable(variables.get(name)).map(text -> new Value(name, text)).stream())
+                .findFirst();
+    }
+
+    Set<String> names() {
+        return variables.keySet();
+    }
+
+    Path path(String absolute) {
+        return root.resolve(absolute.substring(1));
+    }
+
+    /** Like MinIO, looks for a relative name among the container's secrets first. */
+    Path secretFile(String name) {
+        Path secret = path("/run/secrets").resolve(name);
+        return Files.exists(secret) || !Files.exists(Path.of(name)) ? secret : Path.of(name);
+    }
+}

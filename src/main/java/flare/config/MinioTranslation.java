@@ -1,0 +1,293 @@
+package flare.config;
+
+import com.typesafe.config.ConfigUtil;
+import flare.config.MinioEnvironment.Value;
+import flare.io.SecretFile;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/**
+ * Translates MinIO's variables and command line options into Flare's settings (decision 0063). An option overrides
+ * every other source. A variable applies only if the operator has not set the corresponding Flare setting.
+ */
+public final class MinioTranslation {
+
+    private static final String DEFAULT = "MinIO compatibility";
+    private static final String SECRET_KEY = "flare.s3.root-secret-key";
+    private static final int S3_PORT = 9000;
+    private static final int CONSOLE_PORT = 9001;
+    private static final int DATA_PORT = 9100;
+    private static final int DATA_PORT_STEP = 100;
+
+    /** The options of {@code minio server} that have an equivalent. */
+    public record Options(
+            Optional<String> address, Optional<String> consoleAddress, Optional<String> certsDir, boolean json) {}
+
+    private final MinioEnvironment environment;
+    private final UncheckedSettings given;
+    private final Map<String, Value> settings = new LinkedHashMap<>();
+    private final Set<String> used = new HashSet<>();
+    private final List<String> warnings = new ArrayList<>();
+
+    private MinioTranslation(MinioEnvironment environment, UncheckedSettings given) {
+        this.environment = environment;
+        this.given = given;
+    }
+
+    /**
+     * Throws {@link InvalidSettingException} for an invalid value, or for a feature that Flare lacks.
+     *
+     * @param volumes the source of the directories in {@code given}, if they come from the environment
+     */
+    public static MinioTranslation of(
+            MinioEnvironment environment, Options options, UncheckedSettings given, Optional<Value> volumes) {
+        environment.rejectUnsupported();
+        MinioTranslation translation = new MinioTranslation(environment, given);
+        volumes.ifPresent(value -> translation.used.add(value.source()));
+        translation.translateCredentials();
+        translation.translateAddresses(options);
+        translation.translateCertificate(options);
+        translation.translateBuckets();
+        translation.translateOthers(options);
+        translation.warnOfIgnoredVariables();
+        return translation;
+    }
+
+    /** Returns the translated settings in HOCON syntax. They contain the root secret key. */
+    public String overrides() {
+        return settings.entrySet().stream()
+                .map(entry -> entry.getKey() + " = "
+                        + ConfigUtil.quoteString(entry.getValue().text()))
+                .collect(Collectors.joining("\n"));
+    }
+
+    /** Returns the validated settings. An error about a translated setting also names its source. */
+    public Settings validate() {
+        try {
+            return given.with(overrides()).validate();
+        } catch (InvalidSettingException e) {
+            String message = String.valueOf(e.getMessage());
+            Value value = settings.get(message.split("[ :]", 2)[0]);
+            throw value == null
+                    ? e
+                    : new InvalidSettingException(message + "\n  The value comes from " + value.source() + ".");
+        }
+    }
+
+    /** Returns one line without secrets for each translated setting. */
+    public List<String> describe() {
+        return settings.entrySet().stream()
+                .map(entry -> entry.getKey() + " = "
+                        + (entry.getKey().equals(SECRET_KEY)
+                                ? "(not shown)"
+                                : entry.getValue().text())
+                        + " (from " + entry.getValue().source() + ")")
+                .toList();
+    }
+
+    public List<String> warnings() {
+        return List.copyOf(warnings);
+    }
+
+    /** Uses the first pair of variables of which one is set, because the halves of two pairs do not belong together. */
+    private void translateCredentials() {
+        boolean current = isSet(MinioEnvironment.USER.get(0)) || isSet(MinioEnvironment.PASSWORD.get(0));
+        String user = MinioEnvironment.USER.get(current ? 0 : 1);
+        String password = MinioEnvironment.PASSWORD.get(current ? 0 : 1);
+        for (String name : List.of(user, password)) {
+            if (!isSet(name)) {
+                throw new InvalidSettingException(name + " is not set or is empty. Set both " + user + " and "
+                        + password + ", because Flare has no default credentials.");
+            }
+        }
+        set(
+                "flare.s3.root-access-key",
+                file(user)
+                        .map(MinioTranslation::read)
+                        .or(() -> environment.first(user))
+                        .orElseThrow());
+        file(password)
+                .ifPresentOrElse(
+                        file -> set(SECRET_KEY + "-file", file),
+                        () -> set(SECRET_KEY, environment.first(password).orElseThrow()));
+    }
+
+    private boolean isSet(String credential) {
+        return environment
+                .first(credential, credential + MinioEnvironment.FILE_SUFFIX)
+                .isPresent();
+    }
+
+    /** Returns the path of a credential's file. As in MinIO, the plain variable is used if the file does not exist. */
+    private Optional<Value> file(String credential) {
+        return environment
+                .first(credential + MinioEnvironment.FILE_SUFFIX)
+                .map(name -> new Value(
+                        name.source(), environment.secretFile(name.text()).toString()))
+                .filter(file -> Files.exists(Path.of(file.text()))
+                        || environment.first(credential).isEmpty());
+    }
+
+    private static Value read(Value file) {
+        Path path = Path.of(file.text());
+        try {
+            return new Value(file.source(), SecretFile.read(path));
+        } catch (IOException e) {
+            throw new InvalidSettingException(file.source() + ": " + SecretFile.explain(path, e));
+        }
+    }
+
+    private void translateAddresses(Options options) {
+        Optional<MinioAddress> s3 = address("--address", options.address(), "MINIO_ADDRESS", "MINIO_API_PORT_NUMBER");
+        Optional<MinioAddress> console = address(
+                "--console-address", options.consoleAddress(), "MINIO_CONSOLE_ADDRESS", "MINIO_CONSOLE_PORT_NUMBER");
+        Optional<String> host = s3.flatMap(MinioAddress::host);
+        console.filter(address -> address.host().isPresent() && !address.host().equals(host))
+                .ifPresent(address -> {
+                    throw new InvalidSettingException("Cannot restrict only the console to "
+                            + address.host().orElseThrow()
+                            + ", because all of Flare's ports listen on one address. Use the same host in --address,"
+                            + " or set " + address.source() + " to :" + address.port()
+                            + " and restrict that port with a firewall or the container's port mapping.");
+                });
+        s3.ifPresent(address -> {
+            if (host.isPresent()) {
+                set("flare.bind", new Value(address.source(), host.get()));
+            } else if (!given.isSet("flare.bind")) {
+                set("flare.bind", new Value(address.source(), "0.0.0.0"));
+            }
+        });
+
+        int s3Port = s3.map(MinioAddress::port).orElse(S3_PORT);
+        int consolePort = console.map(MinioAddress::port).orElse(s3Port == CONSOLE_PORT ? s3Port + 1 : CONSOLE_PORT);
+        setPort("flare.http.port", s3, s3Port);
+        setPort("flare.admin.port", console, consolePort);
+        // Each data node needs a port, and the S3 endpoint or the console may have been moved into their range.
+        int dataPorts = Math.max(DATA_PORT_STEP, given.directories().size());
+        int dataPort = IntStream.iterate(DATA_PORT, first -> first + DATA_PORT_STEP)
+                .filter(first ->
+                        IntStream.of(s3Port, consolePort).noneMatch(port -> port >= first && port < first + dataPorts))
+                .findFirst()
+                .orElseThrow();
+        setPort("flare.data.port", Optional.empty(), dataPort);
+    }
+
+    private Optional<MinioAddress> address(String option, Optional<String> text, String variable, String portVariable) {
+        return text.map(address -> new Value(option, address))
+                .or(() -> environment.first(variable))
+                .or(() -> environment.first(portVariable).map(port -> new Value(port.source(), ":" + port.text())))
+                .map(MinioAddress::parse);
+    }
+
+    private void setPort(String key, Optional<MinioAddress> address, int port) {
+        set(key, new Value(address.map(MinioAddress::source).orElse(DEFAULT), Integer.toString(port)));
+    }
+
+    /** MinIO turns on TLS if it finds a certificate, so overlooking one would expose a port without encryption. */
+    private void translateCertificate(Options options) {
+        Optional<Value> https =
+                environment.first("MINIO_SCHEME").filter(scheme -> scheme.text().equalsIgnoreCase("https"));
+        Optional<Value> directory = options.certsDir()
+                .map(name -> new Value("--certs-dir", name))
+                .filter(MinioTranslation::mayHaveCertificate)
+                .or(() -> https.map(scheme ->
+                        new Value(scheme.source(), environment.path("/certs").toString())))
+                .or(() -> Stream.of(System.getProperty("user.home"), "/root")
+                        .filter(home -> options.certsDir().isEmpty() && home.startsWith("/"))
+                        .map(home -> environment.path(home).resolve(".minio/certs"))
+                        .filter(certs -> Files.exists(certs.resolve("public.crt")))
+                        .map(certs -> new Value("MinIO's certificate directory", certs.toString()))
+                        .findFirst());
+        if (directory.isPresent() && !given.isSet("flare.http.tls.certificate")) {
+            Value certs = directory.get();
+            set("flare.http.tls.certificate", new Value(certs.source(), certs.text() + "/public.crt"));
+            set("flare.http.tls.key", new Value(certs.source(), certs.text() + "/private.key"));
+        }
+    }
+
+    /** Also returns true if the directory is unreadable, so that the start fails with that reason. */
+    private static boolean mayHaveCertificate(Value directory) {
+        return !Files.notExists(Path.of(directory.text(), "public.crt"));
+    }
+
+    private void translateBuckets() {
+        environment
+                .first("MINIO_DEFAULT_BUCKETS")
+                .ifPresent(list -> set(
+                        "flare.declare.buckets",
+                        new Value(
+                                list.source(),
+                                Stream.of(list.text().split("[,;\\s]+"))
+                                        .filter(entry -> !entry.isEmpty())
+                                        .map(this::translateBucket)
+                                        .collect(Collectors.joining(",")))));
+    }
+
+    /** Translates {@code NAME[:POLICY]}, and never grants more than MinIO's policy of that name. */
+    private String translateBucket(String entry) {
+        String[] parts = entry.split(":", 2);
+        String policy = parts.length == 1 ? "" : parts[1].toLowerCase(Locale.ROOT);
+        return switch (policy) {
+            case "", "none", "private" -> parts[0];
+            case "download", "public" -> {
+                warnings.add("Anonymous clients may download objects from the bucket " + parts[0] + ", but unlike in"
+                        + " MinIO they may not " + (policy.equals("public") ? "list, upload or delete" : "list")
+                        + " objects. To allow that, remove ':" + parts[1] + "' from MINIO_DEFAULT_BUCKETS and run"
+                        + " 'mc anonymous set " + policy + " ALIAS/" + parts[0] + "'.");
+                yield parts[0] + ":public";
+            }
+            default ->
+                throw new InvalidSettingException("Cannot use '" + entry + "' in MINIO_DEFAULT_BUCKETS: expected NAME,"
+                        + " NAME:none, NAME:download or NAME:public. For another policy, list only the name and run"
+                        + " 'mc anonymous set' after the start.");
+        };
+    }
+
+    private void translateOthers(Options options) {
+        environment
+                .first("MINIO_DOMAIN")
+                .map(domain -> new Value(domain.source(), domain.text().toLowerCase(Locale.ROOT)))
+                .ifPresent(domain -> set("flare.s3.domain", domain));
+        environment
+                .first("MINIO_SITE_REGION", "MINIO_REGION", "MINIO_REGION_NAME")
+                .ifPresent(region -> set("flare.s3.region", region));
+        environment.first("MINIO_SERVER_URL").ifPresent(url -> set("flare.http.public-url", url));
+        environment
+                .first("MINIO_BROWSER")
+                .ifPresent(browser ->
+                        set("flare.console.enabled", new Value(browser.source(), Boolean.toString(!browser.isOff()))));
+        if (options.json()) {
+            set("flare.log.format", new Value("--json", "json"));
+        }
+        set("flare.s3.minio-api", new Value(DEFAULT, "true"));
+    }
+
+    private void set(String key, Value value) {
+        if (value.source().startsWith("--") || !given.isSet(key)) {
+            settings.put(key, value);
+            used.add(value.source());
+        }
+    }
+
+    private void warnOfIgnoredVariables() {
+        List<String> ignored = environment.names().stream()
+                .filter(name -> !used.contains(name))
+                .toList();
+        if (!ignored.isEmpty()) {
+            warnings.add("Ignoring variables that have no equivalent in Flare or are overridden by another setting"
+                    + " (docs/from-minio.md): " + String.join(", ", ignored));
+        }
+    }
+}

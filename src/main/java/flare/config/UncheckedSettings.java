@@ -1,0 +1,71 @@
+package flare.config;
+
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigException;
+import com.typesafe.config.ConfigFactory;
+import java.nio.file.InvalidPathException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * The merged configuration before it is validated, for code that completes it first. The settings file is read only
+ * once, because it may be a pipe.
+ */
+public final class UncheckedSettings {
+
+    private final Config config;
+
+    private UncheckedSettings(Config config) {
+        this.config = config;
+    }
+
+    /** Reads the same sources as {@link Settings#load(String)}. */
+    public static UncheckedSettings load(String overrides) {
+        return new UncheckedSettings(Settings.stack(ConfigFactory.parseString(overrides)));
+    }
+
+    /** Returns a copy with further overrides in HOCON syntax. */
+    public UncheckedSettings with(String overrides) {
+        return new UncheckedSettings(ConfigFactory.parseString(overrides).withFallback(config));
+    }
+
+    /** Throws {@link InvalidSettingException} for the first invalid setting. */
+    public Settings validate() {
+        try {
+            return Settings.of(config);
+        } catch (ConfigException e) {
+            throw HoconErrors.explain(e);
+        }
+    }
+
+    /** Returns true if the operator has set the key. An empty environment variable does not count. */
+    public boolean isSet(String key) {
+        try {
+            return config.hasPath(key)
+                    && !"reference.conf".equals(config.getValue(key).origin().resource())
+                    && !"".equals(config.getAnyRef(key));
+        } catch (ConfigException e) {
+            throw HoconErrors.explain(e);
+        }
+    }
+
+    /** Returns the data directory, followed by the directories of the disks and the data nodes. */
+    public List<Path> directories() {
+        try {
+            Config expanded = DiskDefaults.apply(config);
+            return Stream.of(
+                            List.of(expanded.getString("flare.data-dir")),
+                            expanded.getStringList("flare.disks"),
+                            expanded.getStringList("flare.data.dirs"))
+                    .flatMap(List::stream)
+                    .map(name -> Path.of(name).toAbsolutePath().normalize())
+                    .distinct()
+                    .toList();
+        } catch (ConfigException e) {
+            throw HoconErrors.explain(e);
+        } catch (InvalidPathException e) {
+            throw new InvalidSettingException("Cannot use '" + e.getInput() + "' as a directory: " + e.getReason());
+        }
+    }
+}

@@ -1,0 +1,161 @@
+package flare.node;
+
+import flare.StartFailedException;
+import flare.data.store.StoreIdentity;
+import flare.io.DurableFiles;
+import flare.io.IoReason;
+import flare.metadata.peer.PeerSummary;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The empty file that shows that a store was created in {@link MinioMode}. It is kept in the data directory and on
+ * every disk, because any of them may be lost. Each directory is accessed by its own thread, because a disk may hang.
+ */
+final class MinioMarker {
+
+    static final String NAME = ".minio-compatible";
+
+    private static final Logger LOG = LoggerFactory.getLogger(MinioMarker.class);
+    private static final String MINIO_DATA = ".minio.sys";
+    private static final Duration EXAMINE_LIMIT = Duration.ofSeconds(6);
+    private static final int MAX_NAMES = 10_000;
+    private static final Executor OWN_THREAD = task -> {
+        Thread thread = new Thread(task, "minio-marker");
+        thread.setDaemon(true);
+        thread.start();
+    };
+
+    /** The store that a process's directories contain. */
+    enum Store {
+        NONE,
+        MARKED,
+        UNMARKED
+    }
+
+    /** @param problem the reason why the directory could not be examined */
+    private record Content(Path directory, boolean marker, boolean store, boolean minioData, Optional<String> problem) {
+
+        static Content unknown(Path directory, String problem) {
+            return new Content(directory, false, false, false, Optional.of(problem));
+        }
+    }
+
+    private final List<Content> contents;
+
+    private MinioMarker(List<Content> contents) {
+        this.contents = contents;
+    }
+
+    /** Examines the directories without changing them. */
+    static MinioMarker examine(List<Path> directories) {
+        List<CompletableFuture<Content>> examinations = new ArrayList<>();
+        for (Path directory : directories) {
+            examinations.add(CompletableFuture.supplyAsync(() -> examine(directory), OWN_THREAD)
+                    .completeOnTimeout(
+                            Content.unknown(directory, "it does not respond"),
+                            EXAMINE_LIMIT.toMillis(),
+                            TimeUnit.MILLISECONDS));
+        }
+        return new MinioMarker(
+                examinations.stream().map(CompletableFuture::join).toList());
+    }
+
+    private static Content examine(Path directory) {
+        if (Files.notExists(directory)) {
+            return new Content(directory, false, false, false, Optional.empty());
+        }
+        try (Stream<Path> entries = Files.list(directory)) {
+            return new Content(
+                    directory,
+                    Files.exists(directory.resolve(NAME)),
+                    Files.exists(StoreIdentity.file(directory))
+                            || entries.limit(MAX_NAMES).anyMatch(MinioMarker::belongsToStore),
+                    Files.exists(directory.resolve(MINIO_DATA)),
+                    Optional.empty());
+        } catch (IOException e) {
+            return Content.unknown(directory, IoReason.of(e));
+        } catch (UncheckedIOException e) {
+            return Content.unknown(directory, String.valueOf(e.getMessage()));
+        }
+    }
+
+    /** Checks more than the name, because MinIO's buckets are directories that may have the same names. */
+    private static boolean belongsToStore(Path entry) {
+        String name = String.valueOf(entry.getFileName());
+        if (name.equals("meta")) {
+            return !Files.exists(entry.resolveSibling(MINIO_DATA))
+                    || PeerSummary.read(entry).isPresent();
+        }
+        return name.matches("disks(-.*)?")
+                ? Files.isRegularFile(entry)
+                : name.matches("data-[0-9]+") && Files.exists(StoreIdentity.file(entry));
+    }
+
+    Store store() {
+        if (contents.stream().anyMatch(Content::marker)) {
+            return Store.MARKED;
+        }
+        return contents.stream().anyMatch(Content::store) ? Store.UNMARKED : Store.NONE;
+    }
+
+    /** Fails if an unreadable directory may contain the only trace of an existing store. */
+    void requireKnown() {
+        for (Content content : contents) {
+            if (content.problem.isPresent() && store() == Store.NONE) {
+                throw new StartFailedException("Cannot tell whether " + content.directory + " already holds a store: "
+                        + content.problem.get() + ". Check the disk and its mount. If the permissions are wrong, run"
+                        + " 'chown -R " + DataDirectory.user() + " " + content.directory + "' as root. If Flare runs"
+                        + " in a container, run chown on the mounted host directory.");
+            }
+        }
+    }
+
+    /** Fails if a directory contains MinIO's data, because a server without those objects would look like data loss. */
+    void rejectMinioData() {
+        for (Content content : contents) {
+            if (content.minioData) {
+                throw StartFailedException.misconfigured(
+                        content.directory + " contains '" + MINIO_DATA + "', so it holds MinIO's data, which Flare"
+                                + " cannot read. Nothing was changed. Give Flare an empty directory or a new volume,"
+                                + " and copy the objects as described in docs/from-minio.md.",
+                        null);
+            }
+        }
+    }
+
+    /** Returns true if the data directory may contain MinIO's data. It is much cheaper than {@link #examine}. */
+    static boolean hasMinioData(Path directory) {
+        return Files.exists(directory.resolve(MINIO_DATA));
+    }
+
+    static void write(Path directory) throws IOException {
+        Path marker = directory.resolve(NAME);
+        if (!Files.exists(marker)) {
+            DurableFiles.replace(marker, new byte[0]);
+        }
+    }
+
+    /** Adds the marker to a directory in the background. A failure is only logged, because there are other copies. */
+    static void copyTo(Path directory) {
+        OWN_THREAD.execute(() -> {
+            try {
+                write(directory);
+            } catch (IOException e) {
+                LOG.warn("Cannot create {}: {}", directory.resolve(NAME), IoReason.of(e));
+            }
+        });
+    }
+}

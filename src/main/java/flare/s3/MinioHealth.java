@@ -1,0 +1,79 @@
+package flare.s3;
+
+import flare.http.GuardHeaders;
+import flare.http.Headers;
+import flare.s3.wire.Responses;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.apache.pekko.http.javadsl.model.HttpMethod;
+import org.apache.pekko.http.javadsl.model.HttpMethods;
+import org.apache.pekko.http.javadsl.model.HttpRequest;
+import org.apache.pekko.http.javadsl.model.HttpResponse;
+import org.apache.pekko.stream.Materializer;
+
+/**
+ * Serves MinIO's health paths in front of the S3 endpoint, for probes and {@code mc ready}. The paths are also valid
+ * object paths, so signed requests and presigned URLs still go to the S3 endpoint.
+ */
+public final class MinioHealth implements Function<HttpRequest, CompletionStage<HttpResponse>> {
+
+    private static final String PREFIX = "/minio/health/";
+    private static final Pattern TARGET =
+            Pattern.compile(PREFIX + "(?<check>live|ready|cluster|cluster/read)/?(?:\\?(?<query>.*))?");
+    private static final Pattern SIGNED = Pattern.compile("(^|&)(X-Amz-)?Signature=");
+    private static final Pattern MAINTENANCE = Pattern.compile("(^|&)maintenance=true(&|$)");
+    private static final Set<HttpMethod> METHODS = Set.of(HttpMethods.GET, HttpMethods.HEAD);
+
+    /** The sources of the reasons why this process cannot store an object, and why it should receive no requests. */
+    public record Checks(
+            Supplier<CompletionStage<List<String>>> notReady, Supplier<CompletionStage<List<String>>> notServing) {}
+
+    private final Function<HttpRequest, CompletionStage<HttpResponse>> endpoint;
+    private final Materializer materializer;
+    private final Checks checks;
+
+    public MinioHealth(
+            Function<HttpRequest, CompletionStage<HttpResponse>> endpoint, Checks checks, Materializer materializer) {
+        this.checks = checks;
+        this.endpoint = endpoint;
+        this.materializer = materializer;
+    }
+
+    @Override
+    public CompletionStage<HttpResponse> apply(HttpRequest request) {
+        String target = request.getHeader(GuardHeaders.RAW_TARGET)
+                .map(header -> header.value())
+                .orElse("");
+        if (!target.startsWith(PREFIX) || !METHODS.contains(request.method())) {
+            return endpoint.apply(request);
+        }
+        Matcher health = TARGET.matcher(target);
+        String query = health.matches() && health.group("query") != null ? health.group("query") : "";
+        if (!health.matches()
+                || Headers.of(request.getHeaders()).has("authorization")
+                || SIGNED.matcher(query).find()) {
+            return endpoint.apply(request);
+        }
+        request.discardEntityBytes(materializer);
+        return status(health.group("check"), query).thenApply(Responses::empty);
+    }
+
+    private CompletionStage<Integer> status(String check, String query) {
+        if (check.equals("live")) {
+            return CompletableFuture.completedFuture(200);
+        }
+        // A 200 would promise that this process can be stopped safely, which readiness does not show.
+        if (MAINTENANCE.matcher(query).find()) {
+            return CompletableFuture.completedFuture(501);
+        }
+        return (check.equals("cluster") ? checks.notReady : checks.notServing)
+                .get()
+                .handle((reasons, failure) -> failure == null && reasons.isEmpty() ? 200 : 503);
+    }
+}

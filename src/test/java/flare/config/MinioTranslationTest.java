@@ -1,0 +1,189 @@
+package flare.config;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.IOException;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class MinioTranslationTest {
+
+    private static final String PASSWORD = "pass \"${word}\" #1";
+    private static final UncheckedSettings DEFAULTS = UncheckedSettings.load("");
+
+    private final Map<String, String> variables =
+            new HashMap<>(Map.of("MINIO_ROOT_USER", "admin\r", "MINIO_ROOT_PASSWORD", PASSWORD));
+
+    @TempDir
+    private Path root;
+
+    @Test
+    void usesTheCredentialsAndPortsOfMinioWithoutLoggingThePassword() {
+        MinioTranslation translation = translate();
+        Settings settings = translation.validate();
+
+        assertThat(settings.s3().rootAccessKey()).contains("admin");
+        assertThat(settings.s3().rootSecretKey()).contains(PASSWORD);
+        assertThat(settings.s3().minioApi()).isTrue();
+        assertThat(ports(settings)).isEqualTo("127.0.0.1 9000 9001 9100");
+        assertThat(translation.describe())
+                .contains("flare.s3.root-secret-key = (not shown) (from MINIO_ROOT_PASSWORD)")
+                .noneMatch(line -> line.contains("${word}"));
+        assertThat(translation.warnings()).isEmpty();
+    }
+
+    @Test
+    void usesTheOlderCredentialsOnlyWithoutTheCurrentOnes() {
+        variables.putAll(Map.of("MINIO_ACCESS_KEY", "old", "MINIO_SECRET_KEY", "old-secret"));
+        assertThat(translate().validate().s3().rootAccessKey()).contains("admin");
+
+        variables.put("MINIO_ROOT_PASSWORD", "");
+        assertThatThrownBy(this::translate).hasMessageContaining("MINIO_ROOT_PASSWORD is not set");
+
+        variables.remove("MINIO_ROOT_USER");
+        assertThat(translate().validate().s3().rootSecretKey()).contains("old-secret");
+    }
+
+    @Test
+    void readsCredentialsFromTheSecretsOfTheContainer() throws IOException {
+        variables.putAll(Map.of("MINIO_ROOT_USER_FILE", "user", "MINIO_ROOT_PASSWORD_FILE", "password"));
+        assertThat(translate().validate().s3().rootSecretKey()).contains(PASSWORD);
+
+        Files.writeString(create("run/secrets/user"), "from-file\r\n", StandardCharsets.UTF_16);
+        Path password = create("run/secrets/password");
+        S3Settings s3 = translate().validate().s3();
+        assertThat(s3.rootAccessKey()).contains("from-file");
+        assertThat(s3.rootSecretKeyFile()).contains(password);
+
+        variables.remove("MINIO_ROOT_USER");
+        variables.put("MINIO_ROOT_USER_FILE", root + "/absent");
+        assertThatThrownBy(this::translate).hasMessageContainingAll("MINIO_ROOT_USER_FILE", "no such file");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        ":9000,          :9090,          0.0.0.0 9000 9090 9100",
+        "0.0.0.0:9001,   ,               0.0.0.0 9001 9002 9100",
+        ":9100,          [::]:9201,      0.0.0.0 9100 9201 9300",
+        "127.0.0.2:80,   :81,            127.0.0.2 80 81 9100",
+        "[::1]:9000,     [::1]:9001,     ::1 9000 9001 9100",
+    })
+    void translatesAddresses(String address, @Nullable String console, String expected) {
+        assertThat(ports(translate(DEFAULTS, address, console).validate())).isEqualTo(expected);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"9000", "\":9000\"", ":65536", ":", "http://minio:9000"})
+    void rejectsAnInvalidAddress(String address) {
+        assertThatThrownBy(() -> translate(DEFAULTS, address, null))
+                .hasMessageContainingAll("--address = " + address, "such as :9000");
+    }
+
+    @Test
+    void doesNotExposeAConsoleThatWasRestrictedToOneAddress() {
+        assertThatThrownBy(() -> translate(DEFAULTS, ":9000", "127.0.0.1:9001"))
+                .hasMessageContaining("Cannot restrict only the console to 127.0.0.1");
+    }
+
+    @Test
+    void optionsOverrideTheSettingsOfFlareWhichOverrideVariables() {
+        variables.putAll(Map.of("MINIO_ADDRESS", ":1", "MINIO_CONSOLE_PORT_NUMBER", "2", "MINIO_REGION", "eu"));
+        assertThat(ports(translate().validate())).isEqualTo("0.0.0.0 1 2 9100");
+
+        UncheckedSettings own = DEFAULTS.with(
+                "flare { bind = localhost, http.port = 3, admin.port = 4, data.port = 5, s3.region = us }");
+        MinioTranslation translation = translate(own, ":6", null);
+        assertThat(ports(translation.validate())).isEqualTo("localhost 6 4 5");
+        assertThat(translation.validate().s3().region()).isEqualTo("us");
+        assertThat(translation.warnings())
+                .singleElement()
+                .asString()
+                .endsWith(": MINIO_ADDRESS, MINIO_CONSOLE_PORT_NUMBER, MINIO_REGION");
+    }
+
+    @Test
+    void translatesTheOtherVariablesAndNamesTheSourceOfAnInvalidValue() {
+        variables.putAll(Map.of(
+                "MINIO_DOMAIN", "Minio, s3.example.com,",
+                "MINIO_SITE_REGION", "eu-west-1",
+                "MINIO_SERVER_URL", "https://s3.example.com",
+                "MINIO_BROWSER", "OFF"));
+        Settings settings = translate().validate();
+
+        assertThat(settings.s3().domain()).containsExactly("minio", "s3.example.com");
+        assertThat(settings.s3().region()).isEqualTo("eu-west-1");
+        assertThat(settings.http().publicUrl()).contains(URI.create("https://s3.example.com"));
+        assertThat(settings.console().enabled()).isFalse();
+
+        variables.put("MINIO_DOMAIN", "minio:9000");
+        assertThatThrownBy(() -> translate().validate()).hasMessageContainingAll("without scheme", "from MINIO_DOMAIN");
+    }
+
+    @Test
+    void translatesDefaultBucketsAndWarnsOfNarrowerAccess() {
+        variables.put("MINIO_DEFAULT_BUCKETS", "one, two:none;three:download four:public,");
+        MinioTranslation translation = translate();
+
+        assertThat(translation.validate().config().getString("flare.declare.buckets"))
+                .isEqualTo("one,two,three:public,four:public");
+        assertThat(translation.warnings()).hasSize(2).last().asString().contains("four", "upload");
+
+        variables.put("MINIO_DEFAULT_BUCKETS", "inbox:upload");
+        assertThatThrownBy(this::translate).hasMessageContainingAll("inbox:upload", "mc anonymous set");
+    }
+
+    @Test
+    void usesAMountedCertificate() throws IOException {
+        assertThat(translate().validate().http().tls().isOn()).isFalse();
+
+        Path certificate = create("root/.minio/certs/public.crt");
+        TlsSettings tls = translate().validate().http().tls();
+        assertThat(tls.certificate()).contains(certificate);
+        assertThat(tls.key()).contains(certificate.resolveSibling("private.key"));
+
+        variables.put("MINIO_SCHEME", "https");
+        assertThat(translate().validate().http().tls().certificate()).contains(root.resolve("certs/public.crt"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"MINIO_KMS_SECRET_KEY", "MINIO_IDENTITY_LDAP_SERVER_ADDR", "MINIO_NOTIFY_AMQP_URL_A"})
+    void rejectsFeaturesThatFlareLacksUnlessTheyAreOff(String name) {
+        variables.put(name, "secret-value");
+        assertThatThrownBy(this::translate).hasMessageContaining(name).hasMessageNotContaining("secret-value");
+
+        variables.put(name, "off");
+        assertThat(translate().warnings()).singleElement().asString().endsWith(name);
+    }
+
+    private MinioTranslation translate() {
+        return translate(DEFAULTS, null, null);
+    }
+
+    private MinioTranslation translate(UncheckedSettings given, @Nullable String address, @Nullable String console) {
+        MinioTranslation.Options options = new MinioTranslation.Options(
+                Optional.ofNullable(address), Optional.ofNullable(console), Optional.empty(), false);
+        return MinioTranslation.of(new MinioEnvironment(variables, root), options, given, Optional.empty());
+    }
+
+    private Path create(String name) throws IOException {
+        Files.createDirectories(root.resolve(name).getParent());
+        return Files.createFile(root.resolve(name));
+    }
+
+    private static String ports(Settings settings) {
+        return settings.node().bind() + " " + settings.http().port() + " "
+                + settings.admin().port() + " " + settings.data().port();
+    }
+}

@@ -1,0 +1,131 @@
+package flare.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import flare.StartFailedException;
+import flare.config.MinioEnvironment;
+import flare.config.Settings;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import picocli.CommandLine;
+
+class MinioModeTest {
+
+    private final Map<String, String> variables =
+            new HashMap<>(Map.of("MINIO_ROOT_USER", "admin", "MINIO_ROOT_PASSWORD", "minio-secret"));
+
+    @TempDir
+    private Path root;
+
+    @Test
+    void aStoreThatWasCreatedWithTheVariablesKeepsUsingThem() throws IOException {
+        resolve("").beforeStart();
+        Files.createDirectory(root.resolve("data/meta"));
+
+        MinioMode restarted = resolve("", "--console-address", ":9090", "--quiet");
+
+        assertThat(restarted.settings().admin().port()).isEqualTo(9090);
+        assertThat(Settings.load(restarted.overrides()).s3())
+                .isEqualTo(restarted.settings().s3());
+    }
+
+    @Test
+    void anExistingStoreIgnoresTheVariables() throws IOException {
+        Files.createDirectories(root.resolve("data/meta"));
+        variables.putAll(Map.of("MINIO_KMS_SECRET_KEY", "key", "MINIO_VOLUMES", "http://minio{1...4}/data"));
+
+        MinioMode mode = resolve("");
+        mode.beforeStart();
+
+        assertThat(mode.settings().s3().hasCredentials()).isFalse();
+        assertThat(mode.settings().http().port()).isEqualTo(8000);
+        assertThat(root.resolve("data").resolve(MinioMarker.NAME)).doesNotExist();
+        assertThatThrownBy(() -> resolve("", "--address", ":9000"))
+                .hasMessageContainingAll("created without them", MinioMarker.NAME);
+        assertThatThrownBy(() -> resolve("flare.bind = \"0.0.0.0\"")).hasMessageContaining("created without them");
+    }
+
+    @Test
+    void oneDiskIsEnoughToRecognizeAStore() throws IOException {
+        String disks = ServerCommand.overrides(List.of(root + "/disk{1...3}"));
+        Files.createFile(Files.createDirectory(root.resolve("disk2")).resolve("disks"));
+        assertThat(resolve(disks).settings().s3().hasCredentials()).isFalse();
+
+        MinioMarker.write(root.resolve("disk2"));
+        assertThat(resolve(disks).settings().s3().hasCredentials()).isTrue();
+    }
+
+    @Test
+    void theCredentialsOfFlareTurnTheTranslationOff() {
+        Settings settings = resolve("flare.s3 { root-access-key = own, root-secret-key = own-secret }")
+                .settings();
+
+        assertThat(settings.s3().rootAccessKey()).contains("own");
+        assertThat(settings.http().port()).isEqualTo(8000);
+        assertThat(resolve("flare.s3.root-access-key = \"\"").settings().s3().rootAccessKey())
+                .contains("admin");
+    }
+
+    @Test
+    void thereAreNoDefaultCredentials() {
+        variables.clear();
+
+        assertThatThrownBy(() -> resolve("", "--console-address", ":9001"))
+                .hasMessageContaining("require MINIO_ROOT_USER and MINIO_ROOT_PASSWORD");
+    }
+
+    @Test
+    void aShortPasswordLeavesNothingBehind() {
+        variables.put("MINIO_ROOT_PASSWORD", "short");
+
+        assertThatThrownBy(() -> resolve("").beforeStart()).hasMessageContaining("8 to 128 bytes");
+        assertThat(root).isEmptyDirectory();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void rejectsTheDataOfMinioEvenIfItsBucketsHaveTheNamesOfFlareFiles(boolean withVariables) throws IOException {
+        for (String name : List.of(".minio.sys", "meta/object", "data-1", "disks")) {
+            Files.createDirectories(root.resolve("data").resolve(name));
+        }
+        if (!withVariables) {
+            variables.clear();
+        }
+
+        assertThatThrownBy(() -> resolve(""))
+                .isInstanceOfSatisfying(
+                        StartFailedException.class,
+                        failure -> assertThat(failure.isMisconfiguration()).isTrue())
+                .hasMessageContainingAll(root + "/data", "MinIO's data", "docs/from-minio.md");
+    }
+
+    @Test
+    void storesTheDataWhereMinioWould() throws IOException {
+        Path mounts = Files.createDirectories(root.resolve("proc/self")).resolve("mountinfo");
+        Files.writeString(mounts, "1 0 8:1 /bitnami / rw - ext4 /dev/sda1 rw\n");
+        assertThat(resolve("").settings().node().dataDir()).isEqualTo(root.resolve("data"));
+
+        Files.writeString(mounts, "2 1 8:1 /volume /bitnami/minio/data rw - ext4 /dev/sda1 rw\n");
+        assertThat(resolve("").settings().node().dataDir()).isEqualTo(root.resolve("bitnami/minio/data"));
+
+        variables.put("MINIO_VOLUMES", root + "/disk{1...2}");
+        assertThat(resolve("").settings().node().disks()).containsExactly(root.resolve("disk1"), root.resolve("disk2"));
+    }
+
+    private MinioMode resolve(String overrides, String... arguments) {
+        return MinioMode.resolve(
+                new MinioEnvironment(variables, root),
+                CommandLine.populateCommand(new MinioOptions(), arguments),
+                ServerCommand.overrides(List.of(root + "/data")) + "\n" + overrides,
+                false);
+    }
+}
