@@ -72,12 +72,17 @@ public final class Applier implements Declarations {
         return cluster.featureLevel();
     }
 
-    /** After a change has failed, skips the later changes to the same bucket or user, because they may depend on it. */
+    /**
+     * After a change has failed or conflicted, skips the later changes to the same bucket or user, because they may
+     * depend on it. A change that ends public access is never skipped.
+     */
     private List<ApplyResult.Change> execute(Plan plan) {
         List<ApplyResult.Change> results = new ArrayList<>();
         Set<String> failedSubjects = new HashSet<>();
         for (Plan.Change change : plan.changes()) {
-            if (change.conflict().isPresent() || failedSubjects.contains(change.subject())) {
+            boolean isSkipped = failedSubjects.contains(change.subject()) && !change.endsPublicAccess();
+            if (change.conflict().isPresent() || isSkipped) {
+                failedSubjects.add(change.subject());
                 results.add(notApplied(change));
                 continue;
             }

@@ -41,14 +41,22 @@ final class BucketPlanner {
         if (existing.isEmpty()) {
             add("create", cluster -> cluster.createBucket(name), Optional.empty());
         }
+        // A public access block may be all that disables the old policy, so it is removed after that policy.
+        boolean unblocksLast = namesPolicy()
+                && !isPublic(wantedPolicy())
+                && wanted.settings().containsKey(BucketSetting.PUBLIC_ACCESS_BLOCK)
+                && wanted.document(BucketSetting.PUBLIC_ACCESS_BLOCK).isEmpty();
         wanted.settings().forEach((setting, document) -> {
-            if (setting != BucketSetting.POLICY) {
+            if (setting != BucketSetting.POLICY && !(unblocksLast && setting == BucketSetting.PUBLIC_ACCESS_BLOCK)) {
                 document.ifPresentOrElse(text -> set(setting, text), () -> remove(setting));
             }
         });
         wanted.quota().ifPresent(this::planQuota);
         if (namesPolicy()) {
             planPolicy();
+        }
+        if (unblocksLast) {
+            remove(BucketSetting.PUBLIC_ACCESS_BLOCK);
         }
         return changes;
     }
@@ -60,10 +68,7 @@ final class BucketPlanner {
                     + "private, declare it as " + name + ":private, or with public = false");
         }
         boolean wantsPrivate = wanted.publicRead().equals(Optional.of(false));
-        if (wantsPrivate
-                && wantedPolicy()
-                        .filter(json -> Policy.ofBucket(json, name).isPublic())
-                        .isPresent()) {
+        if (wantsPrivate && isPublic(wantedPolicy())) {
             return Optional.of("Bucket " + name + " is still public because of another statement in its policy. To "
                     + "see the policy, run 'flare bucket show " + name + " policy'");
         }
@@ -75,12 +80,17 @@ final class BucketPlanner {
             return;
         }
         boolean isLocked = existing.flatMap(bucket -> bucket.info().lock()).isPresent();
-        add(
-                "set " + setting.cliName() + " to " + setting.summarize(document),
+        String previous = stored(setting)
+                .map(old -> " (was " + setting.summarize(old) + ")")
+                .orElse("");
+        changes.add(new Plan.Change(
+                subject(name),
+                "set " + setting.cliName() + " to " + setting.summarize(document) + previous,
                 cluster -> cluster.setDocument(name, setting, Optional.of(document.getBytes(UTF_8))),
                 setting == BucketSetting.VERSIONING && isLocked
                         ? Optional.of("The bucket has object lock, which needs versioning")
-                        : Optional.empty());
+                        : Optional.empty(),
+                setting == BucketSetting.PUBLIC_ACCESS_BLOCK && existing.isPresent()));
     }
 
     private boolean isSatisfied(BucketSetting setting, String document) {
@@ -129,11 +139,17 @@ final class BucketPlanner {
                 ? PolicyText.same(stored.get(), policy.get())
                 : stored.isEmpty() && policy.isEmpty();
         if (!same) {
-            add(
+            changes.add(new Plan.Change(
+                    subject(name),
                     describePolicyChange(policy),
                     cluster -> cluster.setDocument(name, BucketSetting.POLICY, policy),
-                    policy.flatMap(this::policyConflict));
+                    policy.flatMap(this::policyConflict),
+                    isPublic(stored) && !isPublic(policy)));
         }
+    }
+
+    private boolean isPublic(Optional<byte[]> policy) {
+        return policy.filter(json -> Policy.ofBucket(json, name).isPublic()).isPresent();
     }
 
     private String describePolicyChange(Optional<byte[]> policy) {
@@ -143,7 +159,8 @@ final class BucketPlanner {
         }
         return policy.isEmpty()
                 ? "remove the policy"
-                : "set the policy" + (isPublic ? ", with anonymous downloads" : "");
+                : (storedPolicy().isPresent() ? "replace" : "set") + " the policy"
+                        + (isPublic ? ", with anonymous downloads" : "");
     }
 
     private Optional<String> policyConflict(byte[] json) {
@@ -192,6 +209,10 @@ final class BucketPlanner {
     }
 
     private void add(String action, Consumer<Cluster> step, Optional<String> conflict) {
-        changes.add(new Plan.Change("bucket " + name, action, step, conflict));
+        changes.add(new Plan.Change(subject(name), action, step, conflict));
+    }
+
+    static String subject(BucketName name) {
+        return "bucket " + name;
     }
 }

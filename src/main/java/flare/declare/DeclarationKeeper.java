@@ -11,8 +11,10 @@ import flare.model.text.Plurals;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -29,10 +31,13 @@ public final class DeclarationKeeper implements Check {
     private volatile List<String> problems = List.of();
     private volatile String summary = "";
     private List<String> warnings = List.of();
+    /** The part of the declaration that is not applied yet. Retrying the rest would undo an operator's changes. */
+    private Declaration pending;
 
     public DeclarationKeeper(ConfiguredDeclaration configured, Applier applier) {
         this.configured = configured;
         this.applier = applier;
+        this.pending = configured.declaration();
     }
 
     /** Returns true if the cluster has reached the feature level that allows every declared change. */
@@ -45,11 +50,12 @@ public final class DeclarationKeeper implements Check {
         }
     }
 
-    /** Applies the declaration, and logs new problems. Returns false if the cluster is unavailable. */
+    /** Applies the pending buckets and users, and logs new problems. Returns false if the cluster is unavailable. */
     public synchronized boolean apply() {
         Declaration declaration = configured.declaration();
         try {
-            ApplyResult result = applier.applyPossibleChanges(declaration);
+            ApplyResult result = applier.applyPossibleChanges(pending);
+            pending = unfinished(pending, result);
             result.warnings().stream()
                     .filter(warning -> !warnings.contains(warning))
                     .forEach(LOG::warn);
@@ -62,6 +68,21 @@ public final class DeclarationKeeper implements Check {
             report(List.of(String.valueOf(e.getMessage())));
             return !Applier.isTemporary(e);
         }
+    }
+
+    private static Declaration unfinished(Declaration attempted, ApplyResult result) {
+        Set<String> subjects = result.changes().stream()
+                .filter(change -> !change.applied())
+                .map(ApplyResult.Change::subject)
+                .collect(Collectors.toSet());
+        return new Declaration(
+                attempted.buckets().stream()
+                        .filter(bucket -> subjects.contains(BucketPlanner.subject(bucket.name())))
+                        .toList(),
+                attempted.users().stream()
+                        .filter(user -> subjects.contains(UserPlanner.subject(user.name())))
+                        .toList(),
+                attempted.warnings());
     }
 
     private void report(List<String> current) {
@@ -82,6 +103,7 @@ public final class DeclarationKeeper implements Check {
     private boolean reload() {
         try {
             configured.load();
+            pending = configured.declaration();
             mistake = Optional.empty();
             return true;
         } catch (InvalidSettingException e) {

@@ -13,8 +13,19 @@ record Plan(List<Change> changes, List<String> warnings) {
      *
      * @param action a phrase such as {@code set versioning to on}. It never contains a secret.
      * @param conflict the reason why the cluster would reject the change
+     * @param endsPublicAccess true if the change must be made even after an earlier change has failed
      */
-    record Change(String subject, String action, Consumer<Cluster> step, Optional<String> conflict) {}
+    record Change(
+            String subject,
+            String action,
+            Consumer<Cluster> step,
+            Optional<String> conflict,
+            boolean endsPublicAccess) {
+
+        Change(String subject, String action, Consumer<Cluster> step, Optional<String> conflict) {
+            this(subject, action, step, conflict, false);
+        }
+    }
 
     static Plan of(Declaration declaration, Snapshot current) {
         List<Change> changes = new ArrayList<>();

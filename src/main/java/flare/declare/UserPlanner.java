@@ -69,6 +69,7 @@ final class UserPlanner {
         long count = keys(name).keySet().stream()
                 .filter(key -> !removedKeys.contains(key))
                 .count();
+        List<Plan.Change> conflicting = new ArrayList<>();
         for (AccessCredentials key : listed) {
             UserKey old = keys(name).get(key.accessKey());
             boolean hasSameSecret = old != null && old.credentials().equals(key);
@@ -78,12 +79,13 @@ final class UserPlanner {
                 continue;
             }
             String action = old == null ? "add key " : hasSameSecret ? "adopt key " : "replace the secret of key ";
-            changes.add(new Plan.Change(
-                    subject(name),
-                    action + key.accessKey(),
-                    cluster -> cluster.declareKey(name, key),
-                    keyConflict(name, key.accessKey(), old == null && count > UserInfo.MAX_KEYS)));
+            Optional<String> conflict = keyConflict(name, key.accessKey(), old == null && count > UserInfo.MAX_KEYS);
+            List<Plan.Change> target = conflict.isPresent() ? conflicting : changes;
+            target.add(new Plan.Change(
+                    subject(name), action + key.accessKey(), cluster -> cluster.declareKey(name, key), conflict));
         }
+        // A conflict stops the user's later changes, and must not delay the replacement of another key's secret.
+        changes.addAll(conflicting);
     }
 
     private Optional<String> keyConflict(UserName name, String accessKey, boolean exceedsLimit) {
@@ -147,7 +149,7 @@ final class UserPlanner {
         return new Plan.Change(subject(name), action, step, Optional.empty());
     }
 
-    private static String subject(UserName name) {
+    static String subject(UserName name) {
         return "user " + name;
     }
 }

@@ -49,8 +49,16 @@ class DeclaredStateTest {
     }
 
     private static int signed(String accessKey, String secret, String method, String path) throws IOException {
+        return signed(accessKey, secret, method, path, "");
+    }
+
+    private static int signed(String accessKey, String secret, String method, String path, String parameters)
+            throws IOException {
         WireRequest request = new WireRequest(
-                method, path, "", Map.of("host", List.of(server.flare.objects().getAuthority())));
+                method,
+                path,
+                parameters,
+                Map.of("host", List.of(server.flare.objects().getAuthority())));
         String query = new Signer(new AccessKeyId(accessKey), SecretKey.of(secret), "us-east-1")
                 .presign(request, Instant.now(), Duration.ofMinutes(5))
                 .rawQuery();
@@ -133,6 +141,29 @@ class DeclaredStateTest {
     }
 
     @Test
+    void rejectedSettingDoesNotKeepABucketPublic() throws IOException {
+        apply("buckets.shut { public = true, ownership = ObjectWriter }");
+        assertThat(signed("ops", "secret of ops", "PUT", "/shut/page")).isEqualTo(200);
+        // This grant makes the server reject BucketOwnerEnforced.
+        assertThat(signed("root", "root-secret-key", "PUT", "/shut", "acl=&x-amz-acl=authenticated-read"))
+                .isEqualTo(200);
+
+        EmbeddedServer.Result result = apply("buckets.shut { public = false, ownership = BucketOwnerEnforced }", false);
+
+        assertThat(result.output()).contains("cannot set ownership to BucketOwnerEnforced (was ObjectWriter)");
+        assertThat(anonymous("GET", "/shut/page")).isEqualTo(403);
+    }
+
+    @Test
+    void publicAccessBlockOutlastsThePolicyThatItDisables() throws IOException {
+        apply("buckets.blocked.public = true");
+        apply("buckets.blocked.public-access-block = on");
+
+        assertThat(apply("buckets.blocked { public = false, public-access-block = none }"))
+                .containsSubsequence("stop allowing anonymous downloads", "set public-access-block to none");
+    }
+
+    @Test
     void applyChangesNothingAfterAMistakeOrAConflict() throws IOException {
         String text = "buckets.never {}\nusers.bob.keys = [{ access-key = %s, secret-key = secret of bob }]";
         Map<String, String> expected = Map.of("ops", "belongs to user ops", "root", "applied.conf, line 2");
@@ -164,8 +195,12 @@ class DeclaredStateTest {
                 """);
         await().until(() -> server.admin("/admin/doctor").body().contains("belongs to user holder"));
         assertThat(statusOfBucket("late")).isEqualTo(200);
+        apply("users.app.keys = []");
         apply("users.holder.keys = []");
         await().until(() -> signed("shared", "other secret", "GET", "/late") == 200);
+        assertThat(signed("app", "other secret", "GET", "/uploads"))
+                .as("a key that was revoked during the retries")
+                .isEqualTo(403);
     }
 
     @Test
