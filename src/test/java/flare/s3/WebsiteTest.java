@@ -176,6 +176,7 @@ class WebsiteTest {
         "/external, 301, https://c.example/x?y",
         "/old/a%20b?c=d, 301, /docs/a%20b?c=d",
         "/old/%0D%0ASet-Cookie:a%3F, 301, /docs/%0D%0ASet-Cookie%3Aa%3F",
+        "/old/a..b/..c, 301, /docs/a..b/..c",
         "/older, 301, /new%20page.html",
         "/strip/a, 301, /a",
         "/strip//other.example, 301, /%2Fother.example",
@@ -189,6 +190,34 @@ class WebsiteTest {
         assertThat(response.header("location")).isEqualTo(location);
         assertThat(response.status()).isEqualTo(status);
         assertThat(response.body()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"/old/..%2Fother", "/old/a%2F%2E%2E%2F..%2Fother", "/old/..", "/away%2F..%2F..%2Fother"})
+    void redirectCannotLeaveThePathThatTheRuleNames(String target) throws IOException {
+        assertBuiltInPage(get(site, target), 400, "InvalidURI");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"GET", "HEAD"})
+    void emptyObjectRedirectsARangeRequest(String method) throws IOException {
+        Response response = visit(method, site, "/external", "Range: bytes=100-");
+        assertThat(response.status()).isEqualTo(301);
+        assertThat(response.header("location")).isEqualTo("https://c.example/x?y");
+    }
+
+    @Test
+    void redirectNeverNamesAHostThatIsHiddenInThePort() throws IOException {
+        Response response = users.port.send("GET /tls HTTP/1.0\r\nHost: " + host(site) + ":@other.example\r\n\r\n");
+        assertThat(response.status()).isEqualTo(400);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"PUT", "DELETE"})
+    void websiteParameterOnAKeyDoesNotChangeTheObject(String method) throws IOException {
+        assertThat(users.root.status(method, site + "/a+b?website", method.equals("PUT") ? document(INDEX) : ""))
+                .isGreaterThanOrEqualTo(400);
+        assertThat(get(site, "/a+b").body()).isEqualTo("page a+b");
     }
 
     @Test

@@ -3,6 +3,8 @@ package flare.s3.web;
 import flare.http.GuardHeaders;
 import flare.http.RawTarget;
 import flare.model.BucketName;
+import flare.model.Fault;
+import flare.model.FlareException;
 import flare.model.Origin;
 import flare.model.PercentCode;
 import flare.s3.wire.RequestContent;
@@ -42,7 +44,12 @@ public record PageRequest(
         return origin.secure() ? "https" : "http";
     }
 
+    /** Throws INVALID_REQUEST unless the port is a number, because {@code site:@other} names another host in a URL. */
     String host() {
-        return info.headers().first(GuardHeaders.HOST).orElseThrow();
+        String host = info.headers().first(GuardHeaders.HOST).orElseThrow();
+        if (!host.matches("[^:]+(:[0-9]*)?")) {
+            throw new FlareException(Fault.INVALID_REQUEST, "The port in the Host header must be a number");
+        }
+        return host;
     }
 }

@@ -111,7 +111,7 @@ public record Redirect(
         String origin = host.isEmpty() && protocol.isEmpty()
                 ? ""
                 : protocol.orElse(request.protocol()) + "://"
-                        + host.orElse(request.host()).replaceFirst("/$", "");
+                        + host.orElseGet(request::host).replaceFirst("/$", "");
         return to(status.orElse(PERMANENT), origin + pathAndQuery(newKey(request.key(), matchedPrefix), request));
     }
 
@@ -120,8 +120,16 @@ public record Redirect(
             return replacement(key.get());
         }
         return keyPrefix.isPresent()
-                ? replacement(keyPrefix.get()) + PercentCode.encodePath(requested.substring(matchedPrefix.length()))
-                : PercentCode.encodePath(requested);
+                ? replacement(keyPrefix.get()) + copied(requested.substring(matchedPrefix.length()))
+                : copied(requested);
+    }
+
+    /** Rejects "..", with which a link such as {@code /..%2Fother} could leave the path that the rule names. */
+    private static String copied(String requested) {
+        if (("/" + requested + "/").contains("/../")) {
+            throw new FlareException(Fault.INVALID_URI, "A path with the segment '..' cannot be redirected");
+        }
+        return PercentCode.encodePath(requested);
     }
 
     /** Accepts a replacement that is written as a path, with a leading slash. */

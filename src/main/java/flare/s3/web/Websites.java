@@ -74,23 +74,34 @@ public final class Websites {
         if (rule.isPresent()) {
             return CompletableFuture.completedFuture(rule.get().respond(request));
         }
-        return reader.read(request, request.isDirectory() ? request.key() + site.indexName() : request.key())
-                .thenApply(object -> objectResponse(object, request))
+        String key = request.isDirectory() ? request.key() + site.indexName() : request.key();
+        return reader.read(request, key)
+                .thenCompose(object -> objectResponse(object, request, key))
                 .exceptionallyCompose(failure -> redirectToDirectory(site, request, S3Errors.of(failure)))
                 .exceptionallyCompose(failure -> errorResponse(site, request, S3Errors.of(failure)));
     }
 
-    private HttpResponse objectResponse(HttpResponse object, PageRequest request) {
+    private CompletionStage<HttpResponse> objectResponse(HttpResponse object, PageRequest request, String key) {
+        Optional<FlareException> rangeError = object.getAttribute(Responses.ERROR);
+        if (rangeError.isEmpty()) {
+            return CompletableFuture.completedFuture(redirectOf(object).orElse(object));
+        }
+        // The handler itself responds to an unsatisfiable range, in XML. An object that redirects is usually empty and
+        // satisfies no range, but the range is meant for its target.
+        return reader.head(request, key)
+                .thenApply(whole -> redirectOf(whole)
+                        .orElseGet(() -> ErrorPage.render(
+                                object, rangeError.get(), request.info().id())));
+    }
+
+    /** If the object has a redirect location, ends its read and returns the redirect. */
+    private Optional<HttpResponse> redirectOf(HttpResponse object) {
         Optional<HttpHeader> location = object.getHeader(HeaderList.REDIRECT);
         if (location.isPresent()) {
             // An open read holds memory and connections until its stream ends.
             object.entity().getDataBytes().runWith(Sink.cancelled(), materializer);
-            return Redirect.to(Redirect.PERMANENT, location.get().value());
         }
-        // The handler itself responds to an unsatisfiable range, in XML.
-        return object.getAttribute(Responses.ERROR)
-                .map(error -> ErrorPage.render(object, error, request.info().id()))
-                .orElse(object);
+        return location.map(header -> Redirect.to(Redirect.PERMANENT, header.value()));
     }
 
     /** Fails with the given error unless the path, with a slash appended, has a readable index document. */
