@@ -71,6 +71,18 @@ class PackagingTest {
         assertThat(javaArguments(variable)).doesNotContain(omitted);
     }
 
+    /** A chart cannot read files outside its directory, so it has copies. */
+    @Test
+    void theHelmChartHasTheCurrentAlertsAndVersion() throws IOException {
+        String version = Files.readString(Path.of("pom.xml"))
+                .split("\n  <version>", 2)[1]
+                .split("<", 2)[0];
+
+        assertThat(Path.of("dist/helm/flare/files/alerts.yml"))
+                .hasSameTextualContentAs(Path.of("dist/monitoring/alerts.yml"));
+        assertThat(Path.of("dist/helm/flare/Chart.yaml")).content().contains("appVersion: \"" + version + "\"");
+    }
+
     @Test
     void theLauncherRemovesServiceLinksOfKubernetes() throws Exception {
         write("runtime/release", "JAVA_VERSION=\"25.0.3\"\n");

@@ -1,0 +1,68 @@
+{{/* The name of the StatefulSet. Kubernetes appends a revision hash in a label, which leaves 52 characters. */}}
+{{- define "flare.name" -}}
+{{- $default := ternary .Release.Name (printf "%s-flare" .Release.Name) (contains "flare" .Release.Name) -}}
+{{- .Values.fullnameOverride | default $default | trunc 52 | trimSuffix "-" -}}
+{{- end -}}
+
+{{/* These labels are also used in fields that cannot change, so they contain no version. */}}
+{{- define "flare.selector" -}}
+app.kubernetes.io/name: flare
+app.kubernetes.io/instance: {{ .Release.Name | quote }}
+{{- end -}}
+
+{{- define "flare.labels" -}}
+{{ include "flare.selector" . }}
+app.kubernetes.io/version: {{ .Chart.AppVersion | quote }}
+app.kubernetes.io/managed-by: {{ .Release.Service }}
+helm.sh/chart: {{ printf "%s-%s" .Chart.Name .Chart.Version | replace "+" "_" }}
+{{- end -}}
+
+{{/* Returns "true" for a cluster, and an empty string for a single server. */}}
+{{- define "flare.isCluster" -}}
+{{- if gt (int .Values.replicas) 1 }}true{{ end -}}
+{{- end -}}
+
+{{- define "flare.authSecret" -}}
+{{- .Values.auth.existingSecret | default (printf "%s-auth" (include "flare.name" .)) -}}
+{{- end -}}
+
+{{- define "flare.publicUrl" -}}
+{{- if .Values.publicUrl -}}
+{{- .Values.publicUrl -}}
+{{- else if .Values.hosts.s3 -}}
+{{- ternary "http" "https" (and .Values.ingress.enabled (not .Values.ingress.tlsSecret)) }}://{{ .Values.hosts.s3 -}}
+{{- end -}}
+{{- end -}}
+
+{{/* The public host names of the S3 endpoint, as a JSON array. */}}
+{{- define "flare.s3Hosts" -}}
+{{- $hosts := list .Values.hosts.s3 -}}
+{{- if .Values.hosts.bucketSubdomains -}}
+{{- $hosts = append $hosts (printf "*.%s" .Values.hosts.s3) -}}
+{{- end -}}
+{{- toJson $hosts -}}
+{{- end -}}
+
+{{/* The declaration file. Each reference to a Secret becomes the path at which the Secret is mounted. */}}
+{{- define "flare.declaration" -}}
+{{- $users := deepCopy .Values.users -}}
+{{- range $user := $users -}}
+{{- range $key := get $user "keys" | default list -}}
+{{- $_ := set $key "secret-key-file" (printf "/etc/flare/keys/%s/%s" $key.secretKeyRef.name $key.secretKeyRef.key) -}}
+{{- $_ := unset $key "secretKeyRef" -}}
+{{- end -}}
+{{- end -}}
+{{- dict "buckets" .Values.buckets "policies" .Values.policies "users" $users | toPrettyJson -}}
+{{- end -}}
+
+{{/* The Secrets that the users' keys refer to, as the JSON object {SECRET: {KEY: true}}. */}}
+{{- define "flare.userSecrets" -}}
+{{- $secrets := dict -}}
+{{- range $user := .Values.users -}}
+{{- range $key := get $user "keys" | default list -}}
+{{- $keys := get $secrets $key.secretKeyRef.name | default dict -}}
+{{- $_ := set $secrets $key.secretKeyRef.name (set $keys $key.secretKeyRef.key true) -}}
+{{- end -}}
+{{- end -}}
+{{- toJson $secrets -}}
+{{- end -}}

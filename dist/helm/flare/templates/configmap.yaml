@@ -1,0 +1,19 @@
+apiVersion: v1
+kind: ConfigMap
+metadata:
+  name: {{ include "flare.name" . }}
+  namespace: {{ .Release.Namespace | quote }}
+  labels:
+    {{- include "flare.labels" . | nindent 4 }}
+data:
+  flare.conf: |
+    flare {
+      {{- range $key, $value := .Values.settings }}
+      {{ trimPrefix "flare." $key }} = {{ toJson $value }}
+      {{- end }}
+      {{- if .Values.encryption.existingSecret }}
+      encryption.key-file = "/etc/flare/encryption/encryption-key"
+      {{- end }}
+    }
+  declaration.json: |
+    {{- include "flare.declaration" . | nindent 4 }}

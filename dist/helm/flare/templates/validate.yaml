@@ -1,0 +1,65 @@
+{{- /* Checks that values.schema.json cannot express, or cannot explain. This template renders nothing. */ -}}
+{{- $name := include "flare.name" . -}}
+{{- $replicas := int .Values.replicas -}}
+{{- $auth := .Values.auth -}}
+
+{{- if not .Values.image.repository -}}
+{{- fail "image.repository is not set. Build Flare's image, push it to your registry, and set image.repository." -}}
+{{- end -}}
+{{- if eq $replicas 2 -}}
+{{- fail "replicas=2 is not allowed, because two pods cannot tolerate the loss of either. Use 1, or 3 and more." -}}
+{{- end -}}
+
+{{- if $auth.existingSecret -}}
+{{- if or $auth.rootAccessKey $auth.rootSecretKey $auth.adminToken $auth.clusterSecret -}}
+{{- fail "auth.existingSecret is set together with other values of auth, which would be ignored. Remove one of them." -}}
+{{- end -}}
+{{- else -}}
+{{- if not (and $auth.rootAccessKey $auth.rootSecretKey $auth.adminToken) -}}
+{{- fail "Credentials are missing. Set auth.existingSecret, or auth.rootAccessKey, auth.rootSecretKey and auth.adminToken." -}}
+{{- end -}}
+{{- if or (lt (len $auth.rootSecretKey) 8) (gt (len $auth.rootSecretKey) 128) -}}
+{{- fail "auth.rootSecretKey must be 8 to 128 bytes long." -}}
+{{- end -}}
+{{- if and (gt $replicas 1) (lt (len $auth.clusterSecret) 32) -}}
+{{- fail "A cluster needs auth.clusterSecret with at least 32 characters. Create one with 'openssl rand -hex 32'." -}}
+{{- end -}}
+{{- end -}}
+
+{{- if and (or .Values.ingress.enabled .Values.httpRoute.enabled .Values.hosts.bucketSubdomains) (not .Values.hosts.s3) -}}
+{{- fail "hosts.s3 is not set. Set it to the public host name of the S3 endpoint, such as s3.example.com." -}}
+{{- end -}}
+{{- if and .Values.hosts.console (eq .Values.hosts.console .Values.hosts.s3) -}}
+{{- fail "hosts.console equals hosts.s3, so the console would hide a bucket named console. Use a separate host name." -}}
+{{- end -}}
+{{- if and .Values.httpRoute.enabled (not .Values.httpRoute.parentRefs) -}}
+{{- fail "httpRoute.parentRefs is empty. Name your Gateway, as in [{name: public}]." -}}
+{{- end -}}
+
+{{- range $key, $_ := .Values.settings -}}
+{{- if regexMatch "^(flare\\.)?(peers|disks|data-dir|bind|(http|admin)\\.port|declare\\.file)$" $key -}}
+{{- fail (printf "settings.%s is not allowed, because the chart sets it. Remove it from settings." $key) -}}
+{{- end -}}
+{{- end -}}
+
+{{- $known := concat (keys .Values.policies) (list "readonly" "writeonly" "readwrite" "owner" "admin") -}}
+{{- range $userName, $user := .Values.users -}}
+{{- range $policy := get $user "policies" | default list -}}
+{{- if not (has $policy $known) -}}
+{{- fail (printf "users.%s names the unknown policy %s. Use one of: %s." $userName $policy (sortAlpha $known | join ", ")) -}}
+{{- end -}}
+{{- end -}}
+{{- end -}}
+
+{{- /* The lookup only rejects changes, so the output is the same in tools that cannot look up resources. */ -}}
+{{- with lookup "apps/v1" "StatefulSet" .Release.Namespace $name -}}
+{{- $running := int .spec.replicas -}}
+{{- $wasCluster := eq (dig "metadata" "labels" "flare/topology" "" (first .spec.volumeClaimTemplates)) "cluster" -}}
+{{- if and $wasCluster (eq $replicas 1) -}}
+{{- fail (printf "replicas=1 is not allowed, because %s is a cluster. Set replicas=%d." $name (max $running 3)) -}}
+{{- else if and (not $wasCluster) (gt $replicas 1) -}}
+{{- fail (printf "%s is a single server and cannot become a cluster. Install a second release, and copy the objects." $name) -}}
+{{- else if lt $replicas $running -}}
+{{- fail (printf "replicas=%d would stop pods that may hold data, because %s has %d. See 'Remove a pod' in the chart's README." $replicas $name $running) -}}
+{{- end -}}
+{{- end -}}
