@@ -33,7 +33,7 @@ class NamedPeersTest {
     private static final String SECRET = "0123456789abcdef0123456789abcdef";
     private static final Duration LIMIT = Duration.ofMinutes(2);
     /** Longer than an empty machine listens for members of an earlier cluster. */
-    private static final Duration FOUNDING_TIME = Duration.ofSeconds(8);
+    private static final Duration FOUNDING_TIME = Duration.ofSeconds(13);
 
     private static final int PORTS = 20;
 

@@ -20,8 +20,11 @@ import org.slf4j.LoggerFactory;
  */
 public final class GroupBeacon implements AutoCloseable {
 
-    /** A founder that has listened for this long has heard from every running member that can reach it. */
-    static final Duration LISTEN_TIME = Duration.ofSeconds(5);
+    /**
+     * A founder that has listened for this long has heard from every running member that can reach it. If the founder's
+     * address has changed, a member first needs 5 s for its DNS cache to expire, plus one timeout and one period.
+     */
+    static final Duration LISTEN_TIME = Duration.ofSeconds(10);
 
     private static final Logger LOG = LoggerFactory.getLogger(GroupBeacon.class);
     private static final Duration PERIOD = Duration.ofSeconds(1);
