@@ -231,7 +231,8 @@ final class ApiRole {
                                 .toList(),
                         clients::withCurrentScheme,
                         clients::identify,
-                        nodes.probing()),
+                        nodes.probing(),
+                        !settings.node().peers().isEmpty()),
                 new Repair.WorkerSettings(
                         settings.repair(), settings.session(), settings.scrub(), settings.lifecycle()),
                 metrics.registry());

@@ -116,12 +116,14 @@ public final class Repair {
      * @param withCurrentScheme converts a registered address to the URL scheme (HTTP or HTTPS) that is currently in use
      * @param identify requests the health and identity of the node at an address
      * @param nodeMap the actor to notify of nodes that must not receive new copies
+     * @param namedPeers true if the cluster is configured with {@code flare.peers}
      */
     public record NodeSources(
             Supplier<List<URI>> configured,
             UnaryOperator<URI> withCurrentScheme,
             Function<URI, CompletionStage<NodeHealth>> identify,
-            ActorRef<NodeMapActor.Command> nodeMap) {}
+            ActorRef<NodeMapActor.Command> nodeMap,
+            boolean namedPeers) {}
 
     public record WorkerSettings(
             RepairSettings repair, SessionSettings session, ScrubSettings scrub, LifecycleSettings lifecycle) {}
@@ -282,7 +284,11 @@ public final class Repair {
                                 nodesWhere(Repair::isHealthy),
                                 node -> !distrusted.contains(node)),
                         new DiskReplacements(
-                                metadata, dependencies.nodeMap()::find, node -> !distrusted.contains(node), term)::step,
+                                metadata,
+                                dependencies.nodeMap()::find,
+                                node -> !distrusted.contains(node),
+                                sources.namedPeers(),
+                                term)::step,
                         settings,
                         nanoTime,
                         term),

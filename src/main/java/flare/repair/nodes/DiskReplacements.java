@@ -38,16 +38,20 @@ public final class DiskReplacements {
     private final BlockingMetadata metadata;
     private final Function<NodeId, Optional<NodeView>> views;
     private final Predicate<NodeId> trusted;
+    private final boolean recognizesReinstalls;
     private final long term;
 
+    /** @param recognizesReinstalls true if the cluster is configured with {@code flare.peers} */
     public DiskReplacements(
             BlockingMetadata metadata,
             Function<NodeId, Optional<NodeView>> views,
             Predicate<NodeId> trusted,
+            boolean recognizesReinstalls,
             long term) {
         this.metadata = metadata;
         this.views = views;
         this.trusted = trusted;
+        this.recognizesReinstalls = recognizesReinstalls;
         this.term = term;
     }
 
@@ -112,8 +116,7 @@ public final class DiskReplacements {
                 .filter(other -> Machine.of(other.url()).equals(Machine.of(node.url())))
                 .filter(other -> views.apply(other.id())
                         .filter(view -> view.responding()
-                                && (view.space().replaces().contains(node.uuid())
-                                        || isReinstalled(node, view, members)))
+                                && (view.space().replaces().contains(node.uuid()) || isReinstalled(node, view)))
                         .isPresent())
                 .findFirst();
         if (successor.isEmpty() || !isSilent(node) || alreadyReplaced >= MAX_REPLACED) {
@@ -126,18 +129,29 @@ public final class DiskReplacements {
     }
 
     /**
-     * A reinstalled machine has no record of its former nodes. It is recognized by a listed disk at the node's address,
-     * on a machine where only newer nodes respond.
+     * A reinstalled machine has no record of its former nodes. It is recognized by a listed disk at the node's address.
+     * If a node that is older than that disk still responds at an address of its own, the machine has kept its disks, and
+     * the silent one may only be unmounted.
      */
-    private boolean isReinstalled(NodeInfo node, NodeView successor, List<Query.NodeUsage> members) {
-        return successor.node().url().equals(node.url())
-                && !successor.space().directory().isEmpty()
-                && successor.node().id().compareTo(node.id()) > 0
-                && members.stream()
-                        .map(Query.NodeUsage::node)
-                        .filter(other -> Machine.of(other.url()).equals(Machine.of(node.url())))
-                        .filter(other -> other.id().compareTo(node.id()) < 0)
-                        .allMatch(this::isSilent);
+    private boolean isReinstalled(NodeInfo node, NodeView successor) {
+        if (!recognizesReinstalls
+                || !tookAddress(successor.node(), node)
+                || successor.space().directory().isEmpty()) {
+            return false;
+        }
+        List<NodeInfo> onMachine = metadata.read(new Query.ListNodes()).stream()
+                .map(Query.NodeUsage::node)
+                .filter(other -> Machine.of(other.url()).equals(Machine.of(node.url())))
+                .toList();
+        return onMachine.stream()
+                .filter(other -> other.state() != NodeState.REMOVED && !isSilent(other))
+                .filter(other -> other.id().compareTo(successor.node().id()) < 0)
+                .allMatch(other -> other.id().compareTo(node.id()) > 0
+                        && onMachine.stream().anyMatch(former -> tookAddress(other, former)));
+    }
+
+    private static boolean tookAddress(NodeInfo newer, NodeInfo older) {
+        return newer.url().equals(older.url()) && newer.id().compareTo(older.id()) > 0;
     }
 
     private boolean isSilent(NodeInfo node) {

@@ -29,6 +29,7 @@ class DiskReplacementsTest {
 
     private final World world = new World(3, 3);
     private final Map<NodeId, NodeView> views = new HashMap<>();
+    private boolean namedPeers = true;
 
     @Test
     void marksAnyNumberOfReplacedNodesLostAndRemovesOnlyEmptyOnes() {
@@ -154,13 +155,67 @@ class DiskReplacementsTest {
                 .containsExactly(NodeState.ACTIVE, NodeState.LOST, NodeState.ACTIVE);
     }
 
+    @Test
+    void leavesAnUnmountedFirstDiskWhoseAddressANewDiskHasTaken() {
+        moveToOneMachine(1, 2);
+        addAtAddressOf(1);
+        show(2, true, List.of());
+
+        step();
+
+        assertThat(state(1)).isEqualTo(NodeState.ACTIVE);
+    }
+
+    @Test
+    void retiresAllDisksOfAReinstalledMachineEvenIfOneIsRemovedFirst() {
+        moveToOneMachine(1, 2);
+        show(2, false, List.of());
+        addAtAddressOf(1);
+        step();
+        step();
+        assertThat(state(1)).isEqualTo(NodeState.REMOVED);
+
+        addAtAddressOf(2);
+        step();
+
+        assertThat(state(2)).isEqualTo(NodeState.LOST);
+    }
+
+    @Test
+    void doesNotAssumeAReinstallInAManuallyConfiguredCluster() {
+        namedPeers = false;
+        moveToOneMachine(1);
+        addAtAddressOf(1);
+
+        step();
+
+        assertThat(state(1)).isEqualTo(NodeState.ACTIVE);
+    }
+
+    private void moveToOneMachine(int... ids) {
+        for (int id : ids) {
+            world.blockingMetadata.submit(
+                    new Command.UpdateNode(new NodeId(id), URI.create("http://machine:900" + id), 9));
+        }
+    }
+
+    /** Adds a node that has no record of the silent node at its address. */
+    private void addAtAddressOf(int old) {
+        NodeId added = world.blockingMetadata.submit(
+                new Command.AddNode(UUID.randomUUID(), node(old).url(), "", 1));
+        show(old, false, List.of());
+        show(added.value(), true, List.of());
+    }
+
     /** Runs one step with a new instance, as after a change of the leader. */
     private void step() {
         step(world.metadata.term());
     }
 
     private void step(long term) {
-        new DiskReplacements(world.blockingMetadata, id -> Optional.ofNullable(views.get(id)), id -> true, term).step();
+        new DiskReplacements(
+                        world.blockingMetadata, id -> Optional.ofNullable(views.get(id)), id -> true, namedPeers, term)
+                .step();
     }
 
     private void replace(int old) {
