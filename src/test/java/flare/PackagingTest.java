@@ -1,6 +1,7 @@
 package flare;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.typesafe.config.ConfigFactory;
 import java.io.File;
@@ -144,6 +145,14 @@ class PackagingTest {
                         .getStringList("flare.http.trusted-proxies"))
                 .hasSize(1)
                 .isEqualTo(fixedAddresses);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"Xmx1g, needs a leading hyphen: -Xmx1g", "-Xss1m -Xmx512, -Xmx512 needs a unit"})
+    void theLauncherExplainsCommonMistakesInJvmOptions(String options, String message) {
+        assertThatThrownBy(() -> javaArguments("FLARE_JAVA_OPTS=" + options))
+                .hasMessageContaining(message)
+                .hasMessageContaining("FLARE_JAVA_OPTS");
     }
 
     /** systemd kills a process for a system call that its filter does not list. */

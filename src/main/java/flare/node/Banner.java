@@ -65,7 +65,7 @@ final class Banner {
                         + " -H x-amz-content-sha256:UNSIGNED-PAYLOAD")
                 .orElse("");
         return """
-                A new server has one bucket, named "object". Try it%s:
+                A new server has a bucket named "object". Try it%s:
                   curl%s -T file.zip %s
                   curl%s %s > out.zip && cmp file.zip out.zip
                 """.formatted(

@@ -105,7 +105,7 @@ final class WarmUp {
             }
             Optional<String> missing = missingResource();
             if (missing.isPresent()) {
-                LOG.atLevel(isBeforeReady() ? Level.WARN : Level.DEBUG).log("Skipping the warm-up: {}", missing.get());
+                LOG.warn("Skipping the warm-up: {}", missing.get());
             } else if (awaitIdle() && hasFreeSpace()) {
                 LOG.info("Warming up on a scratch store{}", isBeforeReady() ? "" : " while the server is idle");
                 long beganNanos = System.nanoTime();
