@@ -76,7 +76,10 @@ final class Bootstrap {
                 switch (step) {
                     case REJECT -> throw lostLogError(responses);
                     case CREATE -> {
-                        return;
+                        if (!members.byName() || confirmFounding(responses)) {
+                            return;
+                        }
+                        pause();
                     }
                     case MARK -> {
                         if (members.byName() && mayHaveUnlistedMembers(port)) {
@@ -107,6 +110,34 @@ final class Bootstrap {
                     + " docs/disks.md. To start over instead, empty all machines and restart them.");
         }
         return port.wasContactedByMember() || now - incompleteNanos < GroupBeacon.LISTEN_TIME.toNanos();
+    }
+
+    /**
+     * Checks that the group of the other machines is the one that this peer's marker was written for. If all of them
+     * were wiped too, they may since have rejoined an earlier group with the same id, in which this peer has voted.
+     * They then run under new ids, whereas a founder runs under its listed id. Returns false if one did not respond.
+     */
+    private boolean confirmFounding(Map<Member, Response> responses) throws GroupExistsException {
+        List<Member> running = responses.entrySet().stream()
+                .filter(entry -> entry.getValue().stage().equals(Optional.of(Stage.HAS)))
+                .map(Map.Entry::getKey)
+                .toList();
+        boolean allResponded = true;
+        for (Member other : running) {
+            try {
+                GroupInfoReply info = rpc.info(other.toPeer(), RaftGroupId.valueOf(own.group()));
+                if (info.getRoleInfoProto().getSelf().getId().toStringUtf8().equals(other.id())) {
+                    return true;
+                }
+            } catch (IOException | RuntimeException e) {
+                LOG.debug("Cannot get the peer id of {}", other, e);
+                allResponded = false;
+            }
+        }
+        if (allResponded && !running.isEmpty()) {
+            throw new GroupExistsException(running + " have joined an existing Raft group");
+        }
+        return allResponded;
     }
 
     private Response query(Member other, Stage ownStage) throws GroupExistsException {

@@ -128,11 +128,12 @@ public record Membership(Identity identity, Member own, List<RaftPeer> initialPe
             if (limit.isPresent()
                     && System.nanoTime() - startNanos > limit.get().toNanos()) {
                 throw new IOException("Cannot join the cluster: none of flare.raft.peers " + members.all()
-                        + " reported a Raft group within " + limit.get().toSeconds() + " s");
+                        + " reported a Raft group within " + limit.get().toSeconds() + " s: "
+                        + String.join("; ", problems));
             }
             if (System.nanoTime() - nextLogNanos >= 0) {
                 nextLogNanos = System.nanoTime() + LOG_INTERVAL.toNanos();
-                LOG.info(
+                LOG.warn(
                         "Peer {} is waiting to join the cluster, which requires a running member in {}: {}",
                         own.id(),
                         members.setting(),
@@ -171,6 +172,7 @@ public record Membership(Identity identity, Member own, List<RaftPeer> initialPe
                             new Identity(own.id(), Objects.requireNonNull(group.getUuid())), own, first, true));
                 }
             }
+            onProblem.accept("has no cluster yet");
         } catch (IOException | RuntimeException e) {
             LOG.debug("{} does not respond yet", seed, e);
             onProblem.accept(responded ? "has no cluster yet" : PeerRpc.describeFailure(e));

@@ -16,6 +16,8 @@ import java.util.stream.Collectors;
 /** Decides which store the listed directories belong to, and which of them may be used. Does no I/O. */
 final class DiskRules {
 
+    private static final List<Path> MOUNT_DIRECTORIES = List.of(Path.of("/mnt"), Path.of("/media"));
+
     private DiskRules() {}
 
     /** Throws {@link StartFailedException} if links or bind mounts make two listed paths overlap. */
@@ -84,6 +86,27 @@ final class DiskRules {
                             + DataDirRecords.join(unlisted)
                             + ". Correct the list. If the change is intended, create each new directory and start again.",
                     null);
+        }
+    }
+
+    /**
+     * Throws {@link StartFailedException} if a new directory looks like a mount point without its disk. A reinstalled
+     * machine has no record of its mounts, so only the location can show that a disk is expected.
+     */
+    static void rejectUnmounted(Map<Path, DiskContent> contents) {
+        List<Path> unmounted = contents.entrySet().stream()
+                .filter(disk -> MOUNT_DIRECTORIES.stream().anyMatch(disk.getKey()::startsWith))
+                .filter(disk -> disk.getValue().mount().rootVolume()
+                        && disk.getValue().node().isEmpty()
+                        && disk.getValue().problem().isEmpty())
+                .map(Map.Entry::getKey)
+                .toList();
+        if (!unmounted.isEmpty()) {
+            // This is not a misconfiguration, so that a supervisor retries until the disks are mounted.
+            throw new StartFailedException("No disk is mounted at " + DataDirRecords.join(unmounted)
+                    + ". Flare would store the data on the root file system, and treat this machine's earlier disks as"
+                    + " lost. Mount the disks and start again. To use the root file system on purpose, list"
+                    + " directories outside /mnt and /media.");
         }
     }
 

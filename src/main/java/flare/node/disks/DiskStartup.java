@@ -104,6 +104,9 @@ final class DiskStartup {
     }
 
     private void startFirst(Map<Path, DiskContent> contents, List<Path> unreadable) {
+        if (!settings.node().peers().isEmpty()) {
+            DiskRules.rejectUnmounted(contents);
+        }
         DiskRecord record = DiskRules.firstRecord(contents);
         if (record.cluster().isEmpty() && !unreadable.isEmpty()) {
             throw new StartFailedException("Cannot tell whether the listed disks are new, because " + unreadable.get(0)

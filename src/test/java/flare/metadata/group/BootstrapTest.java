@@ -9,10 +9,15 @@ import flare.io.DurableFiles;
 import flare.metadata.Command;
 import flare.metadata.Query;
 import flare.metadata.files.MetaDirectory;
+import flare.metadata.group.BootstrapRule.Stage;
+import flare.metadata.group.RaftMembers.Member;
 import flare.metadata.peer.LedgerState;
 import flare.metadata.peer.RaftCluster;
 import flare.metadata.peer.RaftMetadata;
+import flare.testing.FreePorts;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -31,6 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
 class BootstrapTest {
 
     private static final Duration LIMIT = Duration.ofSeconds(30);
+    private static final String LOOPBACK = "127.0.0.1";
     private static final List<String> PEERS = List.of("a", "b", "c");
 
     @TempDir
@@ -130,6 +136,46 @@ class BootstrapTest {
         awaitSessions(PEERS);
         assertThat(find("c", 1)).isTrue();
         assertThat(Files.exists(c.resolve("founding"))).isFalse();
+    }
+
+    @Test
+    void aMarkedMachineDoesNotFoundIfTheOthersRunUnderOtherIds() throws Exception {
+        cluster.startAll(PEERS);
+        cluster.stop("c");
+        RaftMembers listed = RaftMembers.of(cluster.settings("c"), LOOPBACK, Optional.of(LOOPBACK));
+        Member a = listed.all().get(0);
+        Member b = listed.all().get(1);
+        // With swapped addresses, each machine has the group but responds under another id, as after a rejoin.
+        RaftMembers rejoined =
+                new RaftMembers(listed.own(), List.of(a.withId("b"), b.withId("a"), listed.own()), false, true);
+
+        try (MetaDirectory directory = MetaDirectory.open(root.resolve("wiped"))) {
+            directory.markFounding(new MetaDirectory.Identity("c", listed.group()));
+
+            assertThatThrownBy(() -> Membership.of(directory, rejoined, LOOPBACK, LIMIT, RaftTransport.plain()))
+                    .isInstanceOf(GroupExistsException.class);
+            assertThat(Membership.of(directory, listed, LOOPBACK, LIMIT, RaftTransport.plain())
+                            .own())
+                    .isEqualTo(listed.own());
+        }
+    }
+
+    @Test
+    void aFailedJoinNamesTheCauseForEachPeer() throws Exception {
+        RaftMembers listed = RaftMembers.of(cluster.settings("a"), LOOPBACK);
+        Member joiner = new Member("d", LOOPBACK, FreePorts.one());
+        RaftMembers members = new RaftMembers(joiner, listed.all(), true);
+        InetSocketAddress address = new InetSocketAddress(
+                InetAddress.getLoopbackAddress(), listed.own().port());
+        RaftTransport transport = RaftTransport.plain();
+
+        try (MetaDirectory directory = MetaDirectory.open(root.resolve("joiner"));
+                BootstrapPort port = BootstrapPort.open(address, listed.group(), "a", Stage.FRESH, transport)) {
+            assertThatThrownBy(() -> Membership.of(directory, members, LOOPBACK, Duration.ofSeconds(3), transport))
+                    .hasMessageContainingAll(
+                            listed.own() + " has no cluster yet", listed.all().get(1) + " does not respond");
+            assertThat(port.wasContactedByMember()).isFalse();
+        }
     }
 
     @Test

@@ -1,6 +1,8 @@
 package flare.node.disks;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -73,6 +75,29 @@ class DiskRulesTest {
         assertThat(DiskRules.findRefusal(disk, DiskRecord.create(Optional.empty()), contents)
                         .isEmpty())
                 .isEqualTo(accepted);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "/mnt/flare/disk1, true, false",
+        "/media/disk1, true, false",
+        "/mnt/flare/disk1, false, true",
+        "/var/lib/flare/disk1, true, true",
+        "/tmp/mnt/disk1, true, true"
+    })
+    void rejectsOnlyMountPointsThatAreOnTheRootFileSystem(Path disk, boolean rootVolume, boolean accepted) {
+        Map<Path, DiskContent> contents = Map.of(
+                disk,
+                empty(disk, new Mount("volume", rootVolume ? Path.of("/") : disk, rootVolume)),
+                OTHER,
+                empty(OTHER, new Mount("other", OTHER, false)));
+
+        if (accepted) {
+            assertThatCode(() -> DiskRules.rejectUnmounted(contents)).doesNotThrowAnyException();
+        } else {
+            assertThatThrownBy(() -> DiskRules.rejectUnmounted(contents))
+                    .hasMessageStartingWith("No disk is mounted at " + disk + ".");
+        }
     }
 
     @Test
