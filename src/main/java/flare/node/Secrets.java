@@ -82,6 +82,19 @@ final class Secrets {
      * a secret, because no other process would know it.
      */
     static Loaded load(Settings settings, Optional<DiskSet> disks) {
+        Loaded loaded = read(settings, disks);
+        if (!settings.node().peers().isEmpty()) {
+            try {
+                loaded.secret().rejectPatterns();
+            } catch (IllegalArgumentException e) {
+                throw StartFailedException.misconfigured(
+                        "Cannot start with flare.peers: " + e.getMessage() + ", and use it on all machines.", e);
+            }
+        }
+        return loaded;
+    }
+
+    private static Loaded read(Settings settings, Optional<DiskSet> disks) {
         NodeSettings node = settings.node();
         if (disks.isPresent() && node.isApi() && settings.encryption().keyFile().isEmpty()) {
             rejectLink(settings.encryption().keyFileIn(node.dataDir()), "flare.encryption.key-file");

@@ -21,6 +21,19 @@ class SecretsTest {
 
     /** This happens to the first process of a cluster after its Raft peer was replaced. */
     @Test
+    void rejectsAGuessableSecretOnlyWithPeers() {
+        String secret = "flare.cluster-secret = " + "a".repeat(32) + "\n";
+        String peers = "flare { peers = [a, b], advertise = a, bind = \"127.0.0.1\" }";
+
+        assertThat(Secrets.load(Settings.load(secret), Optional.empty())
+                        .secret()
+                        .fingerprints())
+                .hasSize(1);
+        assertThatThrownBy(() -> Secrets.load(Settings.load(secret + peers), Optional.empty()))
+                .hasMessageContainingAll("flare.peers", "easy to guess");
+    }
+
+    @Test
     void serverRestartedAsDataNodeKeepsItsSecret() {
         Secrets.Loaded made = load("");
         assertThat(load("flare.roles = [data]").secret().fingerprints())

@@ -12,6 +12,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import javax.crypto.Cipher;
 import javax.crypto.Mac;
@@ -32,6 +33,10 @@ public final class ClusterSecret {
     private static final String WRAP = "AESWrap";
     private static final int RANDOM_BYTES = 32;
     private static final int FINGERPRINT_BYTES = 4;
+    /** Of the secrets with 32 random hexadecimal digits, fewer than one in ten million have fewer different digits. */
+    private static final int MIN_DIFFERENT_CHARACTERS = 8;
+
+    private static final int MAX_REPEATED_LENGTH = 12;
 
     /**
      * One secret. Older versions of Flare treat a byte order mark as part of the secret. To stay compatible with them
@@ -58,6 +63,8 @@ public final class ClusterSecret {
 
     /** The accepted secrets. The list is never empty, and its first secret is used for signing. */
     private volatile List<Key> keys;
+
+    private volatile boolean rejectsPatterns;
 
     private ClusterSecret(List<Key> keys) {
         this.keys = keys;
@@ -94,7 +101,31 @@ public final class ClusterSecret {
 
     /** Replaces the secrets. If the text is invalid, throws {@link IllegalArgumentException} and changes nothing. */
     void replace(String text) {
-        keys = parse(text);
+        List<Key> parsed = parse(text);
+        if (rejectsPatterns) {
+            parsed.forEach(ClusterSecret::requireNoPattern);
+        }
+        keys = parsed;
+    }
+
+    /**
+     * Throws {@link IllegalArgumentException} if a secret is obviously not random, and applies the same check to later
+     * replacements. A secret that passes may still be guessable.
+     */
+    public void rejectPatterns() {
+        rejectsPatterns = true;
+        keys.forEach(ClusterSecret::requireNoPattern);
+    }
+
+    private static void requireNoPattern(Key key) {
+        String text = new String(key.clean().getEncoded(), StandardCharsets.UTF_8);
+        boolean repeats = IntStream.rangeClosed(1, Math.min(MAX_REPEATED_LENGTH, text.length() / 2))
+                .anyMatch(length -> text.startsWith(text.substring(length)));
+        if (repeats || text.codePoints().distinct().count() < MIN_DIFFERENT_CHARACTERS) {
+            throw new IllegalArgumentException("the cluster secret is easy to guess, because it "
+                    + (repeats ? "repeats a short text" : "has too few different characters")
+                    + "; create a random one with 'openssl rand -hex 32'");
+        }
     }
 
     /** Generates a new secret. Store it in a file that only its owner can read. */

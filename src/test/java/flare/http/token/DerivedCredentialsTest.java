@@ -9,6 +9,8 @@ import java.security.cert.X509Certificate;
 import java.security.interfaces.ECPublicKey;
 import java.time.Clock;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the certificates and admin tokens that are derived from the cluster secret. */
 class DerivedCredentialsTest {
@@ -53,6 +55,29 @@ class DerivedCredentialsTest {
 
         NodeCertificate outdated = node(ClusterSecret.of(OLD));
         assertThatThrownBy(() -> connect(one, outdated)).isInstanceOf(CertificateException.class);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "aaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaa",
+                "secret00000000000000000000000000",
+                "01234567890123456789012345678901"
+            })
+    void rejectsAPatternAtStartupAndInARotation(String pattern) {
+        String accepted = """
+                0123456789abcdef0123456789abcdef
+                the-cluster-secret-of-the-test-0123456789
+                another-secret-another-secret-another
+                """;
+        ClusterSecret secret = ClusterSecret.of(accepted);
+        secret.rejectPatterns();
+
+        assertThatThrownBy(ClusterSecret.of(pattern)::rejectPatterns)
+                .hasMessageContaining("openssl rand")
+                .hasMessageNotContaining(pattern);
+        assertThatThrownBy(() -> secret.replace(accepted + pattern)).hasMessageContaining("easy to guess");
+        assertThat(secret.fingerprints()).hasSize(3);
     }
 
     private static NodeCertificate node(ClusterSecret secret) {
