@@ -19,6 +19,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class DeclarationReaderTest {
 
@@ -94,7 +95,11 @@ class DeclarationReaderTest {
                 "users.anna.keys = [{ access-key = a, secret-key = abcdefgh,hunter2=x }]| unknown key",
                 "users.anna.keys = [{ access-key = a, secret-key = hunter2@hunter2 }]| double quotes",
                 "users.anna.keys = [{ access-key = a, secret-key = hunter2 {} }]| one value each",
-                "users { a.keys = [{ access-key = k, secret-key = ${SECRET} }], b = ${users.a} }| already declared",
+                "users { a.keys = [{ access-key = k, secret-key = ${SECRET} }], b.keys = [{ access-key = k, secret-key = ${SECRET} }] }| already declared",
+                "a = hunter2, b = ${a}${a}, c = ${b}${b}| references to other values",
+                "users { a {}, b = ${?users.a} }| references to other values",
+                "a = [x], a = ${a} ${a}| references to other values",
+                "users.anna.policies += readonly| references to other values",
                 "include \"other.conf\"| include is not supported",
                 "include file(\"other.conf\")| include is not supported",
                 "include classpath(\"reference.conf\")| include is not supported",
@@ -106,6 +111,36 @@ class DeclarationReaderTest {
                 .hasMessageStartingWith("state.conf, line 3: ")
                 .hasMessageContaining(expected)
                 .hasMessageNotContaining("hunter2");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"a = x, b = ${\"\\u0061\"}", "\"a.}\" = x, b = [\"\\\"\", ${ \"a.}\" }]"})
+    void rejectsAQuotedReference(String text) {
+        assertThatThrownBy(() -> read(text)).hasMessageContaining("references to other values");
+    }
+
+    @Test
+    void limitsTheTotalSizeOfSubstitutedVariables() {
+        ApplyRequest request = new ApplyRequest(null, "", Map.of(), Map.of("LARGE", "x".repeat(100_000)));
+        String text = "buckets.abc.cors = " + "${LARGE}".repeat(11);
+
+        assertThatThrownBy(() -> DeclarationReader.read("state.conf", text, new SentInputs(request), Optional.empty()))
+                .hasMessageContaining("up to 1 MiB together");
+    }
+
+    @Test
+    void acceptsOptionalVariablesAndTextThatResemblesAReference() {
+        Declaration declaration = read("""
+                # ${users}
+                users.anna.keys = [
+                  { access-key = a, secret-key = "\\"${users.anna}", secret-key = ${?UNSET} }
+                  { access-key = b, secret-key = fallback, secret-key = ${?SECRET} }
+                ]
+                """);
+
+        assertThat(declaration.users().get(0).keys())
+                .contains(List.of(
+                        new AccessCredentials("a", "\"${users.anna}"), new AccessCredentials("b", "hunter2-variable")));
     }
 
     @Test

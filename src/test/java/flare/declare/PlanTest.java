@@ -92,6 +92,17 @@ class PlanTest {
     }
 
     @Test
+    void revokesAKeyBeforeItsReplacementConflicts() {
+        giveKey("leaked", true);
+        level = FeatureLevel.DECLARED_KEYS - 1;
+
+        List<String> plan = plan("users.anna.keys = [{ access-key = next, secret-key = new secret }]");
+
+        assertThat(plan.get(0)).isEqualTo("user anna: remove key leaked");
+        assertThat(plan.get(1)).startsWith("user anna: add key next: ");
+    }
+
+    @Test
     void keyWaitsForTheFeatureLevelWithoutBlockingTheRest() {
         level = FeatureLevel.DECLARED_KEYS - 1;
 
