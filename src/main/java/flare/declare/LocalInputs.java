@@ -31,7 +31,7 @@ public final class LocalInputs implements Inputs {
     private final Map<Path, Optional<Document>> contents = new HashMap<>();
     private int totalBytes;
 
-    /** @param directory the start of relative paths */
+    /** @param directory the directory against which relative paths are resolved */
     LocalInputs(Path directory, UnaryOperator<String> environment) {
         this.directory = directory;
         this.environment = environment;

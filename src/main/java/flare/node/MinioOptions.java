@@ -29,7 +29,7 @@ final class MinioOptions {
     @Option(names = "--json", hidden = true)
     private boolean json;
 
-    /** Has no effect, because Flare prints no secrets and its banner is short. */
+    /** Accepted and ignored, because Flare prints no secrets and its banner is short. */
     @Option(
             names = {"--quiet", "--anonymous"},
             hidden = true)
