@@ -67,8 +67,8 @@ public final class ChangeWindow<T> {
 
     private final Queue<Entry<T>> ready = new PriorityQueue<>(Comparator.comparingLong(Entry::sequence));
     private final Queue<Entry<T>> delayed = new PriorityQueue<>((a, b) -> Long.signum(a.retryNanos - b.retryNanos));
-    /** The failed changes whose backoff has ended. */
-    private final Queue<Entry<T>> due = new PriorityQueue<>(Comparator.comparingLong(Entry::sequence));
+    /** The failed changes whose backoff has ended. FIFO order keeps old failures from starving the newer ones. */
+    private final Queue<Entry<T>> due = new ArrayDeque<>();
 
     private long nextSequence;
     private long heldBytes;
@@ -131,7 +131,7 @@ public final class ChangeWindow<T> {
         nextSequence++;
     }
 
-    /** Returns the oldest change that may be sent now, and marks it as in flight. */
+    /** Returns the next retry or the next new change, whichever is older, and marks it as in flight. */
     public Optional<Entry<T>> poll(long nowNanos) {
         while (!delayed.isEmpty() && delayed.element().retryNanos - nowNanos <= 0) {
             due.add(delayed.remove());
@@ -158,8 +158,9 @@ public final class ChangeWindow<T> {
 
     /** Ends the backoff of all failed changes. */
     public void retryNow() {
-        due.addAll(delayed);
-        delayed.clear();
+        while (!delayed.isEmpty()) {
+            due.add(delayed.remove());
+        }
     }
 
     /** Finishes a change, which allows the next change of its key to be sent. */

@@ -27,6 +27,7 @@ class ChangeWindowTest {
             ChangeWindow<String> window = new ChangeWindow<>(0, 10_000, budget, BACKOFF);
             TreeMap<Long, String> open = new TreeMap<>();
             List<Entry<String>> inFlight = new ArrayList<>();
+            List<Long> failed = new ArrayList<>();
             for (long now = 0; now < 50_000; now += 100) {
                 int choice = random.nextInt(20);
                 if (choice < 5) {
@@ -39,10 +40,15 @@ class ChangeWindowTest {
                     open.headMap(cursor).clear();
                 } else if (choice < 13 || inFlight.isEmpty()) {
                     Optional<Entry<String>> polled = window.poll(now);
-                    assertThat(polled.map(Entry::sequence)).as("seed %d", seed).isEqualTo(sendable(open, inFlight));
+                    assertThat(polled.map(Entry::sequence))
+                            .as("seed %d", seed)
+                            .isEqualTo(sendable(open, inFlight, failed));
+                    polled.map(Entry::sequence).ifPresent(failed::remove);
                     polled.ifPresent(inFlight::add);
                 } else if (choice < 16) {
-                    window.fail(inFlight.remove(random.nextInt(inFlight.size())), now);
+                    Entry<String> entry = inFlight.remove(random.nextInt(inFlight.size()));
+                    window.fail(entry, now);
+                    failed.add(entry.sequence());
                 } else {
                     Entry<String> entry = inFlight.remove(random.nextInt(inFlight.size()));
                     window.acknowledge(entry);
@@ -55,6 +61,22 @@ class ChangeWindowTest {
             window.discard();
         }
         assertThat(fill(10_000, 1)).as("all memory was returned").isEqualTo(500);
+    }
+
+    @Test
+    void changesThatKeepFailingTakeTurns() {
+        ChangeWindow<String> window = new ChangeWindow<>(0, 10, budget, BACKOFF);
+        for (String key : List.of("a", "b", "c")) {
+            window.add(window.nextSequence(), key, 1, key);
+            window.fail(window.pollWithoutRetries().orElseThrow(), window.nextSequence());
+        }
+        List<String> retried = new ArrayList<>();
+        for (long now = 100; now <= 600; now += 100) {
+            Entry<String> entry = window.poll(now).orElseThrow();
+            retried.add(entry.value());
+            window.fail(entry, now);
+        }
+        assertThat(retried).containsExactly("a", "b", "c", "a", "b", "c");
     }
 
     @Test
@@ -103,11 +125,13 @@ class ChangeWindowTest {
         return window.size();
     }
 
-    private static Optional<Long> sendable(Map<Long, String> open, List<Entry<String>> inFlight) {
+    private static Optional<Long> sendable(Map<Long, String> open, List<Entry<String>> inFlight, List<Long> failed) {
+        Optional<Long> nextRetry = failed.stream().filter(open::containsKey).findFirst();
         Set<String> busy = new HashSet<>(inFlight.stream().map(Entry::value).toList());
         return open.entrySet().stream()
-                .filter(change -> !busy.contains(change.getValue()))
+                .filter(change -> busy.add(change.getValue()))
                 .map(Map.Entry::getKey)
+                .filter(sequence -> !failed.contains(sequence) || nextRetry.equals(Optional.of(sequence)))
                 .findFirst();
     }
 }
