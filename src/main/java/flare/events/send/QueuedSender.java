@@ -159,6 +159,11 @@ final class QueuedSender implements Sender {
     public void close() {
         executor.shutdown();
         failQueued(new SendException("the sender is closed"));
-        newThread(this::disconnect).start();
+        try {
+            executor.getThreadFactory().newThread(this::disconnect).start();
+        } catch (OutOfMemoryError e) {
+            // At the thread limit, a delay is better than leaking the client and its threads.
+            disconnect();
+        }
     }
 }

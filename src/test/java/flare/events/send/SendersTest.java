@@ -347,6 +347,40 @@ class SendersTest {
     }
 
     @Test
+    void closesItsConnectionAtTheThreadLimit() {
+        AtomicBoolean hasThread = new AtomicBoolean();
+        ThreadFactory oneThread = task -> {
+            if (hasThread.getAndSet(true)) {
+                throw new OutOfMemoryError("no thread");
+            }
+            return QueuedSender.newThread(task);
+        };
+        CompletableFuture<Boolean> closed = new CompletableFuture<>();
+        Publisher blocksUntilClosed = new Publisher() {
+            @Override
+            public void publish(List<PendingSend> sends) {
+                sends.forEach(PendingSend::acknowledge);
+                closed.join();
+            }
+
+            @Override
+            public boolean isUsable() {
+                return true;
+            }
+
+            @Override
+            public void close() {
+                closed.complete(true);
+            }
+        };
+        try (Sender sender =
+                new QueuedSender(() -> blocksUntilClosed, Duration.ofMinutes(1), Throwable::getMessage, oneThread)) {
+            sender.send(EVENT).toCompletableFuture().join();
+        }
+        assertThat(closed).isCompleted();
+    }
+
+    @Test
     void boundsItsQueueWhileConnectingAndFailsItWhenClosed() {
         CompletableFuture<Publisher> connection = new CompletableFuture<>();
         Sender sender = new QueuedSender(connection::get, Duration.ofHours(1), Throwable::getMessage);
