@@ -1,7 +1,6 @@
 package flare.io;
 
 import flare.model.FlareException;
-import java.io.IOException;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
@@ -40,11 +39,6 @@ public final class RenewingHttpClient {
         this.factory = factory;
         this.nanoTime = nanoTime;
         this.client = factory.get();
-    }
-
-    public <T> HttpResponse<T> send(HttpRequest request, BodyHandler<T> handler)
-            throws IOException, InterruptedException {
-        return beginRequest().send(request, observe(handler));
     }
 
     public <T> CompletableFuture<HttpResponse<T>> sendAsync(HttpRequest request, BodyHandler<T> handler) {

@@ -33,6 +33,15 @@ public record RemoteResponse(int status, HttpHeaders headers, byte[] body) {
                 padded ? text().stripLeading().getBytes(StandardCharsets.UTF_8) : body, root, MAX_ELEMENTS);
     }
 
+    /** Returns a field of an S3 error document, or empty if it is missing or malformed, as in a proxy's error page. */
+    Optional<String> findErrorField(String name) {
+        try {
+            return findXml("Error").flatMap(error -> error.optionalValue(name));
+        } catch (FlareException malformed) {
+            return Optional.empty();
+        }
+    }
+
     /** Returns the body as a document with the given root element, or empty if the body is anything else. */
     public Optional<XmlElement> findXml(String root) {
         try {

@@ -7,9 +7,7 @@ import flare.sigv4.Payload;
 import flare.sigv4.SecretKey;
 import flare.sigv4.Signer;
 import flare.sigv4.WireRequest;
-import flare.xml.XmlElement;
 import java.io.ByteArrayOutputStream;
-import java.io.IOException;
 import java.net.ConnectException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -147,7 +145,7 @@ public final class S3Client {
             return requireSuccess(read(await(response)));
         } catch (RuntimeException e) {
             body.abort(e);
-            response.cancel(true);
+            abandon(response);
             throw e;
         }
     }
@@ -161,9 +159,8 @@ public final class S3Client {
 
     /** Converts an error response. The response to a HEAD request has no body, and therefore no error code. */
     public RemoteException failure(RemoteResponse response) {
-        Optional<XmlElement> error = response.findXml("Error");
-        String code = error.flatMap(xml -> xml.optionalValue("Code")).orElse("");
-        String message = error.flatMap(xml -> xml.optionalValue("Message")).orElse("");
+        String code = response.findErrorField("Code").orElse("");
+        String message = response.findErrorField("Message").orElse("");
         String description = (response.status() + " " + code).strip() + (message.isEmpty() ? "" : ": " + message);
         return new RemoteException(
                 response.status(),
@@ -175,8 +172,7 @@ public final class S3Client {
         if (response.status() != 400 && response.status() != 301) {
             return Optional.empty();
         }
-        return response.findXml("Error")
-                .flatMap(error -> error.optionalValue("Region"))
+        return response.findErrorField("Region")
                 .or(() -> response.header("x-amz-bucket-region"))
                 .filter(name -> name.matches("[A-Za-z0-9._-]{1,64}"));
     }
@@ -190,13 +186,20 @@ public final class S3Client {
                                 : BodyPublishers.ofByteArray(request.body()))
                 .timeout(retries.stallTimeout())
                 .build();
+        // Java 17's blocking send never returns if the selector thread fails, because that thread runs the timeouts.
+        CompletableFuture<HttpResponse<ByteStream>> response = http.sendAsync(signed, head -> responseBody());
         try {
-            return http.send(signed, head -> responseBody());
-        } catch (IOException e) {
-            throw connectionFailure(e);
-        } catch (InterruptedException e) {
-            throw RetryPolicy.cancelled();
+            return await(response);
+        } catch (RuntimeException e) {
+            abandon(response);
+            throw e;
         }
+    }
+
+    /** Releases the connection of a request, even if its response has just arrived. */
+    private static void abandon(CompletableFuture<HttpResponse<ByteStream>> response) {
+        response.cancel(true);
+        var unused = response.thenAccept(late -> late.body().close());
     }
 
     private ResponseBody responseBody() {

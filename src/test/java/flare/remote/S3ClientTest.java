@@ -7,11 +7,55 @@ import com.sun.net.httpserver.HttpServer;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.net.http.HttpHeaders;
+import java.nio.charset.StandardCharsets;
 import java.time.Clock;
+import java.time.Duration;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class S3ClientTest {
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "<Error>Bad gateway</Error>",
+                "<Error><Code>A</Code><Code>B</Code></Error>",
+                "<Error><Message><b>Down</b></Message></Error>",
+                "<html>"
+            })
+    void malformedErrorDocumentIsClassifiedByItsStatus(String body) {
+        RemoteResponse response = new RemoteResponse(
+                502, HttpHeaders.of(Map.of(), (name, value) -> true), body.getBytes(StandardCharsets.UTF_8));
+        assertThat(clientFor(1, RetryPolicy.DEFAULT).failure(response))
+                .hasMessageEndingWith("returned 502")
+                .matches(RemoteException::isTransient);
+    }
+
+    @Test
+    void interruptClosesTheConnection() throws IOException {
+        try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            S3Client client =
+                    clientFor(server.getLocalPort(), new RetryPolicy(1, Duration.ofSeconds(1), Duration.ofHours(1)));
+            FutureTask<RemoteResponse> request =
+                    new FutureTask<>(() -> client.sendOnce(RemoteRequest.bucket("GET", "silent")));
+            new Thread(request).start();
+            try (Socket connection = server.accept()) {
+                connection.setSoTimeout(60_000);
+                assertThat(connection.getInputStream().readNBytes(4)).asString().isEqualTo("GET ");
+                request.cancel(true);
+                assertThat(connection.getInputStream().readAllBytes())
+                        .asString()
+                        .startsWith("/silent");
+            }
+        }
+    }
 
     @Test
     void readsALargeResponseOnlyForASuccessfulGet() throws IOException {
@@ -26,12 +70,7 @@ class S3ClientTest {
         });
         server.start();
         try {
-            Endpoint endpoint =
-                    Endpoint.parse("http://127.0.0.1:" + server.getAddress().getPort());
-            S3Client client = new S3Client(
-                    new S3Client.Connection(endpoint, Optional.empty(), Optional.empty()),
-                    RetryPolicy.DEFAULT,
-                    Clock.systemUTC());
+            S3Client client = clientFor(server.getAddress().getPort(), RetryPolicy.DEFAULT);
             assertThat(client.sendOnce(RemoteRequest.bucket("GET", "good")).body())
                     .hasSameSizeAs(body);
             assertThatThrownBy(() -> client.sendOnce(RemoteRequest.bucket("GET", "broken")))
@@ -41,5 +80,12 @@ class S3ClientTest {
         } finally {
             server.stop(0);
         }
+    }
+
+    private static S3Client clientFor(int port, RetryPolicy retries) {
+        return new S3Client(
+                new S3Client.Connection(Endpoint.parse("http://127.0.0.1:" + port), Optional.empty(), Optional.empty()),
+                retries,
+                Clock.systemUTC());
     }
 }
