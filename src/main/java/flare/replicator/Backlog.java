@@ -5,6 +5,8 @@ import flare.events.window.ChangeWindow;
 import flare.events.window.WindowBudget;
 import flare.metadata.ChangeCommand;
 import flare.metadata.ChangeQuery;
+import flare.model.Fault;
+import flare.model.FlareException;
 import flare.model.change.BucketChange;
 import flare.model.change.OpenItem;
 import flare.model.change.Subscription;
@@ -16,6 +18,8 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -41,6 +45,7 @@ final class Backlog {
     private final OpenItems items;
     private Subscription subscription;
     private Optional<RunningScan> scan = Optional.empty();
+    private String readError = "";
     private long knownItems;
     private boolean hasUnsavedUnlistedFailure;
     /** The size to which a full window must shrink before it is refilled. This avoids a read for each free slot. */
@@ -103,6 +108,52 @@ final class Backlog {
                     .map(requested -> new RunningScan(requested, new ChangeWindow<>(0, MAX_SPAN, budget, RETRIES)));
             scan.ifPresent(started -> items.retryAll());
         }
+    }
+
+    /**
+     * Reads more changes and open items, and returns true if it has found any. Damaged metadata becomes the error of
+     * this subscription, so that the other subscriptions continue.
+     */
+    boolean read(BlockingMetadata metadata, Selection selection, Instant now) {
+        readError = "";
+        boolean foundItems = readUnlessDamaged(
+                () -> items.read(metadata, now),
+                cause -> readError = "Cannot read the source's list of failed versions: " + cause
+                        + ". Remove the replication and add it again");
+        return readUnlessDamaged(() -> readChanges(metadata, selection), cause -> onDamagedLog(metadata, cause))
+                || foundItems;
+    }
+
+    private static boolean readUnlessDamaged(BooleanSupplier read, Consumer<String> onDamage) {
+        try {
+            return read.getAsBoolean();
+        } catch (FlareException e) {
+            if (e.fault() != Fault.INTERNAL) {
+                throw e;
+            }
+            onDamage.accept(String.valueOf(e.getMessage()));
+            return false;
+        }
+    }
+
+    /**
+     * Reports the damage. During a resync, it skips the unsent changes instead, which restarts the scan. The operator must
+     * request that, because a scan does not repeat deletions of versions.
+     */
+    private void onDamagedLog(BlockingMetadata metadata, String cause) {
+        if (subscription.scan().filter(Selection::isResync).isEmpty()) {
+            readError = "Cannot read the source's change log: " + cause + ". Run 'flare replication resync'";
+            return;
+        }
+        long end = subscription.cursor() + subscription.backlog().changes();
+        long skipped = metadata.submit(new ChangeCommand.SkipChanges(subscription.id(), end));
+        changes.skipTo(end);
+        LOG.warn(
+                LogMarkers.REPEATING,
+                "Skipped {} unsent changes of {}: {}. The resync will send the missing versions.",
+                skipped,
+                ReplicationHealth.describe(subscription),
+                cause);
     }
 
     /** Reads one page of the log if it is needed. Returns true if it has added or passed any change. */
@@ -169,7 +220,7 @@ final class Backlog {
                 scanned,
                 items.added(),
                 items.removed(),
-                lastError,
+                readError.isEmpty() ? lastError : readError,
                 destinationId,
                 hasUnsavedUnlistedFailure);
         boolean isSaved = progress.cursor() == subscription.cursor()

@@ -18,11 +18,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.Future;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import java.util.function.Function;
-import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -49,7 +46,7 @@ final class Replicator {
     /** Items that were opened again while they were in flight. The result of the running transfer must not close them. */
     private final Set<OpenItem.Id> reopened = new HashSet<>();
 
-    private final Map<Object, Future<?>> jobs = new HashMap<>();
+    private final Jobs jobs;
     private final SetupCheck setup = new SetupCheck(OUTAGE_BACKOFF);
     private int turn;
     private int outages;
@@ -62,6 +59,7 @@ final class Replicator {
         this.backlog = backlog;
         this.sender = sender;
         this.pool = pool;
+        this.jobs = pool.newJobs();
         this.clock = clock;
         this.lastError = backlog.subscription().lastError();
     }
@@ -71,7 +69,7 @@ final class Replicator {
     }
 
     int countJobs() {
-        return jobs.size();
+        return jobs.count();
     }
 
     long countLargeTransfers() {
@@ -91,13 +89,12 @@ final class Replicator {
 
     /** Reads more work from the metadata. Returns true if it has found some. */
     boolean read(BlockingMetadata metadata) {
-        boolean readChanges = backlog.readChanges(metadata, sender.selection());
-        return backlog.items().read(metadata, clock.instant()) || readChanges;
+        return backlog.read(metadata, sender.selection(), clock.instant());
     }
 
     /** Returns true if there is something to send. A check of the destination does not count. */
     boolean hasWork() {
-        return backlog.changes().size() > 0 || backlog.scan().isPresent() || jobs.size() > (setup.isRunning() ? 1 : 0);
+        return backlog.changes().size() > 0 || backlog.scan().isPresent() || jobs.count() > (setup.isRunning() ? 1 : 0);
     }
 
     boolean isChecking() {
@@ -118,7 +115,7 @@ final class Replicator {
             startSetupCheck();
             return true;
         }
-        boolean isWaiting = outages > 0 && (pool.nanoTime() - resumeNanos < 0 || jobs.size() > countLargeTransfers());
+        boolean isWaiting = outages > 0 && (pool.nanoTime() - resumeNanos < 0 || jobs.count() > countLargeTransfers());
         if (isWaiting || setup.delaysTransfers() || backlog.needsSave()) {
             return false;
         }
@@ -134,14 +131,13 @@ final class Replicator {
 
     /** Interrupts the running transfers and ignores their results. */
     void stop() {
-        jobs.values().forEach(job -> job.cancel(true));
-        jobs.clear();
+        jobs.cancelAll();
         backlog.discard();
     }
 
     private void startSetupCheck() {
         boolean checksSetup = !setup.hasPassed();
-        run(
+        jobs.start(
                 () -> {
                     if (checksSetup) {
                         sender.checkSetup();
@@ -165,7 +161,7 @@ final class Replicator {
             return startFrom(scan.window());
         }
         Subscription subscription = backlog.subscription();
-        run(
+        jobs.start(
                 () -> sender.scan(position.get(), subscription),
                 sender::diagnose,
                 batch -> {
@@ -262,7 +258,7 @@ final class Replicator {
         boolean failsAlone = keepsFailing && outages == 0;
         inFlight.put(transfer.key(), transfer);
         Subscription subscription = backlog.subscription();
-        run(
+        jobs.start(
                 () -> sender.send(transfer, subscription),
                 sender::diagnose,
                 result -> {
@@ -295,38 +291,6 @@ final class Replicator {
                 : new Failure(
                         overload.kind(),
                         overload.message() + " (key " + transfer.key().text() + ")");
-    }
-
-    /** Runs the work on one of the target's threads. A later step of the worker then runs the matching callback. */
-    private <T> void run(
-            Supplier<T> work,
-            Function<Throwable, Failure> diagnose,
-            Consumer<T> onSuccess,
-            Consumer<Failure> onFailure) {
-        Object job = new Object();
-        jobs.put(job, pool.submit(() -> {
-            Runnable callback = attempt(work, diagnose, onSuccess, onFailure);
-            return () -> {
-                if (jobs.remove(job) != null) {
-                    callback.run();
-                }
-            };
-        }));
-    }
-
-    private static <T> Runnable attempt(
-            Supplier<T> work,
-            Function<Throwable, Failure> diagnose,
-            Consumer<T> onSuccess,
-            Consumer<Failure> onFailure) {
-        try {
-            T result = work.get();
-            return () -> onSuccess.accept(result);
-        } catch (RuntimeException | Error e) {
-            // Even an Error needs a result, because the key would otherwise stay in flight for the rest of the term.
-            Failure failure = diagnose.apply(e);
-            return () -> onFailure.accept(failure);
-        }
     }
 
     /**

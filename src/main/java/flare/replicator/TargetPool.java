@@ -8,12 +8,10 @@ import java.util.HashSet;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.Future;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
-import java.util.function.Supplier;
 
 /**
  * The threads of one target, which its subscriptions share in turn. Targets share no threads, so a slow target cannot
@@ -74,10 +72,10 @@ final class TargetPool {
         threads.setCorePoolSize(limit);
     }
 
-    /** Runs blocking work, which returns the callback that {@link #collectResults} runs. */
-    Future<?> submit(Supplier<Runnable> work) {
-        return threads.submit(() -> {
-            results.add(work.get());
+    /** Returns a runner for one subscription's jobs. {@link #collectResults} runs their callbacks. */
+    Jobs newJobs() {
+        return new Jobs(threads, callback -> {
+            results.add(callback);
             wake.run();
         });
     }

@@ -187,6 +187,40 @@ class BacklogTest {
         assertThat(hold.applies(due, midnight, stored.now)).isFalse();
     }
 
+    @Test
+    void damagedLogRaisesAnAlarmUntilAResyncSkipsIt() throws IOException {
+        put("damaged");
+        put("later");
+        stored.deleteChange(bucket, 1);
+        Backlog backlog = open();
+        Selection selection = new Selection(RULES, WEST);
+        backlog.read(metadata, selection, stored.now);
+        save(backlog, "");
+        assertThat(subscription().backlog().changes()).isEqualTo(2);
+        assertThat(ReplicationHealth.findAlarm(subscription(), stored.now).orElseThrow())
+                .contains("damaged");
+        assertThat(subscription().lastError()).contains("Change 1", "resync");
+
+        stored.execute(new ChangeCommand.RequestScan(subscription().id(), Selection.RESYNC));
+        backlog.update(subscription());
+        backlog.read(metadata, selection, stored.now);
+        put("newest");
+        save(backlog, "");
+        assertThat(subscription().lastError()).isEmpty();
+        assertThat(subscription().scan().filter(Selection::isResync)).isPresent();
+        backlog.read(metadata, selection, stored.now);
+        assertThat(backlog.changes().poll(0).orElseThrow().value().key()).isEqualTo(ObjectKey.of("newest"));
+    }
+
+    @Test
+    void lifecycleWaitsWhileTheLogIsDamaged() throws IOException {
+        LifecycleHold hold = new LifecycleHold(metadata);
+        Query.LifecycleBucket due = new Query.LifecycleBucket(bucket, NAME, 1, true, Optional.empty());
+        put("damaged");
+        stored.deleteChange(bucket, 1);
+        assertThat(hold.applies(due, stored.now, stored.now)).isTrue();
+    }
+
     private Optional<OpenItem> pollLater(OpenItems items, boolean canStart) {
         stored.now = stored.now.plusSeconds(2);
         items.read(metadata, stored.now);

@@ -24,6 +24,11 @@ public record Selection(ReplicationRules rules, Destination destination) {
 
     public static final String RESYNC_WITH_REPLICAS = "with-replicas";
 
+    /** Returns true if an operator has requested the scan. */
+    public static boolean isResync(Subscription.Scan scan) {
+        return scan.options().equals(RESYNC) || scan.options().equals(RESYNC_WITH_REPLICAS);
+    }
+
     public static Selection of(ChangeQuery.StoredRules stored, SubscriptionId id) {
         return new Selection(
                 ReplicationRules.parse(stored.document().bytes()),
@@ -81,8 +86,9 @@ public record Selection(ReplicationRules rules, Destination destination) {
 
     /** Returns true if a scan with these options sends the version. */
     public boolean isScanned(ObjectInfo version, Subscription subscription, String options) {
-        // The lost changes may include a client's change to the tags or the lock of a replica.
-        boolean mayHaveLostChange = subscription.losses().unresolved().isPresent()
+        // Lost or skipped changes may include a client's change to the tags or the lock of a replica.
+        boolean mayHaveLostChange = (subscription.losses().unresolved().isPresent()
+                        || subscription.losses().skipped() > 0)
                 && version.tracking().changed() > subscription.created();
         return (!version.isReplicated() || mayHaveLostChange || options.equals(RESYNC_WITH_REPLICAS))
                 && ruleFor(version)

@@ -9,7 +9,10 @@ import flare.metadata.Session;
 import flare.metadata.codec.Envelope;
 import flare.metadata.codec.LogTime;
 import flare.metadata.codec.Outcome;
+import flare.metadata.rows.ChangeRows;
+import flare.metadata.rows.Family;
 import flare.metadata.state.ReplicatedState.Position;
+import flare.model.BucketId;
 import flare.model.FlareException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -50,6 +53,13 @@ public final class StoredMetadata implements Metadata, AutoCloseable {
         } catch (FlareException rejected) {
             return CompletableFuture.failedFuture(rejected);
         }
+    }
+
+    /** Simulates damage by deleting one row of a change log. */
+    public void deleteChange(BucketId bucket, long sequence) throws IOException {
+        state.change(
+                state.applied(),
+                entry -> entry.batch().delete(Family.CHANGE, ChangeRows.changeKey(bucket.value(), sequence)));
     }
 
     /** Applies a command, and throws if it is rejected. */
