@@ -1,5 +1,6 @@
 package flare.admin.doctor;
 
+import flare.io.RenewingHttpClient;
 import flare.metadata.Metadata;
 import flare.metadata.Query;
 import java.net.URI;
@@ -17,6 +18,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Compares the clocks of the cluster's API processes, because each process validates signatures against its own clock.
@@ -30,6 +32,7 @@ public final class ApiClocksCheck implements Check {
 
     private final Metadata metadata;
     private final Clock clock;
+    private @Nullable RenewingHttpClient client;
 
     public ApiClocksCheck(Metadata metadata, Clock clock) {
         this.metadata = metadata;
@@ -43,9 +46,8 @@ public final class ApiClocksCheck implements Check {
 
     @Override
     public CompletionStage<List<Finding>> run() {
-        HttpClient client = HttpClient.newBuilder().connectTimeout(TIMEOUT).build();
         return metadata.read(new Query.ListSessions())
-                .thenCompose(sessions -> offsets(client, sessions.live()))
+                .thenCompose(sessions -> offsets(sessions.live()))
                 .thenCombine(metadata.read(new Query.GetTime()), this::findings);
     }
 
@@ -61,11 +63,11 @@ public final class ApiClocksCheck implements Check {
         return findings;
     }
 
-    private CompletionStage<List<Offset>> offsets(HttpClient client, List<Query.SessionInfo> sessions) {
+    private CompletionStage<List<Offset>> offsets(List<Query.SessionInfo> sessions) {
         CompletionStage<List<Offset>> offsets = CompletableFuture.completedStage(new ArrayList<>());
         for (Query.SessionInfo session : sessions) {
             if (session.url().isPresent()) {
-                offsets = offsets.thenCombine(offset(client, session.url().get()), (before, found) -> {
+                offsets = offsets.thenCombine(offset(session.url().get()), (before, found) -> {
                     found.ifPresent(before::add);
                     return before;
                 });
@@ -74,17 +76,25 @@ public final class ApiClocksCheck implements Check {
         return offsets;
     }
 
-    private CompletionStage<Optional<Offset>> offset(HttpClient client, URI admin) {
+    private CompletionStage<Optional<Offset>> offset(URI admin) {
         HttpRequest request = HttpRequest.newBuilder(admin.resolve("/health/live"))
                 .timeout(TIMEOUT)
                 .build();
         long sentMillis = clock.millis();
-        return client.sendAsync(request, BodyHandlers.discarding())
+        return client().sendAsync(request, BodyHandlers.discarding())
                 .handle((response, failure) -> Optional.ofNullable(response)
                         .flatMap(ApiClocksCheck::date)
                         .map(date -> new Offset(
                                 admin,
                                 date.toEpochMilli() + HALF_A_SECOND_MILLIS - (sentMillis + clock.millis()) / 2)));
+    }
+
+    /** Creates the client on first use, and reuses it because its threads remain until it is garbage collected. */
+    private synchronized RenewingHttpClient client() {
+        if (client == null) {
+            client = new RenewingHttpClient(HttpClient.newBuilder().connectTimeout(TIMEOUT)::build, System::nanoTime);
+        }
+        return client;
     }
 
     private static Optional<Instant> date(HttpResponse<?> response) {

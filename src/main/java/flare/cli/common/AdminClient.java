@@ -16,6 +16,7 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.net.http.HttpTimeoutException;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Sends requests to the admin API, and turns every failure into a {@link CommandFailedException} with a remedy. */
@@ -29,16 +30,17 @@ final class AdminClient {
     private static final int MAX_ERROR_BYTES = 64 * 1024;
 
     private final String admin;
-    private final Optional<String> token;
+    private final Supplier<Optional<String>> token;
     private final Duration requestTimeout;
     private @Nullable HttpClient reusedClient;
     private final String notFoundHint;
 
     /**
      * @param admin the URL of the admin API
+     * @param token called for each request, because a starting server may not have written its token file yet
      * @param notFoundHint a sentence that is added to the error message for status 404, or an empty string
      */
-    AdminClient(String admin, Optional<String> token, Duration requestTimeout, String notFoundHint) {
+    AdminClient(String admin, Supplier<Optional<String>> token, Duration requestTimeout, String notFoundHint) {
         this.admin = admin;
         this.token = token;
         this.requestTimeout = requestTimeout;
@@ -71,7 +73,7 @@ final class AdminClient {
     }
 
     private HttpResponse<InputStream> exchange(HttpClient client, String path, HttpRequest.Builder request) {
-        token.ifPresent(found -> authorize(request, found));
+        token.get().ifPresent(found -> authorize(request, found));
         HttpRequest built = request.uri(target(path)).build();
         try {
             return client.send(built, BodyHandlers.ofInputStream());

@@ -60,10 +60,12 @@ public final class AdminConnection {
 
     private Duration requestTimeout = REQUEST_TIMEOUT;
     private String notFoundHint = "";
+    private @Nullable AdminClient client;
 
     /** Sets a sentence that is added to the error message if the server responds with 404. */
     public void setNotFoundHint(String hint) {
         notFoundHint = hint;
+        client = null;
     }
 
     /**
@@ -149,10 +151,9 @@ public final class AdminConnection {
         return read(send(path, HttpRequest.newBuilder().GET().timeout(timeout)), type);
     }
 
-    /** Returns a function that fetches paths over one connection, without a progress line. */
+    /** Returns a function that fetches paths without a progress line. */
     public <T> Function<String, T> poller(Class<T> type) {
-        AdminClient client = client();
-        return path -> read(receive(client, path, HttpRequest.newBuilder().GET().timeout(requestTimeout)), type);
+        return path -> read(receive(path, HttpRequest.newBuilder().GET().timeout(requestTimeout)), type);
     }
 
     public <T> T post(String path, Class<T> type, Printer<T> printer) {
@@ -288,12 +289,12 @@ public final class AdminConnection {
                         command.commandLine().getErr(), "Waiting for the server", !json && ProgressLine.onTerminal())
                 .ticking();
         try (shown) {
-            return receive(client(), path, request);
+            return receive(path, request);
         }
     }
 
-    private byte[] receive(AdminClient client, String path, HttpRequest.Builder request) {
-        try (InputStream body = client.open(path, request)) {
+    private byte[] receive(String path, HttpRequest.Builder request) {
+        try (InputStream body = client().open(path, request)) {
             return body.readAllBytes();
         } catch (IOException e) {
             throw new CommandFailedException(
@@ -311,7 +312,11 @@ public final class AdminConnection {
         }
     }
 
+    /** Returns the shared client. A client per request would accumulate threads and connections while a command polls. */
     private AdminClient client() {
-        return new AdminClient(admin, findToken(), requestTimeout, notFoundHint);
+        if (client == null) {
+            client = new AdminClient(admin, this::findToken, requestTimeout, notFoundHint);
+        }
+        return client;
     }
 }
