@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -39,6 +40,7 @@ final class FaultyGateway implements AutoCloseable {
             "transfer-encoding");
 
     final List<RemoteRequest> requests = new CopyOnWriteArrayList<>();
+    final Set<InetSocketAddress> connections = ConcurrentHashMap.newKeySet();
     private final Site site;
     private final HttpServer server;
     private final ExecutorService threads = Executors.newCachedThreadPool();
@@ -102,6 +104,7 @@ final class FaultyGateway implements AutoCloseable {
                     headers,
                     exchange.getRequestBody().readAllBytes());
             requests.add(request);
+            connections.add(exchange.getRemoteAddress());
             RemoteResponse response = behavior.apply(request);
             if (response.status() != LOST.status()) {
                 response.headers().map().forEach(exchange.getResponseHeaders()::put);

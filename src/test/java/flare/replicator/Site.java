@@ -30,7 +30,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** A server in this JVM that keeps its S3 port across restarts, with the clients of a user and an operator. */
+/** A server in this JVM that keeps its S3 and admin ports across restarts, with the clients of a user and an operator. */
 final class Site implements AutoCloseable {
     static final String SECRET = "root-secret-key";
 
@@ -44,11 +44,11 @@ final class Site implements AutoCloseable {
         int port = FreePorts.one();
         url = "http://127.0.0.1:" + port;
         settings = Settings.load("""
-                flare.data-dir = "%s", flare.http.port = %d, flare.admin.port = 0, flare.raft.port = 0, flare.data.port = 0
+                flare.data-dir = "%s", flare.http.port = %d, flare.admin.port = %d, flare.raft.port = 0, flare.data.port = 0
                 flare.data.nodes = 1
                 flare.s3.root-access-key = root, flare.s3.root-secret-key = %s
                 %s
-                """.formatted(directory, port, SECRET, moreSettings));
+                """.formatted(directory, port, FreePorts.one(), SECRET, moreSettings));
         flare = Flare.start(settings);
         var root = new S3Client.Credentials(new AccessKeyId("root"), SecretKey.of(SECRET));
         client = new S3Client(

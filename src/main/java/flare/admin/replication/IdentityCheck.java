@@ -19,7 +19,6 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 
 /**
@@ -33,14 +32,14 @@ final class IdentityCheck {
 
     private final LocalStore store;
     private final Clock clock;
+    private final TargetClients clients;
     /** A separate limit, so that checks and long comparisons cannot starve each other. */
     private final RemoteCalls remoteCalls = new RemoteCalls(MAX_CALLS);
-    /** Reused between calls, because a client keeps its threads until it is garbage collected. */
-    private final Map<Target, TargetClient> clients = new ConcurrentHashMap<>();
 
     IdentityCheck(LocalStore store, Clock clock) {
         this.store = store;
         this.clock = clock;
+        this.clients = new TargetClients(store.metadata(), target -> new TargetClient(target, clock, STALL_TIMEOUT));
     }
 
     /** Returns the status. An unreachable destination has an error, and a recreated one has a pending scan. */
@@ -48,7 +47,6 @@ final class IdentityCheck {
         Map<TargetName, Target> targets = store.metadata().read(new ChangeQuery.ListTargets()).stream()
                 .filter(target -> target.kind() == TargetKind.FLARE)
                 .collect(Collectors.toMap(Target::name, target -> target));
-        clients.keySet().retainAll(targets.values());
         Map<TargetName, String> outages = new HashMap<>();
         return new ReplicationReports(store.metadata(), clock).of(subscriptions, (saved, entry) -> {
             Target target = targets.get(saved.id().target());
@@ -81,7 +79,7 @@ final class IdentityCheck {
     private String readIdentity(Subscription saved, Target target) {
         SubscriptionId id = saved.id();
         LocalBucket local = new LocalBucket(store, id.bucket(), saved.bucketName());
-        TargetClient client = clients.computeIfAbsent(target, any -> new TargetClient(target, clock, STALL_TIMEOUT));
+        TargetClient client = clients.get(target);
         return store.metadata()
                 .read(new ChangeQuery.GetRules(id.bucket(), Purpose.REPLICATION))
                 .map(rules -> DestinationCheck.identify(

@@ -63,12 +63,14 @@ public final class ReplicationAdministration {
     private final BlockingMetadata metadata;
     private final Clock clock;
     private final RemoteCalls remoteCalls = new RemoteCalls(MAX_REMOTE_CALLS);
+    private final TargetClients clients;
     private final IdentityCheck identityCheck;
 
     public ReplicationAdministration(LocalStore store, Clock clock) {
         this.store = store;
         this.metadata = store.metadata();
         this.clock = clock;
+        this.clients = new TargetClients(metadata, target -> new TargetClient(target, clock));
         this.identityCheck = new IdentityCheck(store, clock);
     }
 
@@ -99,8 +101,8 @@ public final class ReplicationAdministration {
         checked.requireSupportedBy(target.kind());
         if (checksDestination) {
             LocalBucket local = new LocalBucket(store, bucket.id(), bucket.name());
-            remoteCalls.run(() -> DestinationCheck.run(
-                    local, new TargetClient(target, clock).open(local, remote, bytes -> {}), checked));
+            remoteCalls.run(
+                    () -> DestinationCheck.run(local, clients.get(target).open(local, remote, bytes -> {}), checked));
         }
         changeRules(bucket.id(), rules -> putRule(rules, destination, rule));
         return status(new Selector(selector.bucket(), selector.target(), Optional.of(remote)));
@@ -126,6 +128,7 @@ public final class ReplicationAdministration {
         return allowed.get(0);
     }
 
+    /** Gives the rule precedence over overlapping rules. Keeps its priority if possible, because a change restarts scans. */
     private static void putRule(List<ReplicationRule> rules, Destination destination, NewRule added) {
         Optional<ReplicationRule> replaced = rules.stream()
                 .filter(rule -> rule.destination().equals(destination)
@@ -136,15 +139,31 @@ public final class ReplicationAdministration {
         ReplicationRule rule = added.toRule(
                 replaced.map(ReplicationRule::id)
                         .orElseGet(() -> UUID.randomUUID().toString()),
-                replaced.map(ReplicationRule::priority).orElse((int) Math.min(Integer.MAX_VALUE, highest + 1)),
+                replaced.filter(old -> rules.stream().noneMatch(other -> mayOverride(other, old)))
+                        .map(ReplicationRule::priority)
+                        .orElse((int) Math.min(Integer.MAX_VALUE, highest + 1)),
                 destination);
         replaced.ifPresentOrElse(old -> rules.set(rules.indexOf(old), rule), () -> rules.add(rule));
+    }
+
+    private static boolean mayOverride(ReplicationRule other, ReplicationRule rule) {
+        return !other.equals(rule)
+                && other.destination().equals(rule.destination())
+                && other.priority() >= rule.priority()
+                && (other.prefix().startsWith(rule.prefix()) || rule.prefix().startsWith(other.prefix()));
     }
 
     /** Removes all rules for the selected destinations, and returns their last state. */
     public ReplicationReport remove(Selector selector, boolean force) {
         List<Subscription> removed = selector.find(store);
         for (Subscription each : removed) {
+            if (each.bucketDeleted()
+                    && keepsOtherDestinations(selector, each.id().bucket())) {
+                throw invalid(
+                        "The bucket " + each.bucketName()
+                                + " was deleted with unsent changes, and its destinations can only be removed together."
+                                + " Repeat the command without a destination. That also removes the rules of a new bucket with the same name");
+            }
             if (!force
                     && (each.backlog().changes() + each.items().total() > 0
                             || each.unlistedFailures()
@@ -156,7 +175,14 @@ public final class ReplicationAdministration {
             }
         }
         ReplicationReport report = new ReplicationReports(metadata, clock).of(removed);
+        // The rules of a deleted bucket cannot be edited, and may still name destinations that have caught up.
         removed.stream()
+                .filter(Subscription::bucketDeleted)
+                .map(each -> each.id().bucket())
+                .distinct()
+                .forEach(bucket -> metadata.submit(new ChangeCommand.RemoveRules(bucket, Purpose.REPLICATION)));
+        removed.stream()
+                .filter(each -> !each.bucketDeleted())
                 .map(Subscription::id)
                 .collect(Collectors.groupingBy(
                         SubscriptionId::bucket,
@@ -167,6 +193,11 @@ public final class ReplicationAdministration {
                 .forEach((bucket, destinations) -> changeRules(
                         bucket, rules -> rules.removeIf(rule -> destinations.contains(rule.destination()))));
         return report;
+    }
+
+    private boolean keepsOtherDestinations(Selector selector, BucketId bucket) {
+        return metadata.read(new ChangeQuery.GetSubscriptions(bucket)).stream()
+                .anyMatch(each -> each.id().purpose() == Purpose.REPLICATION && !selector.matches(each));
     }
 
     private synchronized void changeRules(BucketId bucket, Consumer<List<ReplicationRule>> change) {
@@ -191,7 +222,7 @@ public final class ReplicationAdministration {
 
     /** Requests the scans, and then throws if a destination fails its check. The scans remain requested. */
     public ReplicationReport resync(Selector selector, boolean withReplicas) {
-        List<Subscription> found = selector.find(store);
+        List<Subscription> found = selector.findPreferringExisting(store);
         for (Subscription each : found) {
             // A new scan replaces the running one, so it must cover at least as much.
             boolean sendsReplicas = withReplicas
@@ -227,12 +258,12 @@ public final class ReplicationAdministration {
     private TargetClient connect(Subscription subscription) {
         Selector selector =
                 new Selector(Optional.empty(), Optional.of(subscription.id().target()), Optional.empty());
-        return new TargetClient(selector.requireTarget(store), clock);
+        return clients.get(selector.requireTarget(store));
     }
 
     /** Compares a bucket with one destination. Each call of the iterator does one step, and the last value is the result. */
     public Iterator<ReplicationComparison> verify(Selector selector, boolean comparesBytes, boolean findsExtra) {
-        List<Subscription> found = selector.find(store);
+        List<Subscription> found = selector.findPreferringExisting(store);
         if (found.size() != 1) {
             throw invalid("The bucket has several destinations. Name the target and the destination bucket");
         }

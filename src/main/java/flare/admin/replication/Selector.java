@@ -48,6 +48,14 @@ public record Selector(Optional<BucketName> bucket, Optional<TargetName> target,
         return found;
     }
 
+    /** Like {@link #find}, but leaves out deleted buckets if an existing bucket matches too. */
+    List<Subscription> findPreferringExisting(LocalStore store) {
+        List<Subscription> found = find(store);
+        List<Subscription> existing =
+                found.stream().filter(each -> !each.bucketDeleted()).toList();
+        return existing.isEmpty() ? found : existing;
+    }
+
     BucketInfo requireBucket(LocalStore store) {
         BucketName name = bucket.orElseThrow();
         return store.metadata()

@@ -76,7 +76,7 @@ final class BacklogWaiter {
             report = server.fetch(path, ReplicationReport.class);
             respondedNanos = System.nanoTime();
         } catch (CommandFailedException e) {
-            if (hasPassed(MAX_OUTAGE, respondedNanos)) {
+            if (!e.isTemporary() || hasPassed(MAX_OUTAGE, respondedNanos)) {
                 throw e;
             }
         }
@@ -84,6 +84,7 @@ final class BacklogWaiter {
 
     /** Replaces the report with a checked one, or throws. Retries while the server is restarting or busy. */
     private void check(Optional<Duration> timeout) {
+        long firstAttemptNanos = System.nanoTime();
         while (true) {
             try {
                 report =
@@ -91,11 +92,12 @@ final class BacklogWaiter {
                 respondedNanos = System.nanoTime();
                 return;
             } catch (CommandFailedException e) {
-                if (hasPassed(MAX_OUTAGE, respondedNanos)
+                if (hasPassed(MAX_OUTAGE, firstAttemptNanos)
                         || (timeout.isPresent() && hasPassed(timeout.get(), startNanos))) {
                     throw e;
                 }
-                sleep(POLL_INTERVAL);
+                // The error of a check has no HTTP status. A poll detects permanent errors, such as a removed rule.
+                poll(POLL_INTERVAL);
             }
         }
     }

@@ -31,7 +31,9 @@ final class WaitCondition {
         this.report = first;
         this.timeout = timeout;
         this.ignoresFailed = ignoresFailed;
-        first.destinations().forEach(entry -> logEnds.put(entry.describe(), entry.cursor() + entry.backlogChanges()));
+        // A deleted bucket with a backlog can have the same name as a new bucket.
+        first.destinations()
+                .forEach(entry -> logEnds.merge(entry.describe(), entry.cursor() + entry.backlogChanges(), Math::max));
         update(first, Duration.ZERO);
     }
 

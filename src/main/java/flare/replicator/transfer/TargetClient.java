@@ -38,6 +38,19 @@ public final class TargetClient {
         this.clock = clock;
     }
 
+    private TargetClient(TargetClient shared) {
+        this.kind = shared.kind;
+        this.options = shared.options;
+        this.client = shared.client;
+        this.rate = new RateLimit(options.bytesPerSecond());
+        this.clock = shared.clock;
+    }
+
+    /** Returns a client that shares this client's connections, but not its rate limit. */
+    public TargetClient withSeparateRateLimit() {
+        return new TargetClient(this);
+    }
+
     /** Returns the number of concurrent transfers, at most {@code wanted}, that the rate limit allows. */
     public int limitTransfers(int wanted) {
         return rate.limitTransfers(wanted);

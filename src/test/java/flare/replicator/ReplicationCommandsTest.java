@@ -1,0 +1,96 @@
+package flare.replicator;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Replication commands that are repeated, or that run while the rules, the bucket or the server change. */
+@Tag("slow")
+class ReplicationCommandsTest extends TwoSitesFixture {
+
+    @Test
+    void repeatedCommandsReuseTheirConnections() {
+        int repeats = 8;
+        replicate("--flare " + gateway.url(), "");
+        awaitReplication();
+        gateway.connections.clear();
+        for (int i = 0; i < repeats; i++) {
+            run(0, "add", bucket);
+            run(0, "verify", "");
+            awaitReplication();
+        }
+        assertThat(gateway.connections).hasSizeBetween(1, repeats - 1);
+    }
+
+    @Test
+    void ruleThatIsAddedAgainOverridesAnOverlappingRule() {
+        replicate("--flare " + west.url, "--prefix keep/");
+        run(0, "add", bucket + " --version-deletes");
+        run(0, "add", bucket + " --prefix keep/");
+        String kept = east.put(path("keep/key"), "text");
+        String deleted = east.put(path("other"), "text");
+        awaitReplication();
+        east.send("DELETE", kept, "");
+        east.send("DELETE", deleted, "");
+        awaitReplication();
+
+        assertThat(west.get(kept).text()).isEqualTo("text");
+        assertThat(west.get(deleted).status()).isEqualTo(404);
+    }
+
+    @Test
+    void addingARuleAgainChangesNothingIfNoRuleOverridesIt() {
+        replicate("--flare " + west.url, "--prefix a/");
+        run(0, "add", bucket + " --prefix b/");
+        String rules = east.get("/" + bucket + "?replication").text();
+        run(0, "add", bucket + " --prefix a/");
+        assertThat(east.get("/" + bucket + "?replication").text()).isEqualTo(rules);
+    }
+
+    @Test
+    void waitFailsWhenItsRuleIsRemoved() {
+        CompletableFuture<String> wait = startBlockedWait(1);
+        run(0, "remove", "--force");
+        assertThat(wait).succeedsWithin(Duration.ofSeconds(30)).asString().contains("is not replicated");
+    }
+
+    @Test
+    void waitContinuesAfterARestartOfTheSource() {
+        CompletableFuture<String> wait = startBlockedWait(0);
+        east.restart();
+        gateway.repair();
+        assertThat(wait).succeedsWithin(Duration.ofMinutes(1));
+    }
+
+    @Test
+    void backlogOfADeletedBucketDoesNotBlockCommandsForItsSuccessor() {
+        replicate("--flare " + west.url, "");
+        addTarget(east, "second", "--flare " + gateway.url());
+        run(0, "add", "second");
+        run(0, "pause", "");
+        east.send("DELETE", east.put(path("old"), "text"), "");
+        east.send("DELETE", "/" + bucket, "");
+        assertThat(run(1, "remove", "second --force")).contains("without a destination");
+
+        east.createBucket(bucket);
+        replicate("--flare " + west.url, "");
+        run(0, "resync", "");
+        run(0, "verify", bucket);
+        run(0, "remove", "--force");
+    }
+
+    /** Starts a wait for a destination that is down, and returns when the wait has contacted the destination. */
+    private CompletableFuture<String> startBlockedWait(int exitStatus) {
+        replicate("--flare " + gateway.url(), "");
+        awaitReplication();
+        gateway.intercept(request -> true, request -> FaultyGateway.error(503, "SlowDown"));
+        gateway.requests.clear();
+        CompletableFuture<String> wait = CompletableFuture.supplyAsync(
+                () -> run(exitStatus, "wait", "--timeout 2m"), task -> new Thread(task).start());
+        eventually(() -> assertThat(gateway.requests).isNotEmpty());
+        return wait;
+    }
+}
