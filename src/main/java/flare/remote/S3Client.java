@@ -137,8 +137,8 @@ public final class S3Client {
      */
     public RemoteResponse upload(RemoteRequest request, Payload payload, ByteStream content, long length) {
         RequestBody body = new RequestBody(length, server, retries.stallTimeout());
-        CompletableFuture<HttpResponse<ByteStream>> response = http.sendAsync(
-                sign(request, payload).method(request.method(), body).build(), head -> responseBody());
+        CompletableFuture<HttpResponse<ByteStream>> response =
+                start(sign(request, payload).method(request.method(), body).build());
         var unused = response.whenComplete((result, failure) -> body.cancel());
         try {
             body.send(content);
@@ -186,8 +186,7 @@ public final class S3Client {
                                 : BodyPublishers.ofByteArray(request.body()))
                 .timeout(retries.stallTimeout())
                 .build();
-        // Java 17's blocking send never returns if the selector thread fails, because that thread runs the timeouts.
-        CompletableFuture<HttpResponse<ByteStream>> response = http.sendAsync(signed, head -> responseBody());
+        CompletableFuture<HttpResponse<ByteStream>> response = start(signed);
         try {
             return await(response);
         } catch (RuntimeException e) {
@@ -202,8 +201,15 @@ public final class S3Client {
         var unused = response.thenAccept(late -> late.body().close());
     }
 
-    private ResponseBody responseBody() {
-        return new ResponseBody(server, retries.stallTimeout(), System::nanoTime);
+    /**
+     * Starts the request unless the thread is interrupted. Java 17's blocking send is unsuitable: it never returns if the
+     * selector thread fails, because that thread runs the timeouts.
+     */
+    private CompletableFuture<HttpResponse<ByteStream>> start(HttpRequest request) {
+        if (Thread.currentThread().isInterrupted()) {
+            throw RetryPolicy.cancelled();
+        }
+        return http.sendAsync(request, head -> new ResponseBody(server, retries.stallTimeout(), System::nanoTime));
     }
 
     private HttpRequest.Builder sign(RemoteRequest request, Payload payload) {

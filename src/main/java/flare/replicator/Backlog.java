@@ -18,8 +18,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.BooleanSupplier;
-import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -46,6 +44,9 @@ final class Backlog {
     private Subscription subscription;
     private Optional<RunningScan> scan = Optional.empty();
     private String readError = "";
+    /** The latest version number when a missing change was first noticed, or {@link Long#MAX_VALUE} if none was. */
+    private long damageFoundAt = Long.MAX_VALUE;
+
     private long knownItems;
     private boolean hasUnsavedUnlistedFailure;
     /** The size to which a full window must shrink before it is refilled. This avoids a read for each free slot. */
@@ -111,49 +112,56 @@ final class Backlog {
     }
 
     /**
-     * Reads more changes and open items, and returns true if it has found any. Damaged metadata becomes the error of
-     * this subscription, so that the other subscriptions continue.
+     * Reads more changes and open items, and returns true if it has made progress. A change that is missing from the log
+     * becomes the error of this subscription, so that the other subscriptions continue.
      */
     boolean read(BlockingMetadata metadata, Selection selection, Instant now) {
+        boolean foundItems = items.read(metadata, now);
         readError = "";
-        boolean foundItems = readUnlessDamaged(
-                () -> items.read(metadata, now),
-                cause -> readError = "Cannot read the source's list of failed versions: " + cause
-                        + ". Remove the replication and add it again");
-        return readUnlessDamaged(() -> readChanges(metadata, selection), cause -> onDamagedLog(metadata, cause))
-                || foundItems;
-    }
-
-    private static boolean readUnlessDamaged(BooleanSupplier read, Consumer<String> onDamage) {
         try {
-            return read.getAsBoolean();
+            boolean foundChanges = readChanges(metadata, selection);
+            if (scan.isEmpty()) {
+                damageFoundAt = Long.MAX_VALUE;
+            }
+            return foundChanges || foundItems;
         } catch (FlareException e) {
             if (e.fault() != Fault.INTERNAL) {
                 throw e;
             }
-            onDamage.accept(String.valueOf(e.getMessage()));
-            return false;
+            damageFoundAt = Math.min(damageFoundAt, subscription.endNumber());
+            if (maySkipMissingChange()) {
+                skipMissingChange(metadata);
+                return true;
+            }
+            readError = "Cannot read the source's change log: " + e.getMessage() + ". Run 'flare replication "
+                    + (subscription.bucketDeleted()
+                            ? "remove --force', which also applies to a new bucket with the same name"
+                            : "resync'");
+            return foundItems;
         }
     }
 
     /**
-     * Reports the damage. During a resync, it skips the unsent changes instead, which restarts the scan. The operator must
-     * request that, because a scan does not repeat deletions of versions.
+     * Returns true if all earlier changes are sent, and a resync was requested after the damage was found. An operator
+     * must decide, because the missing change may be the deletion of a version, which a scan does not repeat.
      */
-    private void onDamagedLog(BlockingMetadata metadata, String cause) {
-        if (subscription.scan().filter(Selection::isResync).isEmpty()) {
-            readError = "Cannot read the source's change log: " + cause + ". Run 'flare replication resync'";
-            return;
-        }
-        long end = subscription.cursor() + subscription.backlog().changes();
-        long skipped = metadata.submit(new ChangeCommand.SkipChanges(subscription.id(), end));
-        changes.skipTo(end);
+    private boolean maySkipMissingChange() {
+        return changes.size() == 0
+                && subscription
+                        .scan()
+                        .filter(each -> Selection.isResync(each) && each.request() > damageFoundAt)
+                        .isPresent();
+    }
+
+    /** Moves the cursor past the missing change, which also restarts the scan. */
+    private void skipMissingChange(BlockingMetadata metadata) {
+        long next = changes.nextSequence() + 1;
+        metadata.submit(new ChangeCommand.SkipChanges(subscription.id(), next));
+        changes.skipTo(next);
         LOG.warn(
                 LogMarkers.REPEATING,
-                "Skipped {} unsent changes of {}: {}. The resync will send the missing versions.",
-                skipped,
-                ReplicationHealth.describe(subscription),
-                cause);
+                "Skipped a missing change of {}. After the resync, run 'flare replication verify' to find unsent deletions.",
+                ReplicationHealth.describe(subscription));
     }
 
     /** Reads one page of the log if it is needed. Returns true if it has added or passed any change. */

@@ -37,9 +37,8 @@ public final class ReplicationHealth {
         long failed = subscription.items().failed();
         if (subscription.losses().unresolved().isPresent()) {
             return Optional.of("the change log overflowed, and the scan that repairs the loss has not finished");
-        } else if (subscription.backlog().oldest().equals(Optional.of(Instant.EPOCH))) {
-            // The metadata reports the epoch as the time of a missing change.
-            return Optional.of("the change log is damaged, and replication needs a resync");
+        } else if (subscription.isNextChangeMissing()) {
+            return Optional.of("a change is missing from the change log");
         } else if (lag.compareTo(MAX_LAG) >= 0) {
             return Optional.of("the oldest unsent change is " + lag.toMinutes() + " minutes old");
         } else if (subscription.unlistedFailures()) {

@@ -192,24 +192,25 @@ class BacklogTest {
         put("damaged");
         put("later");
         stored.deleteChange(bucket, 1);
+        // A resync from before the damage was found must not skip anything.
+        stored.execute(new ChangeCommand.RequestScan(subscription().id(), Selection.RESYNC));
         Backlog backlog = open();
         Selection selection = new Selection(RULES, WEST);
         backlog.read(metadata, selection, stored.now);
         save(backlog, "");
         assertThat(subscription().backlog().changes()).isEqualTo(2);
         assertThat(ReplicationHealth.findAlarm(subscription(), stored.now).orElseThrow())
-                .contains("damaged");
+                .contains("is missing");
         assertThat(subscription().lastError()).contains("Change 1", "resync");
 
         stored.execute(new ChangeCommand.RequestScan(subscription().id(), Selection.RESYNC));
         backlog.update(subscription());
         backlog.read(metadata, selection, stored.now);
-        put("newest");
         save(backlog, "");
         assertThat(subscription().lastError()).isEmpty();
         assertThat(subscription().scan().filter(Selection::isResync)).isPresent();
         backlog.read(metadata, selection, stored.now);
-        assertThat(backlog.changes().poll(0).orElseThrow().value().key()).isEqualTo(ObjectKey.of("newest"));
+        assertThat(backlog.changes().poll(0).orElseThrow().value().key()).isEqualTo(ObjectKey.of("later"));
     }
 
     @Test

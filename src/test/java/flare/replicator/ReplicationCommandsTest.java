@@ -78,7 +78,8 @@ class ReplicationCommandsTest extends TwoSitesFixture {
         east.createBucket(bucket);
         replicate("--flare " + west.url, "");
         run(0, "resync", "");
-        run(0, "verify", bucket);
+        assertThat(run(0, "verify", bucket)).containsOnlyOnce("no differences");
+        run(0, "remove", bucket + " --force");
         run(0, "remove", "--force");
     }
 

@@ -10,6 +10,7 @@ public record ReplicationReport(List<Entry> destinations) {
     /**
      * One bucket and destination.
      *
+     * @param bucketId distinguishes a deleted bucket that has a backlog from a new bucket with the same name
      * @param state {@code paused}, {@code unavailable}, {@code scanning}, {@code sending}, {@code failed},
      *     {@code incomplete} or {@code synced}
      * @param cursor the sequence number of the oldest unsent change. The log ends at {@code cursor + backlogChanges}.
@@ -21,6 +22,7 @@ public record ReplicationReport(List<Entry> destinations) {
      */
     public record Entry(
             String bucket,
+            long bucketId,
             String target,
             String destination,
             String state,
@@ -53,6 +55,7 @@ public record ReplicationReport(List<Entry> destinations) {
         private Entry with(String stateUnlessPaused, @Nullable Long scanned, @Nullable String newError) {
             return new Entry(
                     bucket,
+                    bucketId,
                     target,
                     destination,
                     state.equals("paused") ? state : stateUnlessPaused,

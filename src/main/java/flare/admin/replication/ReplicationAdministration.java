@@ -148,6 +148,7 @@ public final class ReplicationAdministration {
 
     private static boolean mayOverride(ReplicationRule other, ReplicationRule rule) {
         return !other.equals(rule)
+                && other.enabled()
                 && other.destination().equals(rule.destination())
                 && other.priority() >= rule.priority()
                 && (other.prefix().startsWith(rule.prefix()) || rule.prefix().startsWith(other.prefix()));
@@ -155,7 +156,8 @@ public final class ReplicationAdministration {
 
     /** Removes all rules for the selected destinations, and returns their last state. */
     public ReplicationReport remove(Selector selector, boolean force) {
-        List<Subscription> removed = selector.find(store);
+        List<Subscription> removed =
+                selector.target().isPresent() ? selector.findPreferringExisting(store) : selector.find(store);
         for (Subscription each : removed) {
             if (each.bucketDeleted()
                     && keepsOtherDestinations(selector, each.id().bucket())) {

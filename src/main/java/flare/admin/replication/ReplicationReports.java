@@ -41,6 +41,7 @@ record ReplicationReports(BlockingMetadata metadata, Clock clock) {
         Instant now = clock.instant();
         return new ReplicationReport.Entry(
                 saved.bucketName().value(),
+                saved.id().bucket().value(),
                 saved.id().target().value(),
                 saved.id().remoteBucket().orElseThrow().value(),
                 state(saved),

@@ -13,6 +13,7 @@ import java.io.InputStreamReader;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
@@ -22,7 +23,10 @@ record ComparisonRunner(AdminConnection server, PrintWriter terminal, boolean co
     /** Returns the exit status. */
     int run(ReplicationReport selected) {
         List<ReplicationComparison> results = new ArrayList<>();
-        for (ReplicationReport.Entry entry : selected.destinations()) {
+        // The report can list a deleted bucket and a new one under the same name.
+        Map<String, ReplicationReport.Entry> byName = new LinkedHashMap<>();
+        selected.destinations().forEach(entry -> byName.put(entry.describe(), entry));
+        for (ReplicationReport.Entry entry : byName.values()) {
             ReplicationComparison result = compare(entry);
             results.add(result);
             server.printText(out -> print(entry, result, out));

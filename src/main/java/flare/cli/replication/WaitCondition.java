@@ -19,9 +19,15 @@ final class WaitCondition {
     /** The time to wait for retries of failed versions and destination checks if the command has no timeout. */
     static final Duration RETRY_TIME = Duration.ofSeconds(20);
 
+    private record Log(long bucketId, String description) {
+        Log(ReplicationReport.Entry entry) {
+            this(entry.bucketId(), entry.describe());
+        }
+    }
+
     private final Optional<Duration> timeout;
     private final boolean ignoresFailed;
-    private final Map<String, Long> logEnds = new HashMap<>();
+    private final Map<Log, Long> logEnds = new HashMap<>();
 
     private ReplicationReport report;
     private Duration elapsed = Duration.ZERO;
@@ -31,9 +37,7 @@ final class WaitCondition {
         this.report = first;
         this.timeout = timeout;
         this.ignoresFailed = ignoresFailed;
-        // A deleted bucket with a backlog can have the same name as a new bucket.
-        first.destinations()
-                .forEach(entry -> logEnds.merge(entry.describe(), entry.cursor() + entry.backlogChanges(), Math::max));
+        first.destinations().forEach(entry -> logEnds.put(new Log(entry), entry.cursor() + entry.backlogChanges()));
         update(first, Duration.ZERO);
     }
 
@@ -78,14 +82,14 @@ final class WaitCondition {
         return report.destinations().stream()
                 .filter(entry -> entry.pendingVersions() > 0
                         || entry.scannedVersions() != null
-                        || (entry.backlogChanges() > 0 && entry.cursor() < logEnds.getOrDefault(entry.describe(), 0L)));
+                        || (entry.backlogChanges() > 0 && entry.cursor() < logEnds.getOrDefault(new Log(entry), 0L)));
     }
 
     private boolean hasLostRule() {
         return !report.destinations().stream()
                 .map(ReplicationReport.Entry::describe)
                 .collect(Collectors.toSet())
-                .containsAll(logEnds.keySet());
+                .containsAll(logEnds.keySet().stream().map(Log::description).toList());
     }
 
     private static boolean isPaused(ReplicationReport.Entry entry) {

@@ -53,6 +53,11 @@ public record Subscription(
      */
     public record Backlog(long changes, long bytes, Optional<Instant> oldest) {}
 
+    /** Returns true if damage has removed the change at the cursor. The lag and {@link #passedNumber} are then invalid. */
+    public boolean isNextChangeMissing() {
+        return backlog.changes() > 0 && passedNumber < 0;
+    }
+
     /**
      * The changes that the cursor passed without an acknowledgment. The counts never decrease.
      *

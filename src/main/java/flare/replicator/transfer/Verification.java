@@ -197,7 +197,10 @@ public final class Verification {
                 .filter(running -> selection.isScanned(version, subscription, running.options())
                         && !running.hasPassed(version.key()))
                 .isPresent();
-        return awaitsScan || (subscription.backlog().changes() > 0 && changed > subscription.passedNumber());
+        return awaitsScan
+                || (subscription.backlog().changes() > 0
+                        && !subscription.isNextChangeMissing()
+                        && changed > subscription.passedNumber());
     }
 
     private boolean hasChanged(ObjectInfo version) {

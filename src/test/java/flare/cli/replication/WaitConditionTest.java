@@ -54,14 +54,29 @@ class WaitConditionTest {
         assertThat(condition.findFailure().orElseThrow()).contains("is unavailable");
     }
 
+    @Test
+    void tracksADeletedBucketSeparatelyFromItsSuccessor() {
+        ReplicationReport.Entry deleted = entry(1, "sending", 1000, 5, 0);
+        ReplicationReport.Entry withLaterWrites = entry(2, "sending", 10, 3, 0);
+        WaitCondition condition = start(new ReplicationReport(List.of(deleted, entry(2, "sending", 9, 1, 0))));
+        condition.update(new ReplicationReport(List.of(deleted, withLaterWrites)), Duration.ZERO);
+        assertThat(condition.isMet()).isFalse();
+        condition.update(new ReplicationReport(List.of(withLaterWrites)), Duration.ZERO);
+        assertThat(condition.isMet()).isTrue();
+    }
+
     private static WaitCondition start(ReplicationReport first) {
         return new WaitCondition(first, Optional.empty(), false);
     }
 
     private static ReplicationReport report(String state, long cursor, long changes, long failed) {
+        return new ReplicationReport(List.of(entry(1, state, cursor, changes, failed)));
+    }
+
+    private static ReplicationReport.Entry entry(long bucketId, String state, long cursor, long changes, long failed) {
         String error = state.equals("unavailable") ? "down" : null;
-        return new ReplicationReport(List.of(new ReplicationReport.Entry(
-                "photos", "west", "photos", state, 0, cursor, changes, 0, 0, failed, 0, null, false, error, null,
-                List.of(), List.of())));
+        return new ReplicationReport.Entry(
+                "photos", bucketId, "west", "photos", state, 0, cursor, changes, 0, 0, failed, 0, null, false, error,
+                null, List.of(), List.of());
     }
 }
