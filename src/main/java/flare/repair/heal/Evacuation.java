@@ -69,8 +69,7 @@ final class Evacuation {
         this.backoff = new WalkBackoff<>(settings.interval().multipliedBy(BLOCKED_INTERVALS), nanoTime);
     }
 
-    /** @param coded true if the cluster uses erasure coding. Without it, a chunk with no copy left raises no alarm. */
-    private record NodeSnapshot(Map<NodeId, NodeInfo> nodes, HealTargets targets, boolean coded) {}
+    private record NodeSnapshot(Map<NodeId, NodeInfo> nodes, HealTargets targets) {}
 
     /** The bytes moved, the chunks copied and the copies dropped in one step, and whether the scan has more to do. */
     record Moved(long bytes, List<ChunkRecord> copied, int changed, boolean more) {
@@ -98,7 +97,7 @@ final class Evacuation {
             // Restart the scan. Another node is LOST, so chunks that were already scanned may now have only one copy.
             beginWalk(true);
         }
-        NodeSnapshot snapshot = new NodeSnapshot(nodes, targets, isCoded());
+        NodeSnapshot snapshot = new NodeSnapshot(nodes, targets);
         // End the backoff early only if a node has become available, because no other health change would help.
         boolean isBack = unreachableSources.stream().anyMatch(targets.sources()::contains);
         if (!isBack
@@ -128,12 +127,6 @@ final class Evacuation {
     /** Returns true during the scan for chunks with only one remaining copy. */
     boolean isUrgent() {
         return urgentOnly;
-    }
-
-    private boolean isCoded() {
-        return metadata.read(new Query.GetCluster())
-                .flatMap(cluster -> cluster.settings().coding().scheme())
-                .isPresent();
     }
 
     private int wantedCopies() {
@@ -284,10 +277,8 @@ final class Evacuation {
     private Optional<String> findObstacle(ChunkRecord chunk, NodeSnapshot snapshot) {
         List<NodeId> others = notLost(chunk, snapshot.nodes);
         if (others.isEmpty()) {
-            if (snapshot.coded) {
-                unrecoverable = Optional.of("chunk " + chunk.id() + " has no copy left");
-                unrecoverableInWalk = true;
-            }
+            unrecoverable = Optional.of("chunk " + chunk.id() + " has no copy left");
+            unrecoverableInWalk = true;
             return Optional.of("chunk " + chunk.id() + " has copies only on LOST nodes " + chunk.nodes());
         }
         if (others.stream().noneMatch(snapshot.targets.sources()::contains)) {

@@ -268,6 +268,7 @@ class HealWorkerTest {
         assertThat(heal.stats().note())
                 .isEqualTo("cannot move some copies off LOST or DRAINING nodes: chunk " + chunk
                         + " has copies only on LOST nodes [2]");
+        assertThat(heal.stats().alarm().orElseThrow()).startsWith("some data cannot be rebuilt");
     }
 
     @ParameterizedTest
