@@ -10,6 +10,7 @@ public record ApiProcess(
         MetadataReader reader,
         ClusterStatus status,
         ClusterNodes nodes,
+        SettingsAdministration settings,
         BackgroundWork work,
         Locations locations,
         IdentityAdministration identity,
@@ -21,10 +22,6 @@ public record ApiProcess(
 
     public RaftAdministration raft() {
         return new RaftAdministration(reader.metadata());
-    }
-
-    public SettingsAdministration settings() {
-        return new SettingsAdministration(reader, nodes);
     }
 
     public MetadataAdministration metadata() {

@@ -22,16 +22,21 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** Reads and changes the cluster-wide settings. */
 public final class SettingsAdministration {
     private final MetadataReader reader;
     private final ClusterNodes dataNodes;
+    private final Function<ClusterSettings, CompletionStage<?>> awaitInUse;
 
-    SettingsAdministration(MetadataReader reader, ClusterNodes dataNodes) {
+    /** @param awaitInUse waits until new uploads through this process use the given settings */
+    public SettingsAdministration(
+            MetadataReader reader, ClusterNodes dataNodes, Function<ClusterSettings, CompletionStage<?>> awaitInUse) {
         this.reader = reader;
         this.dataNodes = dataNodes;
+        this.awaitInUse = awaitInUse;
     }
 
     public CompletionStage<Status.Cluster> get() {
@@ -54,7 +59,7 @@ public final class SettingsAdministration {
             // 6.
             ClusterSettings current = cluster.settings();
             change.copies().ifPresent(copies -> current.coding().requireEnoughCopies(current.wantedCopies(), copies));
-            return CommitLimit.submitAdmin(reader.metadata(), change).thenApply(SettingsAdministration::toJson);
+            return apply(change).thenApply(SettingsAdministration::toJson);
         });
     }
 
@@ -81,12 +86,18 @@ public final class SettingsAdministration {
             if (increase.isPresent() && !forced) {
                 CodingChange.requireSpaceForCopies(policy.scheme().orElseThrow(), increase.get(), nodes.join());
             }
-            return CommitLimit.submitAdmin(reader.metadata(), new Command.SetCoding(policy, OptionalLong.empty()))
+            return apply(new Command.SetCoding(policy, OptionalLong.empty()))
                     .thenCompose(changed -> change.choice().isEmpty()
                             ? CompletableFuture.completedStage(changed)
                             : clearInitialCoding().thenApply(done -> changed))
                     .thenApply(changed -> toJson(changed, warning(changed.settings(), increase)));
         });
+    }
+
+    /** Commits the change and waits for it to take effect, so that the caller's next upload gets the new redundancy. */
+    private CompletionStage<ClusterState> apply(Command<ClusterState> change) {
+        return CommitLimit.submitAdmin(reader.metadata(), change)
+                .thenCompose(changed -> awaitInUse.apply(changed.settings()).thenApply(done -> changed));
     }
 
     private static @Nullable String warning(ClusterSettings settings, Optional<CopyIncrease> increase) {

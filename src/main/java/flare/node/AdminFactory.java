@@ -10,6 +10,7 @@ import flare.admin.KeyAdministration;
 import flare.admin.Locations;
 import flare.admin.MetadataReader;
 import flare.admin.ServingCheck;
+import flare.admin.SettingsAdministration;
 import flare.admin.json.NodeHealth;
 import flare.admin.replication.ReplicationAdministration;
 import flare.config.Settings;
@@ -87,6 +88,7 @@ final class AdminFactory {
                         !settings.node().disks().isEmpty(),
                         servingCheck(opened.metadata(), localReasons, disks)),
                 nodes,
+                new SettingsAdministration(reader, nodes, parts.nodes()::awaitSettings),
                 work,
                 new Locations(parts.locator()::page, parts.health()),
                 IdentityAdministration.of(parts.users(), opened.metadata(), settings, InstantSource.system()),

@@ -31,6 +31,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
 import java.util.function.IntConsumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -99,16 +100,22 @@ final class KnownNodes {
 
     /** Completes when the node map shows the node in the given state, or after about two seconds. */
     CompletionStage<?> awaitState(NodeId node, NodeState state) {
-        return awaitState(node, state, STATE_CHECKS);
+        return refreshUntil(
+                () -> map.find(node).map(view -> view.node().state()).orElse(NodeState.REMOVED) == state, STATE_CHECKS);
     }
 
-    private CompletionStage<Boolean> awaitState(NodeId node, NodeState state, int checksLeft) {
+    /** Completes when new uploads through this process use the given settings, or after about two seconds. */
+    CompletionStage<?> awaitSettings(ClusterSettings expected) {
+        return refreshUntil(() -> clusterSettings.equals(expected), STATE_CHECKS);
+    }
+
+    private CompletionStage<Boolean> refreshUntil(BooleanSupplier condition, int checksLeft) {
         // Repeat the refresh, because the feed ignores it while an earlier poll is in flight.
         refresh();
-        boolean reached = map.find(node).map(view -> view.node().state()).orElse(NodeState.REMOVED) == state;
+        boolean reached = condition.getAsBoolean();
         return reached || checksLeft == 0
                 ? CompletableFuture.completedStage(reached)
-                : Patterns.after(STATE_CHECK_INTERVAL, system, () -> awaitState(node, state, checksLeft - 1));
+                : Patterns.after(STATE_CHECK_INTERVAL, system, () -> refreshUntil(condition, checksLeft - 1));
     }
 
     ConnectedDataNodes connected() {

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Raises the number of copies from the default of one to three, and checks that every chunk gets three copies on disk.
+ * Raises the number of copies from the default of one, and checks the copies of every chunk on disk.
  */
 @Tag("full")
 class MoreCopiesTest {
@@ -51,6 +51,19 @@ class MoreCopiesTest {
                 assertThat(client.get("old/" + i))
                         .hasValueSatisfying(bytes -> assertThat(body.is(bytes)).isTrue());
             }
+        }
+    }
+
+    @Test
+    void firstUploadAfterTheChangeGetsAllCopiesWithoutRepair() throws Exception {
+        try (ServerProcess server = new ServerProcess("server", directory.resolve("server"))) {
+            server.start().awaitReady();
+            Admin.awaitUsableNodes(server, 3);
+            Admin.post(server, "/admin/repair/pause");
+            ObjectClient client = new ObjectClient(() -> server.object("/"));
+            Admin.post(server, "/admin/settings?copies=2");
+            assertThat(client.put("new", new Body(1, OBJECT_BYTES).bytes())).isEqualTo(200);
+            assertThat(copiesOfEach(server, 2)).isOne();
         }
     }
 

@@ -11,6 +11,7 @@ import flare.admin.KeyAdministration;
 import flare.admin.Locations;
 import flare.admin.MetadataReader;
 import flare.admin.ServingCheck;
+import flare.admin.SettingsAdministration;
 import flare.admin.doctor.Doctor;
 import flare.admin.doctor.ReadyCheck;
 import flare.admin.json.ApplyResult;
@@ -112,6 +113,7 @@ abstract class AdminPortFixture {
                         false,
                         serving),
                 nodes,
+                new SettingsAdministration(reader, nodes, CompletableFuture::completedStage),
                 work,
                 new Locations(this::locate, () -> List.copyOf(health)),
                 identity,
