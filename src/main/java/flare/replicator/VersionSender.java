@@ -225,7 +225,7 @@ final class VersionSender {
         String options = subscription.scan().orElseThrow().options();
         List<ObjectInfo> leftOut = batch.versions().stream()
                 .filter(version -> version.isReplicated() && destination.tracks(version))
-                .filter(version -> selection.ruleFor(version).isPresent() && !selection.isTooOld(version, subscription))
+                .filter(version -> selection.ruleFor(version).isPresent())
                 .filter(version -> !selection.isScanned(version, subscription, options))
                 .toList();
         return subscription.lacksReplicas()

@@ -48,6 +48,20 @@ class RecreatedDestinationTest extends TwoSitesFixture {
     }
 
     @Test
+    void missingReplicaIsReportedEvenIfItIsOlderThanTheRule() {
+        String version = west.put(path("key"), "text");
+        replicateFromWest("");
+        west.run(0, "replication wait " + bucket);
+        replicate("--flare " + west.url, "--no-existing");
+        String later = east.put(path("later"), "text");
+        awaitReplication();
+        List.of(version, later, "/" + bucket).forEach(each -> west.send("DELETE", each, ""));
+        west.createBucket(bucket);
+
+        assertThat(run(1, "wait", "--timeout 2m")).contains("incomplete", "--with-replicas");
+    }
+
+    @Test
     void waitFailsWhileAnIdleDestinationIsDown() {
         east.put(path("key"), "text");
         replicate("--flare " + gateway.url(), "");

@@ -58,6 +58,23 @@ class ReplicationCommandsTest extends TwoSitesFixture {
     }
 
     @Test
+    void waitFailsIfAllRulesAreDisabled() {
+        replicate("--flare " + west.url, "");
+        String rules = "/" + bucket + "?replication";
+        east.send("PUT", rules, east.get(rules).text().replace("Enabled", "Disabled"));
+        assertThat(run(1, "wait", "")).contains("so nothing is replicated");
+    }
+
+    @Test
+    void waitReportsAnOutageOnceWhileItContinues() {
+        replicate("--flare " + gateway.url(), "");
+        gateway.intercept(request -> true, request -> FaultyGateway.error(503, "SlowDown"));
+        east.put(path("key"), "text");
+        eventually(() -> assertThat(report()).contains("unavailable"));
+        assertThat(run(1, "wait", "--timeout 1s")).containsOnlyOnce("Still waiting");
+    }
+
+    @Test
     void waitContinuesAfterARestartOfTheSource() {
         CompletableFuture<String> wait = startBlockedWait(0);
         east.restart();

@@ -43,7 +43,7 @@ public record Selector(Optional<BucketName> bucket, Optional<TargetName> target,
                                                     .map(remote -> "/" + remote)
                                                     .orElse(""))
                                     .orElse("")
-                            + ". Add a rule with 'flare replication add'");
+                            + ". Add a rule with 'flare replication add', or list the destinations with 'flare replication status'");
         }
         return found;
     }

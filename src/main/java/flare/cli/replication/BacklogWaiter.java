@@ -8,7 +8,9 @@ import flare.cli.common.ProgressLine;
 import flare.cli.common.Text;
 import java.io.PrintWriter;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * Polls the status of replication until the {@link WaitCondition} is met or has failed. The condition must also hold after
@@ -26,6 +28,7 @@ final class BacklogWaiter {
     private final String path;
     private final String checkPath;
     private final long startNanos = System.nanoTime();
+    private final Set<String> reportedOutages = new HashSet<>();
     private ReplicationReport report;
     private long respondedNanos = startNanos;
 
@@ -53,6 +56,7 @@ final class BacklogWaiter {
                 if (reason.isPresent()) {
                     throw failure(reason.get());
                 }
+                reportOutages(terminal);
                 line.show(() -> condition
                         .findBehind()
                         .findFirst()
@@ -63,6 +67,18 @@ final class BacklogWaiter {
             }
         } finally {
             server.show(report, (last, out) -> StatusPrinter.print(last, false, out));
+        }
+    }
+
+    /** Prints the first error of each destination, because an outage can prolong the wait indefinitely. */
+    private void reportOutages(PrintWriter terminal) {
+        for (ReplicationReport.Entry entry : report.destinations()) {
+            if (entry.error() != null && reportedOutages.add(entry.describe())) {
+                String endOfProgressLine = ProgressLine.onTerminal() ? System.lineSeparator() : "";
+                terminal.println(endOfProgressLine + "flare: Still waiting for " + entry.describe() + ": "
+                        + Text.printable(entry.error()));
+                terminal.flush();
+            }
         }
     }
 

@@ -80,7 +80,8 @@ record ComparisonRunner(AdminConnection server, PrintWriter terminal, boolean co
                     + ". Run 'flare replication wait', and verify again.");
         }
         if (result.excluded() > 0) {
-            out.println("  Not selected by the rules: " + Text.count(result.excluded(), "version") + ".");
+            out.println("  Not selected by the rules: " + Text.count(result.excluded(), "version")
+                    + ". The destination may lack them.");
         }
         if (result.missing() > 0) {
             boolean lacksReplicas = result.differences().stream()

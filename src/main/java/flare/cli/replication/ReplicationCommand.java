@@ -161,7 +161,7 @@ public final class ReplicationCommand extends CommandGroup {
             description = {
                 "Wait until all earlier changes have been replicated.",
                 "Exits with status 1 if versions have failed, replicas are missing, the destination is unavailable,"
-                        + " the replication is paused, or the timeout passes."
+                        + " a pause blocks changes, all rules are disabled, or the timeout passes."
             })
     void await(
             @Mixin AdminConnection server,
@@ -186,11 +186,21 @@ public final class ReplicationCommand extends CommandGroup {
                         Optional.ofNullable(timeout),
                         ignoreFailed,
                         spec.commandLine().getErr());
-        if (!ignoreReplicas && report.destinations().stream().anyMatch(ReplicationReport.Entry::lacksReplicas)) {
+        report.destinations().forEach(entry -> requireComplete(entry, ignoreReplicas));
+    }
+
+    /** Throws if the destination may lack versions although nothing is waiting to be sent. */
+    private static void requireComplete(ReplicationReport.Entry entry, boolean ignoreReplicas) {
+        if (entry.rules().stream().noneMatch(ReplicationReport.Rule::enabled)) {
             throw new CommandFailedException(
                     ExitCode.FAILURE,
-                    "The copy is incomplete, because replicas were left out. Send them with 'flare replication resync --with-replicas',"
-                            + " or add --ignore-replicas.");
+                    "All rules of " + entry.describe()
+                            + " are disabled, so nothing is replicated. Enable or remove them.");
+        } else if (!ignoreReplicas && entry.lacksReplicas()) {
+            throw new CommandFailedException(
+                    ExitCode.FAILURE,
+                    "The copy is incomplete, because replicas were left out. " + entry.adviseResync()
+                            + ", or add --ignore-replicas.");
         }
     }
 

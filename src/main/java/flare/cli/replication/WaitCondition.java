@@ -62,11 +62,15 @@ final class WaitCondition {
         boolean hasTimedOut =
                 timeout.filter(limit -> elapsed.compareTo(limit) >= 0).isPresent();
         String problem = findProblem().orElseGet(this::describeFailed);
+        Optional<ReplicationReport.Entry> paused = Stream.concat(
+                        findBehind(), report.destinations().stream().filter(this::needsRetry))
+                .filter(WaitCondition::isPaused)
+                .findFirst();
         if (hasLostRule()) {
             return Optional.of("A replication rule was removed during the wait.");
-        } else if (findBehind().anyMatch(WaitCondition::isPaused)
-                || report.destinations().stream().anyMatch(entry -> isPaused(entry) && needsRetry(entry))) {
-            return Optional.of("The replication is paused. Run 'flare replication resume'.");
+        } else if (paused.isPresent()) {
+            return paused.map(entry -> "The replication is paused. Run 'flare replication resume " + entry.bucket()
+                    + " " + entry.target() + "/" + entry.destination() + "'.");
         } else if (hasTimedOut && findBehind().findAny().isPresent()) {
             return Optional.of("The replication did not catch up within " + Durations.format(timeout.orElseThrow())
                     + ". It continues in the background.");

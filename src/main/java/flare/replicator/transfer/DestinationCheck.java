@@ -162,7 +162,8 @@ public final class DestinationCheck {
             case "InvalidBucketState" -> "Enable versioning on the destination bucket";
             case "ObjectLockConfigurationNotFoundError" ->
                 "Enable object lock on the destination bucket, because the source bucket has it";
-            case "InvalidAccessKeyId", "SignatureDoesNotMatch" -> "Correct the target's access key and secret key";
+            case "InvalidAccessKeyId", "SignatureDoesNotMatch" ->
+                "Correct the target's access key and secret key, or enable them at the destination";
             case "AccessDenied" -> "Give the target's user the permissions that docs/replication.md lists";
             case "RequestTimeTooSkewed" -> "Synchronize the clocks of the two sites";
             case "" -> explainWithoutCode(failure);

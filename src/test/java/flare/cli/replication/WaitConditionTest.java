@@ -32,7 +32,8 @@ class WaitConditionTest {
 
     @Test
     void doesNotWaitForRetriesWhilePaused() {
-        assertThat(start(report("paused", 0, 0, 1)).findFailure().orElseThrow()).contains("paused");
+        assertThat(start(report("paused", 0, 0, 1)).findFailure().orElseThrow())
+                .contains("paused", "resume photos west/photos");
     }
 
     @Test
