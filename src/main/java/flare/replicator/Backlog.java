@@ -44,9 +44,6 @@ final class Backlog {
     private Subscription subscription;
     private Optional<RunningScan> scan = Optional.empty();
     private String readError = "";
-    /** The latest version number when a missing change was first noticed, or {@link Long#MAX_VALUE} if none was. */
-    private long damageFoundAt = Long.MAX_VALUE;
-
     private long knownItems;
     private boolean hasUnsavedUnlistedFailure;
     /** The size to which a full window must shrink before it is refilled. This avoids a read for each free slot. */
@@ -112,56 +109,25 @@ final class Backlog {
     }
 
     /**
-     * Reads more changes and open items, and returns true if it has made progress. A change that is missing from the log
+     * Reads more changes and open items, and returns true if it has found any. A change that is missing from the log
      * becomes the error of this subscription, so that the other subscriptions continue.
      */
     boolean read(BlockingMetadata metadata, Selection selection, Instant now) {
         boolean foundItems = items.read(metadata, now);
         readError = "";
         try {
-            boolean foundChanges = readChanges(metadata, selection);
-            if (scan.isEmpty()) {
-                damageFoundAt = Long.MAX_VALUE;
-            }
-            return foundChanges || foundItems;
+            return readChanges(metadata, selection) || foundItems;
         } catch (FlareException e) {
             if (e.fault() != Fault.INTERNAL) {
                 throw e;
             }
-            damageFoundAt = Math.min(damageFoundAt, subscription.endNumber());
-            if (maySkipMissingChange()) {
-                skipMissingChange(metadata);
-                return true;
-            }
             readError = "Cannot read the source's change log: " + e.getMessage() + ". Run 'flare replication "
                     + (subscription.bucketDeleted()
-                            ? "remove --force', which also applies to a new bucket with the same name"
-                            : "resync'");
+                            ? "remove " + subscription.bucketName()
+                                    + " --force', which also applies to a new bucket with the same name"
+                            : "resync " + subscription.bucketName() + "' on the leader");
             return foundItems;
         }
-    }
-
-    /**
-     * Returns true if all earlier changes are sent, and a resync was requested after the damage was found. An operator
-     * must decide, because the missing change may be the deletion of a version, which a scan does not repeat.
-     */
-    private boolean maySkipMissingChange() {
-        return changes.size() == 0
-                && subscription
-                        .scan()
-                        .filter(each -> Selection.isResync(each) && each.request() > damageFoundAt)
-                        .isPresent();
-    }
-
-    /** Moves the cursor past the missing change, which also restarts the scan. */
-    private void skipMissingChange(BlockingMetadata metadata) {
-        long next = changes.nextSequence() + 1;
-        metadata.submit(new ChangeCommand.SkipChanges(subscription.id(), next));
-        changes.skipTo(next);
-        LOG.warn(
-                LogMarkers.REPEATING,
-                "Skipped a missing change of {}. After the resync, run 'flare replication verify' to find unsent deletions.",
-                ReplicationHealth.describe(subscription));
     }
 
     /** Reads one page of the log if it is needed. Returns true if it has added or passed any change. */

@@ -188,27 +188,27 @@ class BacklogTest {
     }
 
     @Test
-    void damagedLogRaisesAnAlarmUntilAResyncSkipsIt() throws IOException {
+    void damagedLogRaisesAnAlarmUntilItsGapIsSkipped() throws IOException {
         put("damaged");
+        put("also damaged");
         put("later");
         stored.deleteChange(bucket, 1);
-        // A resync from before the damage was found must not skip anything.
-        stored.execute(new ChangeCommand.RequestScan(subscription().id(), Selection.RESYNC));
+        stored.deleteChange(bucket, 2);
         Backlog backlog = open();
         Selection selection = new Selection(RULES, WEST);
         backlog.read(metadata, selection, stored.now);
         save(backlog, "");
-        assertThat(subscription().backlog().changes()).isEqualTo(2);
+        assertThat(subscription().backlog().changes()).isEqualTo(3);
         assertThat(ReplicationHealth.findAlarm(subscription(), stored.now).orElseThrow())
                 .contains("is missing");
         assertThat(subscription().lastError()).contains("Change 1", "resync");
 
-        stored.execute(new ChangeCommand.RequestScan(subscription().id(), Selection.RESYNC));
+        LogRepair.skipGap(metadata, subscription().id());
         backlog.update(subscription());
         backlog.read(metadata, selection, stored.now);
         save(backlog, "");
         assertThat(subscription().lastError()).isEmpty();
-        assertThat(subscription().scan().filter(Selection::isResync)).isPresent();
+        assertThat(subscription().scan()).isPresent();
         backlog.read(metadata, selection, stored.now);
         assertThat(backlog.changes().poll(0).orElseThrow().value().key()).isEqualTo(ObjectKey.of("later"));
     }

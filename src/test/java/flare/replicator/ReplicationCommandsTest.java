@@ -83,7 +83,7 @@ class ReplicationCommandsTest extends TwoSitesFixture {
     }
 
     @Test
-    void backlogOfADeletedBucketDoesNotBlockCommandsForItsSuccessor() {
+    void backlogOfADeletedBucketAllowsAResyncAndIsRemovedAsAWhole() {
         replicate("--flare " + west.url, "");
         addTarget(east, "second", "--flare " + gateway.url());
         run(0, "add", "second");
@@ -96,7 +96,9 @@ class ReplicationCommandsTest extends TwoSitesFixture {
         replicate("--flare " + west.url, "");
         run(0, "resync", "");
         assertThat(run(0, "verify", bucket)).containsOnlyOnce("no differences");
-        run(0, "remove", bucket + " --force");
+        assertThat(run(1, "remove", bucket + " --force"))
+                .as("must not leave the old deletions queued")
+                .contains("without a destination");
         run(0, "remove", "--force");
     }
 

@@ -19,6 +19,7 @@ import flare.remote.RemoteException;
 import flare.replication.rules.Destination;
 import flare.replication.rules.ReplicationRule;
 import flare.replication.rules.ReplicationRules;
+import flare.replicator.LogRepair;
 import flare.replicator.ReplicationHealth;
 import flare.replicator.transfer.DestinationBucket;
 import flare.replicator.transfer.DestinationCheck;
@@ -156,8 +157,7 @@ public final class ReplicationAdministration {
 
     /** Removes all rules for the selected destinations, and returns their last state. */
     public ReplicationReport remove(Selector selector, boolean force) {
-        List<Subscription> removed =
-                selector.target().isPresent() ? selector.findPreferringExisting(store) : selector.find(store);
+        List<Subscription> removed = selector.find(store);
         for (Subscription each : removed) {
             if (each.bucketDeleted()
                     && keepsOtherDestinations(selector, each.id().bucket())) {
@@ -233,6 +233,7 @@ public final class ReplicationAdministration {
                             .isPresent();
             metadata.submit(new ChangeCommand.RequestScan(
                     each.id(), sendsReplicas ? Selection.RESYNC_WITH_REPLICAS : Selection.RESYNC));
+            LogRepair.skipGap(metadata, each.id());
         }
         found.stream().filter(each -> !each.paused()).forEach(this::checkResync);
         return status(selector);

@@ -195,7 +195,8 @@ public final class ReplicationCommand extends CommandGroup {
             throw new CommandFailedException(
                     ExitCode.FAILURE,
                     "All rules of " + entry.describe()
-                            + " are disabled, so nothing is replicated. Enable or remove them.");
+                            + " are disabled, so nothing is replicated. Remove them, or enable them and then run 'flare replication resync "
+                            + entry.bucket() + "'.");
         } else if (!ignoreReplicas && entry.lacksReplicas()) {
             throw new CommandFailedException(
                     ExitCode.FAILURE,

@@ -86,7 +86,8 @@ final class WaitCondition {
         return report.destinations().stream()
                 .filter(entry -> entry.pendingVersions() > 0
                         || entry.scannedVersions() != null
-                        || (entry.backlogChanges() > 0 && entry.cursor() < logEnds.getOrDefault(new Log(entry), 0L)));
+                        || (entry.backlogChanges() > 0
+                                && entry.cursor() < logEnds.getOrDefault(new Log(entry), Long.MAX_VALUE)));
     }
 
     private boolean hasLostRule() {

@@ -24,11 +24,6 @@ public record Selection(ReplicationRules rules, Destination destination) {
 
     public static final String RESYNC_WITH_REPLICAS = "with-replicas";
 
-    /** Returns true if an operator has requested the scan. */
-    public static boolean isResync(Subscription.Scan scan) {
-        return scan.options().equals(RESYNC) || scan.options().equals(RESYNC_WITH_REPLICAS);
-    }
-
     public static Selection of(ChangeQuery.StoredRules stored, SubscriptionId id) {
         return new Selection(
                 ReplicationRules.parse(stored.document().bytes()),
