@@ -31,7 +31,7 @@ public final class SettingsAdministration {
     private final ClusterNodes dataNodes;
     private final Function<ClusterSettings, CompletionStage<?>> awaitInUse;
 
-    /** @param awaitInUse waits until new uploads through this process use the given settings */
+    /** @param awaitInUse completes when this process uses the given settings for uploads, or after a timeout */
     public SettingsAdministration(
             MetadataReader reader, ClusterNodes dataNodes, Function<ClusterSettings, CompletionStage<?>> awaitInUse) {
         this.reader = reader;

@@ -129,7 +129,10 @@ public final class ReplicationAdministration {
         return allowed.get(0);
     }
 
-    /** Gives the rule precedence over overlapping rules. Keeps its priority if possible, because a change restarts scans. */
+    /**
+     * Adds the rule with the highest priority, or replaces the rule with the same destination and prefix. A replacement
+     * keeps the old priority unless another rule would override it, because any change of the rules restarts scans.
+     */
     private static void putRule(List<ReplicationRule> rules, Destination destination, NewRule added) {
         Optional<ReplicationRule> replaced = rules.stream()
                 .filter(rule -> rule.destination().equals(destination)
@@ -177,7 +180,7 @@ public final class ReplicationAdministration {
             }
         }
         ReplicationReport report = new ReplicationReports(metadata, clock).of(removed);
-        // The rules of a deleted bucket cannot be edited, and may still name destinations that have caught up.
+        // Remove all rules of a deleted bucket at once, because SetRules requires an existing bucket.
         removed.stream()
                 .filter(Subscription::bucketDeleted)
                 .map(each -> each.id().bucket())
@@ -222,7 +225,10 @@ public final class ReplicationAdministration {
         return status(selector);
     }
 
-    /** Requests the scans, and then throws if a destination fails its check. The scans remain requested. */
+    /**
+     * Requests the scans and skips any missing changes that block a cursor. Then throws if a destination fails its check,
+     * in which case the scans remain requested.
+     */
     public ReplicationReport resync(Selector selector, boolean withReplicas) {
         List<Subscription> found = selector.findPreferringExisting(store);
         for (Subscription each : found) {

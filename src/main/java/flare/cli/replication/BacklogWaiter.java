@@ -112,7 +112,8 @@ final class BacklogWaiter {
                         || (timeout.isPresent() && hasPassed(timeout.get(), startNanos))) {
                     throw e;
                 }
-                // The error of a check has no HTTP status. A poll detects permanent errors, such as a removed rule.
+                // A check reports errors in the body of a 200 response, so they cannot be classified here.
+                // Polling the status throws if the error is permanent, such as a removed rule.
                 poll(POLL_INTERVAL);
             }
         }

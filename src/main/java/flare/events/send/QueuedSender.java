@@ -162,7 +162,7 @@ final class QueuedSender implements Sender {
         try {
             executor.getThreadFactory().newThread(this::disconnect).start();
         } catch (OutOfMemoryError e) {
-            // At the thread limit, a delay is better than leaking the client and its threads.
+            // No thread could be started. Close on the calling thread, which may block, to avoid leaking the client.
             disconnect();
         }
     }
