@@ -45,6 +45,9 @@ public record WorkerCursor(String position, Map<String, Long> numbers) {
     /** The name of a flag that is paused while a new cluster has not applied its configured coding scheme yet. */
     public static final String INITIAL_CODING = "initial-coding";
 
+    /** The name of a flag that is paused until a new store with {@code flare.disks} has its voters and its coding. */
+    public static final String NEW_STORE = "new-store";
+
     /** The name of the worker that rewrites stored blobs in the current scheme. It is paused if it was canceled. */
     public static final String RECODE = "recode";
 

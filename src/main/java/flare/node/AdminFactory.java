@@ -37,7 +37,7 @@ final class AdminFactory {
             KnownNodes nodes,
             Supplier<List<NodeHealth>> health,
             Repair repair,
-            InitialCoding coding,
+            NewStore newStore,
             UserService users,
             BucketDocuments buckets,
             Declarations declarations,
@@ -64,8 +64,9 @@ final class AdminFactory {
         Supplier<List<String>> localReasons = () -> Stream.of(
                         opened.raft().notReadyReasons(),
                         disks.packsNotReady(),
-                        parts.coding().notReadyReason().stream().toList())
+                        parts.newStore().notReadyReason().stream().toList())
                 .flatMap(List::stream)
+                .distinct()
                 .toList();
         MetadataReader reader =
                 new MetadataReader(opened.metadata(), settings.raft().readTimeout());

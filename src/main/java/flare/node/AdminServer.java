@@ -1,5 +1,6 @@
 package flare.node;
 
+import flare.admin.ApiProcess;
 import flare.admin.LocalProcess;
 import flare.admin.PeerCalls;
 import flare.admin.doctor.Doctor;
@@ -111,11 +112,26 @@ final class AdminServer {
 
     /** Replaces the startup routes with those of the running API process. */
     void serve(StartedApi api, Doctor doctor) {
+        serve(api.admin(), api.objectPort(), doctor);
+    }
+
+    /** Serves the admin API during a startup step that precedes the opening of the S3 port. */
+    void serveDuring(Runnable step, ApiProcess api, Doctor doctor) {
+        AdminPort starting = routes();
+        serve(api, settings.http().port(), doctor);
+        try {
+            step.run();
+        } finally {
+            port.set(starting);
+        }
+    }
+
+    private void serve(ApiProcess api, int objectPort, Doctor doctor) {
         S3Address s3 = new S3Address(
-                api.objectPort(),
+                objectPort,
                 settings.http().tls().isOn(),
                 settings.http().publicUrl().map(URI::toString).orElse(null));
-        port.set(new AdminPort(system, access(), api.admin(), s3, doctor, Objects.requireNonNull(exporter)));
+        port.set(new AdminPort(system, access(), api, s3, doctor, Objects.requireNonNull(exporter)));
     }
 
     private AdminAccess access() {

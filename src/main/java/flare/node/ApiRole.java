@@ -80,6 +80,7 @@ final class ApiRole {
             ClusterIdentity cluster,
             DataNodeClients clients,
             DeclaredStartup declared,
+            AdminServer adminPort,
             Consumer<Throwable> onFailure) {
         boolean knewCluster = cluster.known().isPresent();
         ClusterState state = opened.open(cluster.known(), onFailure);
@@ -125,14 +126,16 @@ final class ApiRole {
                 knewCluster,
                 opened.raft().isFounder(),
                 shutdown);
-        InitialCoding coding = new InitialCoding(settings, metadata, nodes, repair);
+        InitialDisks initialDisks = new InitialDisks(settings, nodes.map(), local::listedDisks);
+        InitialCoding coding = new InitialCoding(settings, metadata, nodes, repair, initialDisks);
+        NewStore newStore = new NewStore(settings, opened, initialDisks, coding);
         ApiProcess admin = new AdminFactory(system, settings, https, opened, shutdown)
                 .start(new AdminFactory.Components(
                         local.disks(),
                         nodes,
                         () -> nodes.health(local.listedDisks()),
                         repair,
-                        coding,
+                        newStore,
                         users,
                         new S3Documents(operator),
                         declarations,
@@ -146,8 +149,6 @@ final class ApiRole {
                 nodes.refresh();
             }
         };
-        declared.awaitWritable(admin.status(), refreshNodes);
-        int bound = s3.bind(admin, heap, https, shutdown);
         Doctor doctor = DoctorFactory.ofCluster(
                 system,
                 settings,
@@ -165,6 +166,12 @@ final class ApiRole {
                         users,
                         replication.createCheck(),
                         new AuditCheck(metrics.registry())));
+        shutdown.runInterruptibly(() -> {
+            newStore.awaitComplete(wait -> adminPort.serveDuring(wait, admin, doctor));
+            return true;
+        });
+        declared.awaitWritable(admin.status(), refreshNodes);
+        int bound = s3.bind(admin, heap, https, shutdown);
         return new StartedApi(
                 metadata.status().peer(),
                 bound,
@@ -175,7 +182,7 @@ final class ApiRole {
                 new SessionIssuer(users, Clock.systemUTC()),
                 admin,
                 doctor,
-                nodes::clusterSettings,
+                () -> Redundancy.of(nodes, metadata),
                 opened::hasInitialLevel,
                 refreshNodes,
                 opened.createdCluster());

@@ -2,7 +2,6 @@ package flare.node;
 
 import flare.config.S3Settings;
 import flare.config.Settings;
-import flare.metadata.ClusterSettings;
 import flare.node.disks.DiskState;
 import flare.telemetry.BuildInfo;
 import java.io.PrintWriter;
@@ -46,15 +45,13 @@ final class Banner {
                     disk.path(),
                     disk.online().isPresent() ? node.dataPorts().get(index) : "OUT OF SERVICE: " + disk.reason());
         }
-        node.clusterSettings().ifPresent(cluster -> out.printf("  Coding      %s%n", coding(cluster)));
-    }
-
-    private static String coding(ClusterSettings cluster) {
-        String copies = cluster.wantedCopies() == 1 ? "1 copy" : cluster.wantedCopies() + " copies";
-        return cluster.coding()
-                .scheme()
-                .map(scheme -> scheme + (cluster.coding().auto() ? " (auto)" : "") + ", small objects in " + copies)
-                .orElse("off, all objects in " + copies);
+        node.redundancy().ifPresent(redundancy -> {
+            out.printf("  Coding      %s%n", redundancy.describeCoding());
+            out.printf("  Metadata    %s%n", redundancy.describeMetadata());
+            if (redundancy.needsBothDisks()) {
+                out.println("  Note        Writes need both disks. Add a third disk to keep serving when one fails.");
+            }
+        });
     }
 
     /** Returns commands that store and fetch an object with the server's credentials. */

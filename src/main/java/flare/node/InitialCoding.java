@@ -36,23 +36,23 @@ final class InitialCoding {
 
     private static final Logger LOG = LoggerFactory.getLogger(InitialCoding.class);
     private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
-    private static final Duration DISKS_SETTLE_TIME = Duration.ofSeconds(10);
+
     private static final int MIN_NODES = Coding.MIN_DATA + 1;
 
     private final Settings settings;
     private final BlockingMetadata metadata;
     private final KnownNodes nodes;
     private final Repair repair;
+    private final InitialDisks disks;
     private volatile Optional<String> notReadyReason;
     private final CompletableFuture<Boolean> ready = new CompletableFuture<>();
-    private int lastNodeCount = -1;
-    private long nodeCountSinceNanos;
 
-    InitialCoding(Settings settings, Metadata metadata, KnownNodes nodes, Repair repair) {
+    InitialCoding(Settings settings, Metadata metadata, KnownNodes nodes, Repair repair, InitialDisks disks) {
         this.settings = settings;
         this.metadata = new BlockingMetadata(metadata, settings.repair().callTimeout());
         this.nodes = nodes;
         this.repair = repair;
+        this.disks = disks;
         boolean coded = !settings.coding().choice().isOff()
                 || nodes.clusterSettings().coding().scheme().isPresent();
         this.notReadyReason = coded ? waitingFor("the data nodes are being discovered") : Optional.empty();
@@ -105,8 +105,9 @@ final class InitialCoding {
                 return waitingFor(
                         "coding=auto is waiting for the data nodes of the other peers. Start them, or run 'flare settings set coding=auto' to store copies until then");
             }
-            if (choice.auto() && expectsMoreDisks()) {
-                return waitingFor("coding=auto is waiting for the disks of the other peers");
+            Optional<String> missing = disks.describeMissing();
+            if (choice.auto() && missing.isPresent()) {
+                return waitingFor(missing.get());
             }
             metadata.await(administration.changeCoding(new CodingChange(Optional.of(choice), initialDomain()), false));
         } else if (pending) {
@@ -156,20 +157,6 @@ final class InitialCoding {
         return settings.node().isData()
                 && settings.raft().peers().size() >= MIN_NODES
                 && nodes.map().nodes().size() < MIN_NODES;
-    }
-
-    /**
-     * Returns true if the number of known data nodes has changed recently and is still lower than expected. Each peer
-     * is expected to have as many disks as this process.
-     */
-    private boolean expectsMoreDisks() {
-        int known = nodes.map().nodes().size();
-        if (known != lastNodeCount) {
-            lastNodeCount = known;
-            nodeCountSinceNanos = System.nanoTime();
-        }
-        return known < settings.node().disks().size() * settings.raft().peers().size()
-                && System.nanoTime() - nodeCountSinceNanos < DISKS_SETTLE_TIME.toNanos();
     }
 
     private CodingPolicy storedPolicy() {

@@ -14,7 +14,6 @@ import flare.declare.DeclaredTarget;
 import flare.http.token.SteadyClock;
 import flare.io.DiskSet;
 import flare.io.IoReason;
-import flare.metadata.ClusterSettings;
 import flare.node.disks.DataDirRecords;
 import flare.node.disks.DiskState;
 import flare.node.disks.ManagedDisks;
@@ -55,7 +54,7 @@ public final class Node implements AutoCloseable {
     private final Optional<URI> objectPort;
     private final URI adminPort;
     private final DataRole data;
-    private final Supplier<Optional<ClusterSettings>> clusterSettings;
+    private final Supplier<Optional<Redundancy>> redundancy;
     private final RequiredFilesCheck requiredFiles;
     private final boolean createdCluster;
 
@@ -64,14 +63,14 @@ public final class Node implements AutoCloseable {
             Optional<URI> objectPort,
             URI adminPort,
             DataRole data,
-            Supplier<Optional<ClusterSettings>> clusterSettings,
+            Supplier<Optional<Redundancy>> redundancy,
             RequiredFilesCheck requiredFiles,
             boolean createdCluster) {
         this.shutdown = shutdown;
         this.objectPort = objectPort;
         this.adminPort = adminPort;
         this.data = data;
-        this.clusterSettings = clusterSettings;
+        this.redundancy = redundancy;
         this.requiredFiles = requiredFiles;
         this.createdCluster = createdCluster;
     }
@@ -160,7 +159,7 @@ public final class Node implements AutoCloseable {
                 DoctorFactory.ofProcess(system, settings, secret, tls, data, starting),
                 data.disks(),
                 api.certificate());
-        StartedApi started = api.start(data, secret, cluster, clients, declared, onFailure);
+        StartedApi started = api.start(data, secret, cluster, clients, declared, admin, onFailure);
         started.root().ifPresent(root -> RequiredFiles.addRootSecret(files, settings, root));
         warming.set(true);
         warmUp.accept(metrics);
@@ -176,7 +175,7 @@ public final class Node implements AutoCloseable {
                 Optional.of(objectUrl(settings, started.objectPort())),
                 adminPort,
                 data,
-                () -> Optional.of(started.settings().get()),
+                () -> Optional.of(started.redundancy().get()),
                 files,
                 started.createdCluster());
     }
@@ -286,9 +285,9 @@ public final class Node implements AutoCloseable {
         return data.listedDisks();
     }
 
-    /** Returns the current settings of the cluster, or empty if this process does not have the API role. */
-    Optional<ClusterSettings> clusterSettings() {
-        return clusterSettings.get();
+    /** Returns the current redundancy of the store, or empty if this process does not have the API role. */
+    Optional<Redundancy> redundancy() {
+        return redundancy.get();
     }
 
     @Override

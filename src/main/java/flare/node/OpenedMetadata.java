@@ -31,6 +31,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -57,6 +58,7 @@ final class OpenedMetadata {
     private @Nullable Metadata metadata;
 
     private boolean createdCluster;
+    private boolean incomplete;
 
     OpenedMetadata(
             ActorSystem<?> system,
@@ -102,8 +104,18 @@ final class OpenedMetadata {
         return Objects.requireNonNull(metadata);
     }
 
+    /** Returns true if this start has created the cluster, or continues its first start. */
     boolean createdCluster() {
-        return createdCluster;
+        return createdCluster || incomplete;
+    }
+
+    /** Returns true if the store had yet to get its voters and its coding when it was opened. See {@link NewStore}. */
+    boolean isIncomplete() {
+        return incomplete;
+    }
+
+    void setStep(String phrase) {
+        step = phrase;
     }
 
     /** Describes the current startup step, as a phrase such as "is opening its ports". */
@@ -119,7 +131,7 @@ final class OpenedMetadata {
      * true for a cluster with several peers, because its level cannot rise until all peers are up.
      */
     boolean hasInitialLevel() {
-        return !createdCluster
+        return !createdCluster()
                 || !settings.raft().peers().isEmpty()
                 || Await.started("Reading the cluster state", metadata().read(new Query.GetCluster()), START_LIMIT)
                         .filter(state -> state.featureLevel() < FeatureLevel.SUPPORTED)
@@ -248,8 +260,12 @@ final class OpenedMetadata {
         step = "is waiting for a Raft leader, which requires a majority of the peers "
                 + settings.raft().peers();
         if (!coding.isOff()) {
-            markInitialCoding();
+            retry(() -> markIfNew(WorkerCursor.INITIAL_CODING));
         }
+        // An older version ignores the flag, and may have stored objects without clearing it.
+        incomplete = disks.isPresent()
+                && retry(() -> markIfNew(WorkerCursor.NEW_STORE))
+                && retry(() -> metadata().read(new Query.GetCounts())).objects() == 0;
         UUID proposed = UUID.randomUUID();
         ClusterState state = await(metadata().submit(new Command.InitCluster(proposed, seed)));
         createdCluster = state.clusterId().equals(proposed);
@@ -267,30 +283,36 @@ final class OpenedMetadata {
         return state;
     }
 
-    /** Marks a cluster that does not exist yet as waiting for its coding scheme. See {@link InitialCoding}. */
-    private void markInitialCoding() {
+    /** Sets a flag if the cluster does not exist yet. Returns true if the flag is set, also from an earlier start. */
+    private CompletionStage<Boolean> markIfNew(String flag) {
+        return metadata()
+                .read(new Query.GetCluster())
+                .thenCompose(cluster -> cluster.isPresent()
+                        ? metadata().read(new Query.GetWorker(flag)).thenApply(state -> state.paused())
+                        : metadata()
+                                .submit(new Command.ControlWorker(flag, Command.WorkerAction.PAUSE))
+                                .thenApply(done -> true));
+    }
+
+    /** Repeats a request that, unlike the command that creates the cluster, fails without a leader and a session. */
+    private <R> R retry(Supplier<CompletionStage<R>> request) {
         long warnAtNanos = System.nanoTime() + LOG_INTERVAL.toNanos();
-        // Unlike the command that creates the cluster, these requests fail until there is a leader and a session.
-        while (!await(tryMarkInitialCoding())) {
+        while (true) {
+            Optional<R> result = await(request.get()
+                    .thenApply(Optional::of)
+                    .exceptionallyCompose(failure -> FlareException.unwrap(failure) instanceof FlareException error
+                                    && error.fault() == Fault.UNAVAILABLE
+                            ? CompletableFuture.completedStage(Optional.empty())
+                            : CompletableFuture.failedStage(failure)));
+            if (result.isPresent()) {
+                return result.get();
+            }
             if (System.nanoTime() - warnAtNanos > 0) {
                 LOG.warn("Still starting: this process {}", step());
                 warnAtNanos = System.nanoTime() + LOG_INTERVAL.toNanos();
             }
             Await.pause(RETRY_PAUSE);
         }
-    }
-
-    private CompletionStage<Boolean> tryMarkInitialCoding() {
-        Command<Command.Done> mark = new Command.ControlWorker(WorkerCursor.INITIAL_CODING, Command.WorkerAction.PAUSE);
-        return metadata()
-                .read(new Query.GetCluster())
-                .thenCompose(cluster -> cluster.isPresent()
-                        ? CompletableFuture.completedStage(true)
-                        : metadata().submit(mark).thenApply(done -> true))
-                .exceptionallyCompose(failure -> FlareException.unwrap(failure) instanceof FlareException error
-                                && error.fault() == Fault.UNAVAILABLE
-                        ? CompletableFuture.completedStage(false)
-                        : CompletableFuture.failedStage(failure));
     }
 
     private <R> R await(CompletionStage<R> result) {

@@ -6,7 +6,6 @@ import flare.admin.doctor.Doctor;
 import flare.iam.Logins;
 import flare.iam.RootAccount;
 import flare.iam.SessionIssuer;
-import flare.metadata.ClusterSettings;
 import flare.oidc.BrowserLogins;
 import flare.s3.S3Endpoint;
 import java.time.Duration;
@@ -33,7 +32,7 @@ record StartedApi(
         SessionIssuer sessions,
         ApiProcess admin,
         Doctor doctor,
-        Supplier<ClusterSettings> settings,
+        Supplier<Redundancy> redundancy,
         BooleanSupplier level,
         Runnable refreshNodes,
         boolean createdCluster) {

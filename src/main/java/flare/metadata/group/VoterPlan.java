@@ -26,6 +26,17 @@ public final class VoterPlan {
         };
     }
 
+    /** Returns the number of voters that a group reaches at least, given the number of disks of each machine. */
+    public static int expectedVoters(List<Integer> disks) {
+        for (int size : SIZES) {
+            int limit = Math.min(peerLimit(disks.size()), voteLimit(size, disks.size()));
+            if (disks.stream().mapToInt(count -> Math.min(count, limit)).sum() >= size) {
+                return size;
+            }
+        }
+        return 1;
+    }
+
     /**
      * Returns the members that should vote: five if possible, else three, else one. Two remaining voters both keep
      * their votes, so that every acknowledged write stays on two disks. With three or more machines, the loss of one
@@ -69,7 +80,7 @@ public final class VoterPlan {
 
     private static List<RaftPeerView> choose(int size, List<RaftPeerView> eligible, Set<String> manual) {
         long machines = eligible.stream().map(RaftPeerView::host).distinct().count();
-        int perMachine = machines >= 3 ? size / 2 : size;
+        int perMachine = voteLimit(size, machines);
         List<RaftPeerView> chosen = new ArrayList<>(
                 eligible.stream().filter(peer -> manual.contains(peer.id())).toList());
         while (chosen.size() < size) {
@@ -84,6 +95,11 @@ public final class VoterPlan {
             chosen.add(next.get());
         }
         return chosen;
+    }
+
+    /** Returns the maximum number of votes on one machine. */
+    private static int voteLimit(int size, long machines) {
+        return machines >= 3 ? size / 2 : size;
     }
 
     private static long countOnMachine(List<RaftPeerView> peers, RaftPeerView of) {

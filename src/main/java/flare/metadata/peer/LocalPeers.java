@@ -206,6 +206,11 @@ final class LocalPeers implements Peers {
     }
 
     @Override
+    public boolean hasSettled() {
+        return manager.hasSettled();
+    }
+
+    @Override
     public List<String> notReadyReasons() {
         return noMajority
                 .or(() -> manager.isForming()

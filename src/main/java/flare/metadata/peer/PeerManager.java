@@ -57,6 +57,7 @@ final class PeerManager implements Closeable {
     private final Thread thread = new Thread(this::run, "peer-manager");
     private volatile Optional<Origin> origin;
     private volatile boolean forming;
+    private volatile boolean hasSettled;
     private volatile boolean closed;
 
     // Only the manager's thread uses the following fields.
@@ -89,6 +90,11 @@ final class PeerManager implements Closeable {
     /** Returns true while a new server is still adding its planned voters. */
     boolean isForming() {
         return forming;
+    }
+
+    /** Returns true once all planned local peers have been members, with no change of the votes left to make. */
+    boolean hasSettled() {
+        return hasSettled;
     }
 
     private void run() {
@@ -197,6 +203,7 @@ final class PeerManager implements Closeable {
         if (plan.hasDeadMembers() || (plan.next().isEmpty() && !plan.expectsPeer())) {
             if (changeVotes(node, plan, members)) {
                 forming = false;
+                hasSettled = true;
                 recordAddresses(node, members);
             }
             if (!node.members().ids().equals(members.ids())) {

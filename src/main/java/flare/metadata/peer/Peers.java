@@ -30,6 +30,11 @@ interface Peers extends CommandLog, Closeable {
 
     List<String> notReadyReasons();
 
+    /** Returns true once this process has added the peers that its disks allow. */
+    default boolean hasSettled() {
+        return true;
+    }
+
     @Override
     default CompletionStage<Committed> propose(List<EncodedEnvelope> commands) {
         return choose().propose(commands);

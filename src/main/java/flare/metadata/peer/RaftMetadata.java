@@ -252,6 +252,11 @@ public final class RaftMetadata implements Metadata, AutoCloseable {
         return peers.notReadyReasons();
     }
 
+    /** Returns true once this process has added the peers that its disks allow. */
+    public boolean hasSettled() {
+        return peers.hasSettled();
+    }
+
     public InetSocketAddress address() {
         return node().address();
     }

@@ -43,6 +43,12 @@ class VoterStepTest {
         peers.chars().forEach(process -> add(Character.toString(process), members.isEmpty()));
         settle();
         assertThat(votingProcesses()).isEqualTo(expected);
+        List<Integer> disks = peers.chars()
+                .distinct()
+                .mapToObj(process ->
+                        (int) peers.chars().filter(other -> other == process).count())
+                .toList();
+        assertThat(VoterPlan.expectedVoters(disks)).isEqualTo(expected.length());
     }
 
     @Test
