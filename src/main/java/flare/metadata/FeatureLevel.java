@@ -19,11 +19,12 @@ import java.util.stream.Collectors;
  * {@link Command.DeclareUserKey}. Level 9 adds the {@link IdentityCommand}s, 100 keys per user, and {@code jwt:}
  * condition keys in policies. Level 10 adds replica writes, version ids of any form, the import mark of a bucket, and
  * the action {@code flare:Replicate}. Level 11 adds change logs, targets, notifications and replication.
+ * Level 12 adds the order of logins at an identity provider, and reserves the names of their removed users.
  */
 public final class FeatureLevel {
 
     /** The highest level that this release can read and write. */
-    public static final int SUPPORTED = 11;
+    public static final int SUPPORTED = 12;
 
     /** The level that erasure coding requires. */
     public static final int ERASURE_CODING = 6;
