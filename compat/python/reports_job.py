@@ -99,9 +99,10 @@ def listings():
         equal([o["Key"][-2:] for page in pages for o in page.get("Contents", [])], ["f1", "f2", "f3"])
     with step("cloudserver#66: '&' in a key, listed without encoding"):
         true("<Key>Net &amp; Works</Key>" in listed("prefix=Net"), "the key is not there as XML has it")
-    with step("cloudserver#519: control characters leave every listing well-formed"):
+    with step("cloudserver#519: control characters are references, and URL-encoded listings are well-formed"):
         for query in ("", "list-type=2", "versions", "delimiter=b", "list-type=2&delimiter=%01"):
-            xml.dom.minidom.parseString(listed(query).encode())
+            true("control&#x1;" in listed(query), "the key was changed")
+            xml.dom.minidom.parseString(listed(f"encoding-type=url&{query}".rstrip("&")).encode())
     with step("versitygw#1984: an encoding-type that is none is refused"):
         status, _, body = ask("GET", f"/{BUCKET}?encoding-type=other")
         equal((status, "InvalidArgument" in body), (400, True))

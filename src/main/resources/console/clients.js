@@ -47,6 +47,7 @@ provider = Other
 endpoint = ${server.endpoint}
 region = ${server.region}
 force_path_style = true
+list_url_encode = true
 acl = bucket-owner-full-control
 access_key_id = ${server.accessKey}
 secret_access_key = ${server.secretKey}

@@ -79,6 +79,7 @@ enum ClientTool {
                 endpoint = %s
                 region = %s
                 force_path_style = %s
+                list_url_encode = true
                 acl = bucket-owner-full-control
                 access_key_id = %s
                 secret_access_key = %s

@@ -20,7 +20,7 @@
 <StorageClass>STANDARD</StorageClass>
 </Contents>
 <Contents>
-<Key>a �&#13;
+<Key>a &#x1;&#13;
 2</Key>
 <LastModified>2026-01-02T03:04:05.000Z</LastModified>
 <ETag>"abc"</ETag>

@@ -151,7 +151,7 @@ public final class DeleteObjectsHandler {
                 if (result.error().isPresent()) {
                     FlareException error = result.error().get();
                     out.open("Error");
-                    out.element("Key", result.entry().key());
+                    out.key("Key", result.entry().key());
                     result.entry().version().ifPresent(version -> out.element("VersionId", version));
                     out.element("Code", ErrorMapping.of(error.fault()).code());
                     out.element("Message", S3Errors.message(error));
@@ -166,7 +166,7 @@ public final class DeleteObjectsHandler {
     private static void writeDeleted(XmlWriter out, Result result) {
         Deletion done = result.deletion().orElseThrow();
         out.open("Deleted");
-        out.element("Key", result.entry().key());
+        out.key("Key", result.entry().key());
         result.entry().version().ifPresent(version -> out.element("VersionId", version));
         if (done.deleteMarker()) {
             out.element("DeleteMarker", "true");

@@ -52,7 +52,7 @@ final class ListXml {
         if (query.version() == ListQuery.Version.V1) {
             out.element("Marker", encode.apply(query.startAfter()));
             if (listing.next().isPresent()) {
-                out.element("NextMarker", encode.apply(new String(listing.next().get(), StandardCharsets.UTF_8)));
+                out.key("NextMarker", encode.apply(new String(listing.next().get(), StandardCharsets.UTF_8)));
             }
             return;
         }
@@ -69,7 +69,7 @@ final class ListXml {
 
     private static void contents(
             XmlWriter out, ObjectInfo object, UnaryOperator<String> encode, Optional<Owners.Owner> owner) {
-        out.element("Key", encode.apply(object.key().text()));
+        out.key("Key", encode.apply(object.key().text()));
         out.element("LastModified", lastModified(object, false));
         out.etag(object.etag());
         checksum(out, object);
@@ -104,7 +104,7 @@ final class ListXml {
             out.element("KeyMarker", encode.apply(query.keyMarker()));
             out.element("VersionIdMarker", query.versionMarker());
             listing.next().ifPresent(next -> {
-                out.element("NextKeyMarker", encode.apply(new String(next.keyMarker(), StandardCharsets.UTF_8)));
+                out.key("NextKeyMarker", encode.apply(new String(next.keyMarker(), StandardCharsets.UTF_8)));
                 next.versionMarker().ifPresent(id -> out.element("NextVersionIdMarker", id.toString()));
             });
             out.element("MaxKeys", Integer.toString(query.maxKeys()));
@@ -126,7 +126,7 @@ final class ListXml {
             XmlWriter out, ObjectInfo version, UnaryOperator<String> encode, Owners.Owner owner, boolean detailed) {
         boolean marker = version.mark().deleteMarker();
         out.open(marker ? "DeleteMarker" : "Version");
-        out.element("Key", encode.apply(version.key().text()));
+        out.key("Key", encode.apply(version.key().text()));
         out.element("VersionId", version.versionId().toString());
         out.element("IsLatest", Boolean.toString(version.mark().latest()));
         out.element("LastModified", lastModified(version, detailed));

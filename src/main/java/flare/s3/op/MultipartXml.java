@@ -106,7 +106,7 @@ final class MultipartXml {
                     "UploadIdMarker",
                     query.uploadMarker().map(UploadId::toString).orElse(""));
             MultipartService.NextUpload next = page.next().orElseGet(() -> lastMarkers(page));
-            out.element("NextKeyMarker", encode.apply(new String(next.keyMarker(), StandardCharsets.UTF_8)));
+            out.key("NextKeyMarker", encode.apply(new String(next.keyMarker(), StandardCharsets.UTF_8)));
             out.element(
                     "NextUploadIdMarker",
                     next.uploadMarker().map(UploadId::toString).orElse(""));
@@ -121,7 +121,7 @@ final class MultipartXml {
             }
             for (UploadInfo upload : page.uploads()) {
                 out.open("Upload");
-                out.element("Key", encode.apply(upload.key().text()));
+                out.key("Key", encode.apply(upload.key().text()));
                 out.element("UploadId", upload.id().toString());
                 Owner owner = owners.of(upload.extras().owner());
                 out.person("Initiator", owner);

@@ -18,8 +18,8 @@ import javax.xml.stream.XMLStreamException;
 import javax.xml.stream.XMLStreamWriter;
 
 /**
- * Writes the XML of S3 responses. Characters that XML 1.0 forbids are replaced by U+FFFD, so that the document always
- * parses. Clients can list keys with such characters by using {@code encoding-type=url}.
+ * Writes the XML of S3 responses. Characters that XML 1.0 forbids are replaced by U+FFFD, so that errors and other
+ * responses that repeat a part of the request can be parsed. Listed keys are never changed ({@link #key}).
  */
 public final class XmlWriter {
 
@@ -95,6 +95,17 @@ public final class XmlWriter {
         close();
     }
 
+    /**
+     * Writes a key, prefix or marker that the client will use in later requests. A changed marker would make it skip
+     * objects, so forbidden characters become character references, as in S3. A client whose parser rejects them must
+     * use {@code encoding-type=url}.
+     */
+    public void key(String name, String value) {
+        open(name);
+        characters(value, true);
+        close();
+    }
+
     public void grantee(String type) {
         open("Grantee");
         write(() -> xml.writeNamespace("xsi", SCHEMA_INSTANCE));
@@ -135,7 +146,7 @@ public final class XmlWriter {
     public void commonPrefixes(List<byte[]> prefixes, UnaryOperator<String> encode) {
         for (byte[] prefix : prefixes) {
             open("CommonPrefixes");
-            element("Prefix", encode.apply(new String(prefix, StandardCharsets.UTF_8)));
+            key("Prefix", encode.apply(new String(prefix, StandardCharsets.UTF_8)));
             close();
         }
     }
@@ -153,17 +164,21 @@ public final class XmlWriter {
         return ISO_MILLIS.format(instant.atOffset(ZoneOffset.UTC));
     }
 
-    /** Writes text. A carriage return is escaped, because parsers would convert it to a line feed. */
     void characters(String value) {
+        characters(value, false);
+    }
+
+    /** Writes text. A carriage return is escaped, because parsers would convert it to a line feed. */
+    private void characters(String value, boolean exact) {
         write(() -> {
             StringBuilder safe = new StringBuilder(value.length());
             for (int i = 0; i < value.length(); ) {
                 int c = value.codePointAt(i);
                 i += Character.charCount(c);
-                if (c == '\r') {
+                if (c == '\r' || (exact && !isXmlCharacter(c))) {
                     xml.writeCharacters(safe.toString());
                     safe.setLength(0);
-                    xml.writeEntityRef("#13");
+                    xml.writeEntityRef(c == '\r' ? "#13" : "#x" + Integer.toHexString(c));
                 } else {
                     safe.appendCodePoint(isXmlCharacter(c) ? c : 0xFFFD);
                 }

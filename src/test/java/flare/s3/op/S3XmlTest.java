@@ -96,6 +96,18 @@ class S3XmlTest {
     }
 
     @Test
+    void listsControlCharactersInPrefixesAndMarkersAsReferences() {
+        byte[] name = "a\u000bb/".getBytes(StandardCharsets.UTF_8);
+        Listing page = new Listing(List.of(), List.of(name), Optional.of(name));
+
+        byte[] document =
+                ListXml.listing(query(ListQuery.Version.V1, "/object?delimiter=/"), page, OWNERS, (out, object) -> {});
+
+        assertThat(new String(document, StandardCharsets.UTF_8))
+                .contains("<NextMarker>a&#xb;b/</NextMarker>", "<Prefix>a&#xb;b/</Prefix>");
+    }
+
+    @Test
     void postResponseMatchesItsGoldenFile() throws IOException {
         assertGolden("post.xml", S3Xml.postResponse("/object/a%20b", "object", "a b", "e"));
     }
