@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Maps a request's method, target and headers to an {@link Operation}. Each query parameter must be known to the route
- * or safe to ignore ({@link ReadParameters}). An unknown subresource causes NOT_IMPLEMENTED, so that
+ * or safe to ignore ({@link IgnoredParameters}). An unknown subresource causes NOT_IMPLEMENTED, so that
  * {@code PUT /bucket/key?unknown}, for example, is never mistaken for PutObject.
  */
 public final class Router {
@@ -43,9 +43,8 @@ public final class Router {
     public static Operation route(String method, RawTarget target, Headers headers, Optional<BucketName> hostBucket) {
         String path = target.rawPath();
         int slash = hostBucket.isPresent() ? 0 : path.indexOf('/', 1);
-        boolean copies = headers.has(COPY_SOURCE) || isInQuery(COPY_SOURCE, target);
         if (path.equals("/") && hostBucket.isEmpty()) {
-            return new Operation.OfService(select(ServiceRoute.values(), method, target, copies));
+            return new Operation.OfService(select(ServiceRoute.values(), method, target, headers));
         }
         BucketName name = hostBucket.orElseGet(
                 () -> new BucketName(PercentCode.decodePath(slash < 0 ? path.substring(1) : path.substring(1, slash))));
@@ -55,8 +54,9 @@ public final class Router {
         }
         String key = slash < 0 ? "" : PercentCode.decodePath(path.substring(slash + 1));
         return key.isEmpty()
-                ? new Operation.OfBucket(select(BucketRoute.values(), method, target, copies), name)
-                : new Operation.OfObject(select(ObjectRoute.values(), method, target, copies), name, ObjectKey.of(key));
+                ? new Operation.OfBucket(select(BucketRoute.values(), method, target, headers), name)
+                : new Operation.OfObject(
+                        select(ObjectRoute.values(), method, target, headers), name, ObjectKey.of(key));
     }
 
     /** Returns true if a presigned URL has the header as a query parameter. The comparison ignores case. */
@@ -68,7 +68,8 @@ public final class Router {
      * Selects the route. A route that is identified by a query parameter, such as {@code ?acl}, takes precedence over
      * the default route of the HTTP method.
      */
-    private static <R extends S3Route> R select(R[] routes, String method, RawTarget target, boolean copies) {
+    private static <R extends S3Route> R select(R[] routes, String method, RawTarget target, Headers headers) {
+        boolean copies = headers.has(COPY_SOURCE) || isInQuery(COPY_SOURCE, target);
         @Nullable R plain = null;
         for (R route : routes) {
             S3Route.Rule rule = route.rule();
@@ -78,7 +79,7 @@ public final class Router {
             if (rule.selector().isEmpty()) {
                 plain = route;
             } else if (target.parameter(rule.selector().get()).isPresent()) {
-                return requireKnownParameters(route, target);
+                return requireKnownParameters(route, target, headers);
             }
         }
         if (plain == null && copies) {
@@ -94,14 +95,14 @@ public final class Router {
                             .with(Resource.TYPE, Resource.of(routes[0]))
                     : unknown(target.query().get(0).name(), method + " on this resource");
         }
-        return requireKnownParameters(plain, target);
+        return requireKnownParameters(plain, target, headers);
     }
 
     private static boolean isMethodUnknown(S3Route[] routes, String method) {
         return Stream.of(routes).noneMatch(route -> route.rule().method().equals(method));
     }
 
-    private static <R extends S3Route> R requireKnownParameters(R route, RawTarget target) {
+    private static <R extends S3Route> R requireKnownParameters(R route, RawTarget target, Headers headers) {
         boolean signedWithV2 = target.parameter(V2_ACCESS_KEY).isPresent();
         for (RawTarget.Parameter parameter : target.query()) {
             String name = parameter.name();
@@ -109,11 +110,16 @@ public final class Router {
                     && !name.toLowerCase(Locale.ROOT).startsWith(EXTENSION_PREFIX)
                     && !HeaderList.isHeader(name)
                     && !(signedWithV2 && V2_PARAMETERS.contains(name))
-                    && !ReadParameters.isIgnored(route, name)) {
+                    && !IgnoredParameters.isIgnoredInRead(route, name)
+                    && !(isSigned(target, headers) && IgnoredParameters.isIgnoredInSignedWrite(route, parameter))) {
                 throw unknown(name, route.operation());
             }
         }
         return route;
+    }
+
+    private static boolean isSigned(RawTarget target, Headers headers) {
+        return headers.has("authorization") || isInQuery("X-Amz-Signature", target) || isInQuery(V2_ACCESS_KEY, target);
     }
 
     private static FlareException unknown(String parameter, String operation) {

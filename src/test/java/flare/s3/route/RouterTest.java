@@ -43,6 +43,37 @@ public class RouterTest {
     }
 
     @ParameterizedTest
+    @CsvSource({
+        "PUT, response-content-type=application%2Fjson, PutObject",
+        "PUT, Content-Type=text%2Fplain, PutObject",
+        "PUT, uploadId=u&partNumber=1&content-type=a, UploadPart",
+        "POST, uploads&trace=7, CreateMultipartUpload",
+        "DELETE, trace=7, DeleteObject",
+    })
+    void signedWritesIgnoreExtraParameters(String method, String query, String operation) {
+        assertThat(presigned(method, query).name()).isEqualTo(operation);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "PUT, futureSubresource",
+        "PUT, renameObject=1",
+        "PUT, partNumber=1",
+        "PUT, Tagging=1",
+        "DELETE, acl=1",
+        "DELETE, version-id=v",
+        "DELETE, uploadid=u"
+    })
+    void signedWritesRejectParametersThatMayMeanAnotherOperation(String method, String query) {
+        assertThatThrownBy(() -> presigned(method, query)).hasMessageContaining("is not implemented");
+    }
+
+    private static Operation presigned(String method, String query) {
+        RawTarget target = RawTarget.parse("/app/a?X-Amz-Signature=0&" + query);
+        return Router.route(method, target, Headers.of(Map.<String, String>of()), Optional.empty());
+    }
+
+    @ParameterizedTest
     @MethodSource("routes")
     void rejectsUnknownParameters(S3Route route) {
         assertThatThrownBy(() -> routed(route, "torrent"))
