@@ -8,6 +8,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -15,6 +16,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** The environment variables and well-known files with which MinIO's own image and Bitnami's image are configured. */
@@ -46,6 +49,10 @@ public final class MinioEnvironment {
     private static final int MOUNT_POINT_FIELD = 4;
 
     private static final Set<String> OFF = Set.of("off", "false", "no", "0", "disable", "disabled");
+
+    /** The variable that turns a target on or off. The groups are the prefix and the suffix of the target's variables. */
+    private static final Pattern SWITCH =
+            Pattern.compile("(MINIO_(?:NOTIFY|AUDIT|LAMBDA|IDENTITY)_[A-Z]+_)ENABLE(|_.+)");
 
     /** Patterns of variables whose absence would weaken security or lose events, each with the reason and remedy. */
     private static final List<Map.Entry<String, String>> UNSUPPORTED = List.of(
@@ -204,7 +211,7 @@ public final class MinioEnvironment {
             List<String> names = variables.keySet().stream()
                     .filter(name -> name.matches(feature.getKey()))
                     .filter(name -> audit.isEmpty() || !audit.get().translates(name))
-                    .filter(name -> !first(name).orElseThrow().isOff())
+                    .filter(name -> !first(name).orElseThrow().isOff() && !belongsToDisabledTarget(name))
                     .toList();
             if (!names.isEmpty()) {
                 problems.add(String.join(", ", names) + ": " + feature.getValue() + ".");
@@ -218,6 +225,18 @@ public final class MinioEnvironment {
                     + " variables if you can do without the features (docs/from-minio.md).\n  "
                     + String.join("\n  ", problems));
         }
+    }
+
+    /** The switch with the longest matching suffix applies, because the default target's empty suffix matches all. */
+    private boolean belongsToDisabledTarget(String variable) {
+        return names().stream()
+                .map(SWITCH::matcher)
+                .filter(Matcher::matches)
+                .filter(target -> variable.startsWith(target.group(1)) && variable.endsWith(target.group(2)))
+                .max(Comparator.comparingInt(target -> target.group(2).length()))
+                .flatMap(target -> first(target.group()))
+                .filter(Value::isOff)
+                .isPresent();
     }
 
     /** Returns the first of the variables that is set and not blank. */

@@ -269,7 +269,8 @@ public final class MinioTranslation {
         String[] parts = entry.split(":", 2);
         String policy = parts.length == 1 ? "" : parts[1].toLowerCase(Locale.ROOT);
         return switch (policy) {
-            case "", "none", "private" -> parts[0];
+            case "" -> parts[0];
+            case "none", "private" -> parts[0] + ":private";
             case "download", "public" -> {
                 warnings.add("Anonymous clients may download objects from the bucket " + parts[0] + ", but unlike in"
                         + " MinIO they may not " + (policy.equals("public") ? "list, upload or delete" : "list")

@@ -234,11 +234,11 @@ class MinioTranslationTest {
 
     @Test
     void translatesDefaultBucketsAndWarnsOfNarrowerAccess() {
-        variables.put("MINIO_DEFAULT_BUCKETS", "one, two:none;three:download four:public,");
+        variables.put("MINIO_DEFAULT_BUCKETS", "one, two:none;three:download four:public,five:Private,");
         MinioTranslation translation = translate();
 
         assertThat(translation.validate().config().getString("flare.declare.buckets"))
-                .isEqualTo("one,two,three:public,four:public");
+                .isEqualTo("one,two:private,three:public,four:public,five:private");
         assertThat(translation.warnings()).hasSize(2).last().asString().contains("four", "upload");
 
         variables.put("MINIO_DEFAULT_BUCKETS", "inbox:upload");
@@ -274,6 +274,21 @@ class MinioTranslationTest {
 
         variables.put(name, "off");
         assertThat(translate().warnings()).singleElement().asString().endsWith(name);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"MINIO_AUDIT_WEBHOOK_", "MINIO_NOTIFY_REDIS_", "MINIO_IDENTITY_OPENID_"})
+    void ignoresTheVariablesOfATargetThatIsOff(String prefix) {
+        variables.put(prefix + "ENABLE", "off");
+        variables.put(prefix + "ENDPOINT", "http://logs.invalid");
+        variables.put(prefix + "ENABLE_B", "off");
+        variables.put(prefix + "QUEUE_DIR_B", "/queue");
+        assertThat(translate().warnings()).singleElement().asString().contains(prefix + "ENDPOINT");
+
+        variables.put(prefix + "ENABLE_B", "on");
+        assertThatThrownBy(this::translate)
+                .hasMessageContaining(prefix + "QUEUE_DIR_B")
+                .hasMessageNotContaining(prefix + "ENDPOINT");
     }
 
     private MinioTranslation translate() {
