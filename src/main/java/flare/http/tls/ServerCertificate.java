@@ -70,7 +70,8 @@ final class ServerCertificate implements ReloadingCertificate.Loaded {
             throw new InvalidCertificateException(
                     file.path(), "no certificate found (-----BEGIN CERTIFICATE-----)", null);
         }
-        return chain;
+        // Concatenating cert.pem and fullchain.pem repeats the leaf, which a key store rejects.
+        return chain.stream().distinct().toList();
     }
 
     private static SSLContext context(Path chainFile, List<X509Certificate> chain, PrivateKey key) {

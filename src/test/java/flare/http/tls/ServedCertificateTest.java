@@ -41,6 +41,16 @@ class ServedCertificateTest {
                 .noneMatch(suite -> suite.contains("_CBC_") || suite.startsWith("TLS_RSA_"));
     }
 
+    @Test
+    void acceptsAChainThatRepeatsTheLeaf() throws IOException {
+        String chain = Files.readString(TlsFiles.path("chain.crt"));
+        String leaf = chain.substring(0, chain.indexOf("-----BEGIN", chain.indexOf("-----END")));
+        Path file = Files.writeString(dir.resolve("repeated.crt"), leaf + chain);
+
+        assertThat(ServerCertificate.load(file, TlsFiles.path("chain.key")).names())
+                .contains("localhost");
+    }
+
     @ParameterizedTest
     @CsvSource(
             delimiter = '|',
