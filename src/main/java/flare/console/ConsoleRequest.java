@@ -86,7 +86,8 @@ record ConsoleRequest(HttpRequest http, Headers headers, RawTarget target, Strin
             throw new ConsoleException(
                     403,
                     "The console allows plain HTTP only on localhost. Open it with https:// or through an "
-                            + "SSH tunnel");
+                            + "SSH tunnel. If a proxy terminates TLS, list it in flare.http.trusted-proxies and make it"
+                            + " send X-Forwarded-For and X-Forwarded-Proto");
         }
         Optional<String> site = headers.first("sec-fetch-site");
         boolean sameOrigin = site.isPresent()

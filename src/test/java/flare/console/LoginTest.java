@@ -270,7 +270,7 @@ class LoginTest {
         Response far = page.at("flare.example.com:8001").get("/console/me");
 
         assertThat(far.status()).isEqualTo(403);
-        assertThat(far.error()).contains("https://");
+        assertThat(far.error()).contains("https://", "flare.http.trusted-proxies");
         assertThat(page.at("flare.example.com:8001")
                         .login(ROOT_KEY, ROOT_SECRET)
                         .status())
