@@ -1,7 +1,8 @@
 package flare.metadata.raft;
 
+import flare.metadata.raft.RatisMember.Methods;
+import flare.metadata.raft.RatisMember.UpdaterFields;
 import java.lang.reflect.Field;
-import java.lang.reflect.Method;
 import java.util.concurrent.atomic.AtomicReference;
 import org.apache.ratis.server.RaftServer;
 import org.slf4j.Logger;
@@ -13,6 +14,8 @@ import org.slf4j.LoggerFactory;
  * a replacement disk. Ratis has no public method for stopping the thread.
  */
 final class FailedApplier {
+
+    static final String FAILED_STATE = "EXCEPTION";
 
     private static final Logger LOG = LoggerFactory.getLogger(FailedApplier.class);
     private static final long POLL_MILLIS = 50;
@@ -28,38 +31,30 @@ final class FailedApplier {
 
     private static void stopOnFailure(RaftServer.Division division) {
         try {
-            Object updater = invoke(invoke(division, "getState"), "getStateMachineUpdater");
-            Thread thread = (Thread) read(updater, "updater");
+            Object updater = Methods.GET_UPDATER
+                    .resolve()
+                    .invoke(Methods.GET_STATE.resolve().invoke(division));
+            Thread thread = (Thread) UpdaterFields.THREAD.resolve().get(updater);
             // The index is set only while another thread waits for this one. Otherwise, the thread closes the peer
             // itself.
-            AtomicReference<?> stopIndex = (AtomicReference<?>) read(updater, "stopIndex");
+            AtomicReference<?> stopIndex =
+                    (AtomicReference<?>) UpdaterFields.STOP_INDEX.resolve().get(updater);
+            Field state = UpdaterFields.STATE.resolve();
             while (thread.isAlive()) {
-                if (stopIndex.get() != null && read(updater, "state").toString().equals("EXCEPTION")) {
+                if (stopIndex.get() != null && state.get(updater).toString().equals(FAILED_STATE)) {
                     // In this state, the method stops the thread at once instead of waiting for the remaining entries.
-                    method(updater, "stopAndJoin").invoke(updater);
+                    Methods.STOP_AND_JOIN.resolve().invoke(updater);
                 }
                 thread.join(POLL_MILLIS);
             }
-        } catch (ReflectiveOperationException e) {
-            LOG.debug("Cannot watch the state machine thread of Raft peer {}", division.getId(), e);
+        } catch (ReflectiveOperationException | ClassCastException | IllegalArgumentException e) {
+            LOG.warn(
+                    "Cannot watch the state machine thread of Raft peer {}, probably because this version of Ratis is"
+                            + " not supported. If the peer does not close, restart this process.",
+                    division.getId(),
+                    e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
-    }
-
-    private static Object invoke(Object target, String name) throws ReflectiveOperationException {
-        return method(target, name).invoke(target);
-    }
-
-    private static Method method(Object target, String name) throws NoSuchMethodException {
-        Method method = target.getClass().getDeclaredMethod(name);
-        method.setAccessible(true);
-        return method;
-    }
-
-    private static Object read(Object target, String name) throws ReflectiveOperationException {
-        Field field = target.getClass().getDeclaredField(name);
-        field.setAccessible(true);
-        return field.get(target);
     }
 }

@@ -1,6 +1,6 @@
 package flare.metadata.raft;
 
-import java.lang.reflect.Method;
+import flare.metadata.raft.RatisMember.Methods;
 import java.util.Collection;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
@@ -39,7 +39,7 @@ final class InterruptedChange {
             boolean isVoter = isNewVoter || contains(conf.getPreviousPeers(), division.getId());
             try {
                 if (isVoter && state == LifeCycle.State.STARTING) {
-                    method(division, "startAsPeer", RaftPeerRole.class).invoke(division, RaftPeerRole.FOLLOWER);
+                    Methods.START_AS_PEER.resolve().invoke(division, RaftPeerRole.FOLLOWER);
                 } else if (isNewVoter
                         && state == LifeCycle.State.RUNNING
                         && division.getInfo().isListener()) {
@@ -94,15 +94,9 @@ final class InterruptedChange {
 
     /** Changes the role and then restarts the election timer, because the new voter may have the longest log. */
     private static void promote(RaftServer.Division division) throws ReflectiveOperationException {
-        method(division, "setRole", RaftPeerRole.class, Object.class).invoke(division, RaftPeerRole.FOLLOWER, REASON);
-        method(
-                        division,
-                        "changeToFollower",
-                        long.class,
-                        boolean.class,
-                        boolean.class,
-                        Object.class,
-                        AtomicBoolean.class)
+        Methods.SET_ROLE.resolve().invoke(division, RaftPeerRole.FOLLOWER, REASON);
+        Methods.CHANGE_TO_FOLLOWER
+                .resolve()
                 .invoke(
                         division,
                         division.getInfo().getCurrentTerm(), /* force */
@@ -110,12 +104,5 @@ final class InterruptedChange {
                         false,
                         REASON,
                         new AtomicBoolean());
-    }
-
-    private static Method method(RaftServer.Division division, String name, Class<?>... parameters)
-            throws NoSuchMethodException {
-        Method method = division.getClass().getDeclaredMethod(name, parameters);
-        method.setAccessible(true);
-        return method;
     }
 }
