@@ -11,12 +11,9 @@ import java.time.format.DateTimeParseException;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 
 /** Lists the buckets of a store. This is the first request to each store, so it explains wrong addresses and keys. */
 final class BucketNames {
-
-    private static final Set<String> CREDENTIAL_ERRORS = Set.of("InvalidAccessKeyId", "SignatureDoesNotMatch");
 
     /** The parts of the messages that differ between the source and Flare. */
     enum Side {
@@ -38,7 +35,8 @@ final class BucketNames {
 
         String credentialRemedy() {
             return "Check that " + variablePrefix + "_ACCESS_KEY and " + variablePrefix
-                    + "_SECRET_KEY are set and correct.";
+                    + "_SECRET_KEY are set and correct."
+                    + (this == SOURCE ? " Temporary credentials also need a valid FLARE_SOURCE_SESSION_TOKEN." : "");
         }
     }
 
@@ -56,11 +54,11 @@ final class BucketNames {
     static Optional<Listing> list(S3Client client, Side side) {
         RemoteRequest first = RemoteRequest.of("GET", "/");
         RemoteResponse response = connect(client, first, side);
-        if (!response.isSuccess() && client.failure(response).isTransient()) {
+        if (client.isRetryable(response)) {
             response = client.query(first);
         }
         RemoteException failure = client.failure(response);
-        if (CREDENTIAL_ERRORS.contains(failure.code())) {
+        if (failure.isCredentialFailure() || failure.code().equals("SignatureDoesNotMatch")) {
             throw new ImportRejectedException("The credentials for " + side.label + " are wrong: " + client.endpoint()
                     + " returned " + failure.code() + ". " + side.credentialRemedy());
         }
@@ -70,7 +68,7 @@ final class BucketNames {
         XmlElement page = response.findXml("ListAllMyBucketsResult")
                 .orElseThrow(() -> new ImportRejectedException("Cannot list the buckets of " + side.label + ": "
                         + failure.getMessage()
-                        + (failure.code().isEmpty() ? " instead of a list of buckets. " + side.addressRemedy : "")));
+                        + (failure.code().isEmpty() ? ". " + side.addressRemedy : "")));
         String ownerId =
                 page.child("Owner").flatMap(owner -> owner.optionalValue("ID")).orElse("");
         Map<String, Instant> created = new HashMap<>();

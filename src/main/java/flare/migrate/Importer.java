@@ -96,7 +96,7 @@ public final class Importer {
         Optional<BucketNames.Listing> listed = BucketNames.list(context.source(), Side.SOURCE);
         if (listed.isEmpty() && options.selection().buckets().isEmpty()) {
             throw new ImportRejectedException("The source denies listing its buckets. " + Side.SOURCE.credentialRemedy()
-                    + " If they are, name the buckets with --bucket.");
+                    + " If the credentials are correct, name the buckets with --bucket.");
         }
         return listed.orElse(new BucketNames.Listing(Map.of(), ""));
     }
@@ -216,9 +216,16 @@ public final class Importer {
             if (e.isTransient()) {
                 throw e;
             }
-            problems.add("Cannot import bucket " + bucket + ": " + e.getMessage()
-                    + (e.status() == 403 ? " (use the root credentials of that server)" : ""));
+            problems.add("Cannot import bucket " + bucket + ": " + e.getMessage() + remedy(bucket, e));
         }
+    }
+
+    private static String remedy(String bucket, RemoteException failure) {
+        if (failure.status() / 100 == 3) {
+            return " (leave the bucket out with --skip-bucket " + bucket
+                    + ", and import it from the URL of its region with --bucket " + bucket + ")";
+        }
+        return failure.status() == 403 ? " (use the root credentials of that server)" : "";
     }
 
     private void requireNoProblems() {

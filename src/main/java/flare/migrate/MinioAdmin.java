@@ -12,7 +12,7 @@ import java.util.Optional;
 /** The read-only calls to MinIO's admin API, for what the S3 API does not reveal. */
 final class MinioAdmin {
 
-    private static final String PATH = "/minio/admin/v3/";
+    private static final String PATH = RemoteRequest.MINIO_ADMIN_PATH;
 
     /** The owner that every MinIO server reports for its buckets. */
     private static final String OWNER_ID = "02d6176db174dc93cb1b899f7c6078f08654445fe8cf1b6ce98d8855f66bdbf4";
@@ -56,9 +56,9 @@ final class MinioAdmin {
     /** Returns the size limit of a bucket, 0 if it has none, or empty if MinIO does not reveal it. */
     Optional<Long> readQuota(String bucket) {
         RemoteResponse response =
-                client.query(RemoteRequest.of("GET", PATH + "get-bucket-quota").parameter("bucket", bucket));
+                client.probe(RemoteRequest.of("GET", PATH + "get-bucket-quota").parameter("bucket", bucket));
         JsonNode quota = json(response);
-        return response.isSuccess() || response.status() == 404
+        return (response.isSuccess() && quota.isObject()) || response.status() == 404
                 ? Optional.of(Math.max(
                         quota.path("size").asLong(), quota.path("quota").asLong()))
                 : Optional.empty();

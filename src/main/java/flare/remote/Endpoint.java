@@ -33,6 +33,11 @@ public record Endpoint(String scheme, String authority) {
                 scheme, url.getHost().toLowerCase(Locale.ROOT) + (isDefaultPort ? "" : ":" + url.getPort()));
     }
 
+    /** Returns false for an IP address, to which a bucket name cannot be prefixed. */
+    public boolean allowsVirtualHosts() {
+        return !authority.matches("\\[.*|[0-9][^.]*|[0-9.:]+");
+    }
+
     private static URI toUri(String text) {
         try {
             return new URI(text);

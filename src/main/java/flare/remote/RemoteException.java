@@ -16,25 +16,58 @@ public final class RemoteException extends RuntimeException {
     private static final int INSUFFICIENT_STORAGE = 507;
     private static final Set<String> QUOTA_CODES = Set.of("QuotaExceeded", "XMinioAdminBucketQuotaExceeded");
 
+    private static final Set<String> CREDENTIAL_CODES =
+            Set.of("InvalidAccessKeyId", "InvalidToken", "InvalidTokenId", "ExpiredToken", "TokenRefreshRequired");
+
     private final int status;
     private final String code;
+    private final boolean isTransient;
+
+    /** The endpoint that has failed, or an empty string if it is unknown. */
+    private final String server;
 
     /** @param code the S3 error code, or an empty string if the response has none */
     public RemoteException(int status, String code, String message) {
+        this(status, code, message, "", false);
+    }
+
+    private RemoteException(int status, String code, String message, String server, boolean isUnexpected) {
         super(message);
         this.status = status;
         this.code = code;
+        this.server = server;
+        this.isTransient = isUnexpected || TRANSIENT_STATUSES.contains(status) || TRANSIENT_CODES.contains(code);
     }
 
-    private RemoteException(String message, @Nullable Throwable cause) {
-        super(message, cause);
-        this.status = NO_RESPONSE;
-        this.code = "";
+    /** Returns the failure for a response. A 2xx status without an error code is transient, like a proxy's 502. */
+    static RemoteException response(String server, int status, String code, String description) {
+        return new RemoteException(
+                status, code, server + " returned " + description, server, status / 100 == 2 && code.isEmpty());
+    }
+
+    /** Returns the transient failure for a response that has a 2xx status, but is not the one that was requested. */
+    public static RemoteException unexpected(Endpoint server, String description) {
+        return response(server.toString(), 200, "", description);
     }
 
     /** Returns the failure for a connection that could not be opened, broke or stalled. */
     public static RemoteException connection(String message, @Nullable Throwable cause) {
-        return new RemoteException(message, cause);
+        return connection("", message, cause);
+    }
+
+    static RemoteException connection(String server, String message, @Nullable Throwable cause) {
+        RemoteException failure = new RemoteException(NO_RESPONSE, "", message, server, false);
+        failure.initCause(cause);
+        return failure;
+    }
+
+    public boolean isFrom(Endpoint endpoint) {
+        return server.equals(endpoint.toString());
+    }
+
+    /** Returns true if the store does not know the credentials, or if they have expired. */
+    public boolean isCredentialFailure() {
+        return CREDENTIAL_CODES.contains(code);
     }
 
     public int status() {
@@ -61,7 +94,7 @@ public final class RemoteException extends RuntimeException {
 
     /** Returns true if the same request may succeed later. */
     public boolean isTransient() {
-        return TRANSIENT_STATUSES.contains(status) || TRANSIENT_CODES.contains(code);
+        return isTransient;
     }
 
     @Override

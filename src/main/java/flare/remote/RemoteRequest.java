@@ -5,6 +5,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * An unsigned S3 request in path style.
@@ -14,6 +16,8 @@ import java.util.Map;
  * @param headers ASCII values by lower-case name
  */
 public record RemoteRequest(String method, String path, String query, Map<String, String> headers, byte[] body) {
+
+    public static final String MINIO_ADMIN_PATH = "/minio/admin/v3/";
 
     private static final byte[] EMPTY = new byte[0];
 
@@ -59,7 +63,20 @@ public record RemoteRequest(String method, String path, String query, Map<String
         return new RemoteRequest(method, path, query, headers, bytes);
     }
 
-    String target() {
-        return query.isEmpty() ? path : path + "?" + query;
+    /** Returns the percent-encoded name of the bucket, or an empty string if the request is not for a bucket. */
+    String bucketName() {
+        int end = path.indexOf('/', 1);
+        return path.startsWith(MINIO_ADMIN_PATH) ? "" : path.substring(1, end < 0 ? path.length() : end);
+    }
+
+    boolean hasKey() {
+        String bucket = bucketName();
+        return !bucket.isEmpty() && path.length() > bucket.length() + 2;
+    }
+
+    /** Returns true if the query has no other parameters than these. */
+    boolean hasOnly(Set<String> parameters) {
+        return query.isEmpty()
+                || Stream.of(query.split("&", -1)).allMatch(pair -> parameters.contains(pair.split("=", 2)[0]));
     }
 }

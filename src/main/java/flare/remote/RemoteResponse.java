@@ -6,15 +6,38 @@ import flare.xml.XmlElement;
 import java.net.http.HttpHeaders;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
-/** A response with its complete body. */
-public record RemoteResponse(int status, HttpHeaders headers, byte[] body) {
+/**
+ * A response with its complete body.
+ *
+ * @param isSuccess false for a 2xx status too, if the response is not the {@link ExpectedResponse}
+ */
+public record RemoteResponse(int status, HttpHeaders headers, byte[] body, boolean isSuccess) {
 
     /** The limit on elements in a document. It is enough for a listing page in which every version has metadata. */
     private static final int MAX_ELEMENTS = 500_000;
 
-    public boolean isSuccess() {
-        return status / 100 == 2;
+    private static final int MAX_PROLOG_BYTES = 64 * 1024;
+
+    /** Matches up to the name of the first element or of the document type. */
+    private static final Pattern ROOT = Pattern.compile(
+            "\uFEFF?\\s*+(?:<\\?[^>]*+>\\s*+|<!--[^>]*+>\\s*+){0,8}<(?:(?i:!DOCTYPE)\\s+)?(?:\\w+:)?(\\w+)");
+
+    public RemoteResponse(int status, HttpHeaders headers, byte[] body) {
+        this(status, headers, body, status / 100 == 2);
+    }
+
+    /** Returns the name of the root element, even of a malformed document, or an empty string for any other body. */
+    public String rootName() {
+        Matcher root =
+                ROOT.matcher(new String(body, 0, Math.min(body.length, MAX_PROLOG_BYTES), StandardCharsets.UTF_8));
+        return root.lookingAt() ? root.group(1) : "";
+    }
+
+    public boolean isBlank() {
+        return text().isBlank();
     }
 
     public Optional<String> header(String name) {

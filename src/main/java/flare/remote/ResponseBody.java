@@ -62,7 +62,7 @@ final class ResponseBody implements BodySubscriber<ByteStream>, ByteStream {
             Signal signal = take();
             if (signal.failure() != null) {
                 throw RemoteException.connection(
-                        "The connection to " + server + " broke during a response", signal.failure());
+                        server, "The connection to " + server + " broke during a response", signal.failure());
             }
             ended = signal.isEnd();
             requireProgress(signal, nanoTime.getAsLong() - startNanos);
@@ -84,6 +84,7 @@ final class ResponseBody implements BodySubscriber<ByteStream>, ByteStream {
             periodBytes = 0;
         } else if (!ended && periodNanos > period.toNanos()) {
             throw RemoteException.connection(
+                    server,
                     "The response from " + server + " is too slow: only " + periodBytes + " bytes arrived in "
                             + Durations.format(period),
                     null);

@@ -31,8 +31,9 @@ import java.util.concurrent.TimeoutException;
 import javax.net.ssl.SSLContext;
 
 /**
- * Sends signed requests to one S3 endpoint. It is thread-safe. It never follows redirects, and it signs for the region
- * that the server asks for. All failures are thrown as {@link RemoteException}.
+ * Sends signed requests to one S3 endpoint. It is thread-safe. It never follows redirects, but uses the region that
+ * the server asks for. A response is a success only if it is the {@link ExpectedResponse}. All failures are thrown as
+ * {@link RemoteException}.
  */
 public final class S3Client {
 
@@ -47,13 +48,42 @@ public final class S3Client {
 
     private static final int MAX_MESSAGE_LENGTH = 500;
 
-    public record Credentials(AccessKeyId accessKey, SecretKey secretKey) {}
+    public record Credentials(AccessKeyId accessKey, SecretKey secretKey, Optional<SessionToken> token) {
+
+        public Credentials(AccessKeyId accessKey, SecretKey secretKey) {
+            this(accessKey, secretKey, Optional.empty());
+        }
+
+        private Signer signer(String region) {
+            Signer signer = new Signer(accessKey, secretKey, region);
+            return token.map(value -> value.addTo(signer)).orElse(signer);
+        }
+    }
 
     /**
      * @param credentials empty to send unsigned requests
      * @param trust the trusted certificates, or empty for those of the JVM
+     * @param virtualHosts true to name the bucket in the host instead of the path
      */
-    public record Connection(Endpoint endpoint, Optional<Credentials> credentials, Optional<SSLContext> trust) {}
+    public record Connection(
+            Endpoint endpoint,
+            Optional<Credentials> credentials,
+            Optional<SSLContext> trust,
+            boolean virtualHosts,
+            Proxies proxies) {
+
+        public Connection {
+            if (virtualHosts && !endpoint.allowsVirtualHosts()) {
+                throw new IllegalArgumentException(
+                        "Virtual hosts need a URL with a host name, but the URL is " + endpoint);
+            }
+        }
+
+        /** Uses path style, and the proxy variables of this process. */
+        public Connection(Endpoint endpoint, Optional<Credentials> credentials, Optional<SSLContext> trust) {
+            this(endpoint, credentials, trust, false, Proxies.fromEnvironment());
+        }
+    }
 
     /** A successful response whose body has not been read yet. The caller must close the body. */
     public record Download(int status, HttpHeaders headers, ByteStream body) {}
@@ -63,7 +93,7 @@ public final class S3Client {
     private final Clock clock;
     private final RenewingHttpClient http;
     private final String server;
-    private volatile String region;
+    private final Routes routes;
 
     public S3Client(Connection connection, RetryPolicy retries, Clock clock) {
         this(connection, DEFAULT_REGION, retries, clock);
@@ -71,13 +101,14 @@ public final class S3Client {
 
     /** @param region the region to sign for, until the server asks for another one */
     public S3Client(Connection connection, String region, RetryPolicy retries, Clock clock) {
-        this.region = region;
+        this.routes = new Routes(connection.endpoint(), region, connection.virtualHosts());
         this.connection = connection;
         this.retries = retries;
         this.clock = clock;
         this.server = connection.endpoint().toString();
         HttpClient.Builder builder = HttpClients.builderFor(server)
                 .version(HttpClient.Version.HTTP_1_1)
+                .proxy(connection.proxies())
                 .connectTimeout(CONNECT_TIMEOUT);
         connection.trust().ifPresent(builder::sslContext);
         if (connection.endpoint().scheme().equals("http")) {
@@ -89,6 +120,15 @@ public final class S3Client {
 
     public Endpoint endpoint() {
         return connection.endpoint();
+    }
+
+    /** Returns the region that requests for the bucket are signed for. */
+    public String region(String bucket) {
+        return routes.choose(RemoteRequest.bucket("GET", bucket)).region();
+    }
+
+    public Optional<Credentials> credentials() {
+        return connection.credentials();
     }
 
     public RetryPolicy retries() {
@@ -108,23 +148,33 @@ public final class S3Client {
         });
     }
 
-    /** Sends a request without retries, and returns the response regardless of its status. */
-    public RemoteResponse sendOnce(RemoteRequest request) {
-        String signedFor = region;
-        RemoteResponse response = read(exchange(request));
-        Optional<String> expected = expectedRegion(response).filter(name -> !name.equals(signedFor));
-        if (expected.isEmpty()) {
-            return response;
-        }
-        region = expected.get();
-        return read(exchange(request));
+    /** Like {@link #query}, but also returns a web page, for an address that may lead to a console or a proxy. */
+    public RemoteResponse probe(RemoteRequest request) {
+        RemoteResponse response = retries.call(() -> sendOnce(request));
+        return isRetryable(response) ? query(request) : response;
     }
 
-    /** Sends a request without retries, and streams the response. */
+    /** Returns true for a transient error, but not for a web page with a 2xx status. */
+    public boolean isRetryable(RemoteResponse response) {
+        return !response.isSuccess()
+                && failure(response).isTransient()
+                && (response.status() / 100 != 2 || response.rootName().equals("Error"));
+    }
+
+    /** Sends a request without retries, and returns the response regardless of its status. */
+    public RemoteResponse sendOnce(RemoteRequest request) {
+        Routes.Route route = routes.choose(request);
+        RemoteResponse response = read(request, exchange(request, route));
+        return routes.learn(request, route, response)
+                ? read(request, exchange(request, routes.choose(request)))
+                : response;
+    }
+
+    /** Requests an object without retries, and streams its data. */
     public Download download(RemoteRequest request) {
-        HttpResponse<ByteStream> response = exchange(request);
-        if (response.statusCode() / 100 != 2) {
-            throw failure(read(response));
+        HttpResponse<ByteStream> response = exchange(request, routes.choose(request));
+        if (response.statusCode() / 100 != 2 || !ExpectedResponse.describesObject(response.headers())) {
+            throw failure(read(request, response));
         }
         return new Download(response.statusCode(), response.headers(), response.body());
     }
@@ -137,12 +187,13 @@ public final class S3Client {
      */
     public RemoteResponse upload(RemoteRequest request, Payload payload, ByteStream content, long length) {
         RequestBody body = new RequestBody(length, server, retries.stallTimeout());
-        CompletableFuture<HttpResponse<ByteStream>> response =
-                start(sign(request, payload).method(request.method(), body).build());
+        CompletableFuture<HttpResponse<ByteStream>> response = start(sign(request, routes.choose(request), payload)
+                .method(request.method(), body)
+                .build());
         var unused = response.whenComplete((result, failure) -> body.cancel());
         try {
             body.send(content);
-            return requireSuccess(read(await(response)));
+            return requireSuccess(read(request, await(response)));
         } catch (RuntimeException e) {
             body.abort(e);
             abandon(response);
@@ -161,31 +212,63 @@ public final class S3Client {
     public RemoteException failure(RemoteResponse response) {
         String code = response.findErrorField("Code").orElse("");
         String message = response.findErrorField("Message").orElse("");
-        String description = (response.status() + " " + code).strip() + (message.isEmpty() ? "" : ": " + message);
-        return new RemoteException(
+        String detail = switch (response.status() / 100) {
+            case 2 -> code.isEmpty() ? " without the expected S3 response" : "";
+            case 3 -> describeRedirect(response);
+            default -> "";
+        };
+        String description = (response.status() + " " + code).strip()
+                + detail
+                + (code.isEmpty() ? describeProxy() : "")
+                + (message.isEmpty() ? "" : ": " + message);
+        return RemoteException.response(
+                server,
                 response.status(),
                 code,
-                server + " returned " + description.substring(0, Math.min(description.length(), MAX_MESSAGE_LENGTH)));
+                description.substring(0, Math.min(description.length(), MAX_MESSAGE_LENGTH)));
     }
 
-    private static Optional<String> expectedRegion(RemoteResponse response) {
-        if (response.status() != 400 && response.status() != 301) {
-            return Optional.empty();
-        }
-        return response.findErrorField("Region")
-                .or(() -> response.header("x-amz-bucket-region"))
-                .filter(name -> name.matches("[A-Za-z0-9._-]{1,64}"));
+    private static String describeRedirect(RemoteResponse response) {
+        return Routes.findRegion(response)
+                        .map(region -> " for the region " + region)
+                        .orElse("")
+                + response.findErrorField("Endpoint")
+                        .map(host -> " to the endpoint " + host)
+                        .orElse("");
     }
 
-    private HttpResponse<ByteStream> exchange(RemoteRequest request) {
-        HttpRequest signed = sign(request, Payload.of(request.body()))
+    private String describeProxy() {
+        return connection.proxies().describe(URI.create(server));
+    }
+
+    /**
+     * R2 and Google Cloud Storage decompress a gzip object unless the request accepts that encoding. Only the repeated
+     * request accepts it, because proxies would otherwise compress other objects. The header is unsigned, because both
+     * stores rewrite it before they check the signature.
+     */
+    private HttpResponse<ByteStream> exchange(RemoteRequest request, Routes.Route route) {
+        HttpRequest.Builder signed = sign(request, route, Payload.of(request.body()))
                 .method(
                         request.method(),
                         request.body().length == 0
                                 ? BodyPublishers.noBody()
                                 : BodyPublishers.ofByteArray(request.body()))
-                .timeout(retries.stallTimeout())
-                .build();
+                .timeout(retries.stallTimeout());
+        HttpResponse<ByteStream> response = exchange(signed.build());
+        if (!isDecompressed(response.headers()) || ExpectedResponse.of(request) != ExpectedResponse.OBJECT) {
+            return response;
+        }
+        response.body().close();
+        return exchange(signed.header("accept-encoding", "gzip").build());
+    }
+
+    private static boolean isDecompressed(HttpHeaders headers) {
+        return headers.firstValue("etag").orElse("").startsWith("W/")
+                || (headers.allValues("x-goog-stored-content-encoding").contains("gzip")
+                        && headers.firstValue("content-encoding").isEmpty());
+    }
+
+    private HttpResponse<ByteStream> exchange(HttpRequest signed) {
         CompletableFuture<HttpResponse<ByteStream>> response = start(signed);
         try {
             return await(response);
@@ -212,18 +295,19 @@ public final class S3Client {
         return http.sendAsync(request, head -> new ResponseBody(server, retries.stallTimeout(), System::nanoTime));
     }
 
-    private HttpRequest.Builder sign(RemoteRequest request, Payload payload) {
+    private HttpRequest.Builder sign(RemoteRequest request, Routes.Route route, Payload payload) {
         Map<String, List<String>> headers = new HashMap<>();
         request.headers().forEach((name, value) -> headers.put(name, List.of(value)));
-        headers.put("host", List.of(connection.endpoint().authority()));
+        headers.put("host", List.of(route.authority()));
         headers.put("x-amz-content-sha256", List.of(payload.text()));
-        WireRequest unsigned = new WireRequest(request.method(), request.path(), request.query(), headers);
+        WireRequest unsigned = new WireRequest(request.method(), route.path(), request.query(), headers);
         WireRequest signed = connection
                 .credentials()
-                .map(keys ->
-                        new Signer(keys.accessKey(), keys.secretKey(), region).sign(unsigned, payload, clock.instant()))
+                .map(keys -> keys.signer(route.region()).sign(unsigned, payload, clock.instant()))
                 .orElse(unsigned);
-        HttpRequest.Builder builder = HttpRequest.newBuilder(URI.create(server + request.target()));
+        String target = route.path() + (request.query().isEmpty() ? "" : "?" + request.query());
+        HttpRequest.Builder builder =
+                connection.proxies().newRequest(URI.create(endpoint().scheme() + "://" + route.authority() + target));
         signed.headers().forEach((name, values) -> {
             if (!name.equals("host")) {
                 builder.header(name, values.get(0));
@@ -244,8 +328,8 @@ public final class S3Client {
         }
     }
 
-    private RemoteResponse read(HttpResponse<ByteStream> response) {
-        boolean isDocument = response.request().method().equals("GET") && response.statusCode() / 100 == 2;
+    private RemoteResponse read(RemoteRequest request, HttpResponse<ByteStream> response) {
+        boolean isDocument = request.method().equals("GET") && response.statusCode() / 100 == 2;
         int maxBytes = isDocument ? MAX_DOCUMENT_BYTES : MAX_RESULT_BYTES;
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         try (ByteStream body = response.body()) {
@@ -261,21 +345,24 @@ public final class S3Client {
                 bytes.writeBytes(piece);
             }
         }
-        return new RemoteResponse(response.statusCode(), response.headers(), bytes.toByteArray());
+        RemoteResponse result = new RemoteResponse(response.statusCode(), response.headers(), bytes.toByteArray());
+        boolean isSuccess = result.isSuccess() && ExpectedResponse.of(request).isMetBy(request, result);
+        return new RemoteResponse(result.status(), result.headers(), result.body(), isSuccess);
     }
 
     private RemoteException connectionFailure(Throwable failure) {
         if (failure instanceof ConnectException || failure instanceof HttpConnectTimeoutException) {
-            return RemoteException.connection("Cannot connect to " + server, failure);
+            return RemoteException.connection(server, "Cannot connect to " + server + describeProxy(), failure);
         }
         if (failure instanceof HttpTimeoutException) {
             return stalled(server, retries.stallTimeout());
         }
-        return RemoteException.connection("The connection to " + server + " failed: " + failure.getMessage(), failure);
+        return RemoteException.connection(
+                server, "The connection to " + server + describeProxy() + " failed: " + failure.getMessage(), failure);
     }
 
     static RemoteException stalled(String server, Duration timeout) {
         return RemoteException.connection(
-                "The connection to " + server + " made no progress for " + Durations.format(timeout), null);
+                server, "The connection to " + server + " made no progress for " + Durations.format(timeout), null);
     }
 }

@@ -4,6 +4,7 @@ import flare.cli.common.CommandFailedException;
 import flare.cli.common.ExitCode;
 import flare.io.SecretFile;
 import flare.remote.S3Client.Credentials;
+import flare.remote.SessionToken;
 import flare.sigv4.AccessKeyId;
 import flare.sigv4.SecretKey;
 import java.io.IOException;
@@ -17,8 +18,15 @@ record CredentialVariables(Map<String, String> environment) {
 
     Credentials source() {
         return read("FLARE_SOURCE_ACCESS_KEY", "FLARE_SOURCE_SECRET_KEY", "FLARE_SOURCE_SECRET_KEY_FILE")
+                .map(keys -> new Credentials(keys.accessKey(), keys.secretKey(), sourceToken()))
                 .orElseThrow(() ->
                         usage("Set FLARE_SOURCE_ACCESS_KEY and FLARE_SOURCE_SECRET_KEY to the source's credentials."));
+    }
+
+    private Optional<SessionToken> sourceToken() {
+        return get("FLARE_SOURCE_SESSION_TOKEN")
+                .or(() -> get("FLARE_SOURCE_SESSION_TOKEN_FILE").map(CredentialVariables::readFile))
+                .map(token -> parse("FLARE_SOURCE_SESSION_TOKEN", token, SessionToken::of));
     }
 
     /** Returns empty if the variables are unset, which suits a server without authentication. */

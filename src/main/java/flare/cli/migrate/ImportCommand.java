@@ -15,6 +15,7 @@ import flare.mirror.InvalidListingException;
 import flare.mirror.RateLimit;
 import flare.model.ByteSize;
 import flare.remote.Endpoint;
+import flare.remote.Proxies;
 import flare.remote.RemoteException;
 import flare.remote.RetryPolicy;
 import flare.remote.S3Client;
@@ -47,6 +48,7 @@ import picocli.CommandLine.Spec;
             "The command only reads from the source. You can interrupt and repeat it, and each run copies only what"
                     + " has changed. It reads the source's credentials from FLARE_SOURCE_ACCESS_KEY and"
                     + " FLARE_SOURCE_SECRET_KEY, and Flare's from FLARE_ROOT_ACCESS_KEY and FLARE_ROOT_SECRET_KEY."
+                    + " Temporary credentials of the source also need FLARE_SOURCE_SESSION_TOKEN."
                     + " docs/from-minio.md describes the steps."
         },
         footerHeading = "%nExamples:%n",
@@ -141,6 +143,11 @@ public final class ImportCommand implements Callable<Integer> {
     @Option(names = "--ca-file", paramLabel = "FILE", description = "Additional certificates to trust, in PEM format.")
     private @Nullable Path caFile;
 
+    @Option(
+            names = "--virtual-hosts",
+            description = "Address the source's buckets as BUCKET.HOST instead of HOST/BUCKET.")
+    private boolean virtualHosts;
+
     private final Map<String, String> environment;
     private final RetryPolicy retries;
 
@@ -159,14 +166,20 @@ public final class ImportCommand implements Callable<Integer> {
         CredentialVariables variables = new CredentialVariables(environment);
         Optional<SSLContext> trust = trust();
         Endpoint sourceEndpoint = parseEndpoint(url, "source URL");
+        if (virtualHosts && !sourceEndpoint.allowsVirtualHosts()) {
+            throw usage("--virtual-hosts needs a source URL with a host name instead of an IP address.");
+        }
         Optional<Endpoint> givenEndpoint = Optional.ofNullable(endpoint).map(text -> parseEndpoint(text, "--endpoint"));
         S3Client.Credentials sourceCredentials = variables.source();
         Optional<S3Client.Credentials> rootCredentials = variables.root();
         AdminTarget admin =
                 new AdminTarget(server, sourceCredentials.accessKey().text(), userSource);
         admin.requireFeatureLevel();
-        S3Client source = client(sourceEndpoint, Optional.of(sourceCredentials), trust);
-        S3Client target = client(givenEndpoint.orElseGet(admin::findS3Endpoint), rootCredentials, trust);
+        S3Client source = client(new S3Client.Connection(
+                sourceEndpoint, Optional.of(sourceCredentials), trust, virtualHosts, new Proxies(environment)));
+        // Like the admin API, Flare's S3 endpoint is reached without the proxy variables.
+        S3Client target = client(new S3Client.Connection(
+                givenEndpoint.orElseGet(admin::findS3Endpoint), rootCredentials, trust, false, new Proxies(Map.of())));
         try (ReportFile file = ReportFile.open(reportFile)) {
             ImportReport report = new ImportReport(file::write);
             int status = run(
@@ -201,8 +214,8 @@ public final class ImportCommand implements Callable<Integer> {
         }
     }
 
-    private S3Client client(Endpoint address, Optional<S3Client.Credentials> credentials, Optional<SSLContext> trust) {
-        return new S3Client(new S3Client.Connection(address, credentials, trust), retries, Clock.systemUTC());
+    private S3Client client(S3Client.Connection connection) {
+        return new S3Client(connection, retries, Clock.systemUTC());
     }
 
     private ImportOptions options() {
