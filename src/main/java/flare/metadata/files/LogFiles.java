@@ -5,7 +5,6 @@ import flare.metadata.PeerIds;
 import flare.metadata.files.MetaDirectory.Identity;
 import flare.metadata.state.ReplicatedState.Position;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -45,7 +44,8 @@ public final class LogFiles {
     }
 
     static List<Segment> segments(Path directory) throws IOException {
-        if (!Files.isDirectory(directory)) {
+        // A failed lookup must not make the log look empty.
+        if (Files.notExists(directory)) {
             return List.of();
         }
         try (Stream<Path> files = Files.list(directory)) {
@@ -91,7 +91,8 @@ public final class LogFiles {
     static Optional<String> configurationLoss(Path directory, Identity peer) throws IOException {
         boolean lost = !PeerIds.isLocal(peer.peer())
                 && recordedPeers(directory).isEmpty()
-                && !Snapshots.newestFirst(directory.resolveSibling("sm")).isEmpty();
+                && !Snapshots.newestFirst(directory.resolveSibling("sm")).isEmpty()
+                && StoredConfiguration.findInLog(directory).isEmpty();
         return lost ? Optional.of(directory.resolve(CONFIGURATION) + " is missing or damaged") : Optional.empty();
     }
 
@@ -106,8 +107,7 @@ public final class LogFiles {
                                 .setAddress(address)))
                 .build();
         DurableFiles.replace(directory.resolve(CONFIGURATION), members.toByteArray());
-        String vote = "term=" + snapshot.term() + "\nvotedFor=\n";
-        DurableFiles.replace(directory.resolve("raft-meta"), vote.getBytes(StandardCharsets.UTF_8));
+        VoteFile.write(directory.resolve(VoteFile.NAME), snapshot.term());
     }
 
     private static Optional<RaftConfigurationProto> configuration(Path directory) throws IOException {
@@ -116,7 +116,7 @@ public final class LogFiles {
 
     static Optional<LogEntryProto> configurationEntry(Path directory) throws IOException {
         Path file = directory.resolve(CONFIGURATION);
-        if (!Files.exists(file)) {
+        if (Files.notExists(file)) {
             return Optional.empty();
         }
         try {

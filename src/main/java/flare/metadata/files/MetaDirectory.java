@@ -4,7 +4,6 @@ import flare.io.DurableFiles;
 import flare.io.LockFile;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -268,8 +267,6 @@ public final class MetaDirectory implements AutoCloseable {
                     : Optional.of(identityFile() + " was changed");
         } catch (NoSuchFileException e) {
             return Optional.of(identityFile() + " was deleted or moved");
-        } catch (AccessDeniedException e) {
-            return Optional.of(identityFile() + " is not readable");
         }
     }
 

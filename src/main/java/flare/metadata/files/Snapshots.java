@@ -245,7 +245,7 @@ public final class Snapshots implements StateMachineStorage {
     }
 
     private static List<Path> children(Path parent, String prefix) throws IOException {
-        if (!Files.isDirectory(parent)) {
+        if (Files.notExists(parent)) {
             return List.of();
         }
         try (Stream<Path> children = Files.list(parent)) {

@@ -63,8 +63,7 @@ public final class StoredConfiguration {
             return;
         }
         Path file = current.resolve(LogFiles.CONFIGURATION);
-        Optional<LogEntryProto> entry =
-                findInLog(current, Snapshots.position(snapshots.get(0)).index());
+        Optional<LogEntryProto> entry = findInLog(current);
         boolean wasAlwaysAlone = standalone && Files.notExists(directory.root().resolve(OTHER_VOTERS));
         if (entry.isPresent()) {
             LOG.warn(
@@ -82,8 +81,56 @@ public final class StoredConfiguration {
         }
     }
 
-    /** Returns the configuration at the snapshot. A later entry does not qualify, because a leader may still undo it. */
-    private static Optional<LogEntryProto> findInLog(Path current, long snapshotIndex) throws IOException {
+    /**
+     * Throws unless Ratis has loaded the stored configuration. It ignores an error while reading the file.
+     *
+     * @param loadedIndex the log index of the configuration that Ratis has before it reads the log
+     */
+    public static void requireLoaded(Path current, long loadedIndex) throws IOException {
+        if (LogFiles.configurationEntry(current)
+                .filter(entry -> entry.hasConfigurationEntry() && entry.getIndex() > loadedIndex)
+                .isPresent()) {
+            throw new IOException(
+                    "Cannot read " + current.resolve(LogFiles.CONFIGURATION) + ". Check the disk, and start again.");
+        }
+    }
+
+    /** Stores an applied configuration if Ratis could not. Ratis only logs that error, and may leave the file empty. */
+    public void ensureStored(MetaDirectory.Identity identity, LogEntryProto applied) throws IOException {
+        Path current = directory.current(identity);
+        if (LogFiles.configurationEntry(current)
+                .filter(entry -> entry.hasConfigurationEntry() && entry.getIndex() >= applied.getIndex())
+                .isEmpty()) {
+            DurableFiles.replace(current.resolve(LogFiles.CONFIGURATION), applied.toByteArray());
+        }
+    }
+
+    /** Returns a committed configuration that is not older than the newest snapshot, which must exist. */
+    static Optional<LogEntryProto> findInLog(Path current) throws IOException {
+        long snapshotIndex = Snapshots.position(
+                        Snapshots.newestFirst(current.resolveSibling("sm")).get(0))
+                .index();
+        Optional<LogEntryProto> atSnapshot = findAt(current, snapshotIndex);
+        Path file = current.resolve(LogFiles.CONFIGURATION);
+        // An empty file shows that a committed configuration could not be stored. The peer then stopped without taking
+        // a snapshot, so the first configuration after the snapshot is committed too.
+        return atSnapshot.isEmpty() && Files.exists(file) && Files.size(file) == 0
+                ? findAfter(current, snapshotIndex)
+                : atSnapshot;
+    }
+
+    private static Optional<LogEntryProto> findAfter(Path current, long snapshotIndex) throws IOException {
+        for (Segment segment : LogReader.segments(current)) {
+            for (LogEntryProto entry : LogReader.entries(segment)) {
+                if (entry.hasConfigurationEntry() && entry.getIndex() > snapshotIndex) {
+                    return Optional.of(entry);
+                }
+            }
+        }
+        return Optional.empty();
+    }
+
+    private static Optional<LogEntryProto> findAt(Path current, long snapshotIndex) throws IOException {
         Optional<LogEntryProto> found = Optional.empty();
         for (Segment segment : LogReader.segments(current)) {
             for (LogEntryProto entry : LogReader.entries(segment)) {

@@ -4,6 +4,7 @@ import flare.metadata.files.MetaDirectory;
 import flare.metadata.files.OpenPeerFiles;
 import java.io.Closeable;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.Executors;
@@ -92,10 +93,25 @@ final class DirectoryWatch implements Closeable {
      * toward a majority until the next periodic check. A sole voter becomes read-only instead.
      */
     void requireLogFiles() throws IOException {
-        Optional<String> cause = division.isSoleVoter() ? Optional.empty() : files.openSegmentLoss();
-        if (cause.isPresent()) {
+        Optional<String> cause = findLossBeforeSync();
+        if (cause.isPresent() && division.isSoleVoter()) {
+            loss.set(new Loss(cause.get(), false));
+        } else if (cause.isPresent()) {
             stop(new Loss(cause.get(), false));
             throw new IOException(cause.get());
+        }
+    }
+
+    private Optional<String> findLossBeforeSync() {
+        try {
+            Optional<String> cause = files.lossBeforeSync(division.flushed());
+            // Only a sole voter can trust a single check for gaps, because it never installs a snapshot.
+            return cause.isEmpty() && division.isSoleVoter() && files.hasLogDirectoryChanged()
+                    ? files.segmentLoss(division.flushed(), stateMachine::snapshotIndex)
+                    : cause;
+        } catch (IOException | UncheckedIOException e) {
+            LOG.debug("Cannot check the metadata directory", e);
+            return Optional.empty();
         }
     }
 
@@ -128,9 +144,13 @@ final class DirectoryWatch implements Closeable {
         try {
             Loss before = loss.get();
             Optional<Loss> found = findLoss();
-            // Discard this result if checkLogDirectory has found a loss in the meantime.
+            // Discard this result if another thread has found a loss in the meantime.
             if (loss.compareAndSet(before, found.orElse(null))) {
                 react(found);
+            }
+            if (found.isEmpty() && division.hasUnstoredTerm()) {
+                failure.report(new IOException(
+                        "Cannot store the Raft vote in " + directory.raft() + ". Check the disk and its free space."));
             }
         } catch (IOException | RuntimeException e) {
             LOG.debug("Cannot check the metadata directory", e);
@@ -145,8 +165,8 @@ final class DirectoryWatch implements Closeable {
         if (cause.isEmpty()) {
             cause = segmentLoss();
         }
-        if (cause.isEmpty()) {
-            cause = files.segmentReplacement(division.isSoleVoter());
+        if (cause.isEmpty() && division.isSoleVoter()) {
+            cause = files.segmentReplacement();
         }
         return cause.isPresent()
                 ? Optional.of(new Loss(cause.get(), false))

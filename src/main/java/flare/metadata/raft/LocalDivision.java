@@ -103,6 +103,23 @@ final class LocalDivision implements LogDiskWatch.Log {
                                 < LEADER_TIMEOUT.toMillis());
     }
 
+    /** Returns true if Ratis could not write the vote file. It then never starts an election again. */
+    boolean hasUnstoredTerm() throws IOException {
+        RaftServer.Division division = get();
+        if (isTermStored(division)) {
+            return false;
+        }
+        // Ratis holds this lock while it changes and stores the term, so a slow write does not count.
+        synchronized (division) {
+            return !isTermStored(division);
+        }
+    }
+
+    private static boolean isTermStored(RaftServer.Division division) throws IOException {
+        return division.getInfo().getCurrentTerm()
+                <= division.getRaftStorage().getMetadataFile().getMetadata().getTerm();
+    }
+
     long committed() {
         return get().getRaftLog().getLastCommittedIndex();
     }

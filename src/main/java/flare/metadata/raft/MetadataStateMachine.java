@@ -81,8 +81,8 @@ final class MetadataStateMachine extends BaseStateMachine {
         /** Called when a leader becomes known. On the leader itself, this precedes all of its requests. */
         void leaderChanged(RaftPeerId leader);
 
-        /** Called when a configuration with several voters is applied, before its log entry can be purged. */
-        default void otherVotersApplied() {}
+        /** Called when a configuration is applied, before its log entry can be purged. An error stops the peer. */
+        default void configurationApplied(LogEntryProto entry) throws IOException {}
 
         /** Called after a change of the state or the leadership, except for a plain session renewal. */
         default void changed() {}
@@ -275,8 +275,14 @@ final class MetadataStateMachine extends BaseStateMachine {
 
     @Override
     public void notifyConfigurationChanged(long term, long index, RaftConfigurationProto configuration) {
-        if (configuration.getPeersCount() > 1) {
-            host.otherVotersApplied();
+        try {
+            host.configurationApplied(LogEntryProto.newBuilder()
+                    .setTerm(term)
+                    .setIndex(index)
+                    .setConfigurationEntry(configuration)
+                    .build());
+        } catch (IOException e) {
+            throw fail(e);
         }
     }
 

@@ -61,7 +61,7 @@ final class PeerWatches implements Closeable {
 
     /** Starts the checks of the directory. Ratis must have created its files. */
     void watchDirectory() throws IOException {
-        OpenPeerFiles files = new OpenPeerFiles(directory, membership.identity());
+        OpenPeerFiles files = new OpenPeerFiles(directory, membership.identity(), System::nanoTime);
         directoryWatch = Optional.of(new DirectoryWatch(directory, files, division, stateMachine, failure));
         directoryWatch.get().start();
     }

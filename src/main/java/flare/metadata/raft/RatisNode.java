@@ -7,6 +7,7 @@ import flare.metadata.RaftStatus;
 import flare.metadata.codec.EncodedEnvelope;
 import flare.metadata.files.MetaDirectory;
 import flare.metadata.files.StoredConfiguration;
+import flare.metadata.files.VoteFile;
 import flare.metadata.group.GroupAdmin;
 import flare.metadata.group.Membership;
 import flare.metadata.group.PeerLocation;
@@ -14,6 +15,7 @@ import flare.metadata.group.RaftMembers;
 import flare.metadata.group.RaftTransport;
 import flare.metadata.group.SeedPort;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Clock;
@@ -23,6 +25,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import org.apache.ratis.conf.RaftProperties;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.Message;
@@ -67,6 +70,7 @@ public final class RatisNode implements CommandLog, AutoCloseable {
     private final PeerFailure failure;
     private final RollbackCheck rollback;
     private final StoredConfiguration configuration;
+    private final VoteFile votes;
     private final LocalDivision division;
     private final LeaderClient leaderClient;
     private final ReadIndex readIndex;
@@ -91,6 +95,7 @@ public final class RatisNode implements CommandLog, AutoCloseable {
             throws IOException {
         this.membership = membership;
         this.directory = directory;
+        this.votes = VoteFile.open(directory, membership.identity());
         this.live = new LiveState(directory.state(), replicated.opener());
         RaftGroupId groupId = membership.group();
         RaftPeerId own = membership.peer().getId();
@@ -170,7 +175,19 @@ public final class RatisNode implements CommandLog, AutoCloseable {
     }
 
     private RequestVoteRequestProto adjustVote(RequestVoteRequestProto request) {
+        if (!request.getPreVote()) {
+            permitVote(request.getCandidateTerm());
+        }
         return started ? InterruptedChange.favorRemainingVoter(division.get(), request) : request;
+    }
+
+    private void permitVote(long term) {
+        try {
+            votes.permit(term);
+        } catch (IOException e) {
+            failure.report(e);
+            throw new UncheckedIOException(e);
+        }
     }
 
     private void stopListenerTimer() throws IOException {
@@ -336,13 +353,15 @@ public final class RatisNode implements CommandLog, AutoCloseable {
         @Override
         public void logRecovered(Path current, long last) throws IOException {
             directory.requireExpectedIndex(last);
+            StoredConfiguration.requireLoaded(current, division.conf().getLogEntryIndex());
             configuration.restoreIfLost(current);
             rollback.check(current, last);
         }
 
         @Override
-        public void otherVotersApplied() {
-            if (local.isEmpty()) {
+        public void configurationApplied(LogEntryProto entry) throws IOException {
+            configuration.ensureStored(membership.identity(), entry);
+            if (local.isEmpty() && entry.getConfigurationEntry().getPeersCount() > 1) {
                 configuration.recordOtherVoters();
             }
         }
@@ -361,13 +380,14 @@ public final class RatisNode implements CommandLog, AutoCloseable {
 
         @Override
         public void beforeLogSync() throws IOException {
-            if (local.isPresent() && watches.directory().isPresent()) {
+            if (watches.directory().isPresent()) {
                 watches.directory().get().requireLogFiles();
             }
         }
 
         @Override
         public void leaderChanged(RaftPeerId leader) {
+            permitVote(division.info().getCurrentTerm());
             local.ifPresent(group -> group.elected(division.info().getCurrentTerm()));
             leaderClient.leaderChanged(leader);
         }

@@ -13,7 +13,9 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -123,10 +125,50 @@ class LostFilesTest {
 
             Files.delete(cluster.directory("c").resolve("identity"));
 
-            await().until(() -> cluster.failures.containsKey("c"));
+            await().dontCatchUncaughtExceptions().until(() -> cluster.failures.containsKey("c"));
             assertThat(cluster.failures).containsOnlyKeys("c");
             assertThat(cluster.failures.get("c")).hasMessageContainingAll("identity was deleted", "--replace c");
         }
+    }
+
+    @Test
+    void acknowledgesNoWriteThatStartsAfterTheLossOfAFile() throws Exception {
+        try (RaftCluster cluster = new RaftCluster(root, 1)) {
+            RaftMetadata peer = startWithOneWrite(cluster);
+            int number = 10;
+            for (String name : List.of("identity", "raft-meta", "log_inprogress_0")) {
+                Path file = find(cluster.directory("a"), name);
+                Path away = Files.move(file, root.resolve("away"));
+                int next = number++;
+                assertThatThrownBy(() -> create(peer, next), name).hasMessageContaining("read-only");
+                Files.move(away, file);
+                await().until(() -> peer.lostFiles().isEmpty());
+            }
+        }
+    }
+
+    @Test
+    void aPeerWithOtherVotersStopsIfItsOpenSegmentIsReplaced() throws Exception {
+        try (RaftCluster cluster = new RaftCluster(root, 3)) {
+            RaftMetadata peer = startThree(cluster);
+            create(peer, 1);
+            assertThat(bucket(peer, 1)).isPresent();
+            Path segment = DurableFiles.files(cluster.directory("c")).stream()
+                    .filter(file -> file.toString().contains("log_inprogress"))
+                    .findFirst()
+                    .orElseThrow();
+            Files.move(Files.copy(segment, root.resolve("copy")), segment, StandardCopyOption.ATOMIC_MOVE);
+
+            await().dontCatchUncaughtExceptions().until(() -> cluster.failures.containsKey("c"));
+            assertThat(cluster.failures.get("c")).hasMessageContaining("was replaced");
+        }
+    }
+
+    private static RaftMetadata startThree(RaftCluster cluster) {
+        cluster.startAll(List.of("a", "b", "c"));
+        RaftMetadata peer = Objects.requireNonNull(cluster.running.get("c"));
+        await().atMost(Duration.ofMinutes(1)).until(() -> peer.status().sessionLive());
+        return peer;
     }
 
     /** Only a check that finds every file in place ends the read-only state. */

@@ -1,0 +1,112 @@
+package flare.metadata.files;
+
+import flare.io.DurableFiles;
+import flare.metadata.files.MetaDirectory.Identity;
+import java.io.IOException;
+import java.io.StringReader;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Properties;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.zip.CRC32C;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Makes the loss of the vote file's content harmless. Ratis renames a new vote file into place even if it could not
+ * write it, so one write error during an election can leave the file empty on every voter.
+ *
+ * <p>A peer may forget its votes if it continues in a term above all terms in which it has voted. To know such a term,
+ * the peer never votes more than {@link #TERM_MARGIN} terms beyond a base term, which it stores in a separate file.
+ */
+public final class VoteFile {
+
+    static final String NAME = "raft-meta";
+
+    /**
+     * Older versions store no base term, so the last term of the log counts too. The margin is therefore far larger
+     * than any run of elections without a log entry. It must never be lowered.
+     */
+    static final long TERM_MARGIN = 100_000;
+
+    private static final Logger LOG = LoggerFactory.getLogger(VoteFile.class);
+    private static final Pattern BASE = Pattern.compile("flare-base-term 1\nterm (\\d{1,18})\n.*\n");
+
+    private final Path root;
+    private final Path file;
+    private final Path baseFile;
+    private long baseTerm;
+
+    private VoteFile(Path root, Identity identity) throws IOException {
+        this.root = root;
+        this.file = MetaDirectory.current(root, identity).resolve(NAME);
+        this.baseFile = root.resolve("base-term");
+        this.baseTerm = readBase(baseFile);
+    }
+
+    /** Repairs an incomplete vote file. Call it before Ratis starts. A missing file is left to the caller's checks. */
+    public static VoteFile open(MetaDirectory directory, Identity identity) throws IOException {
+        VoteFile votes = new VoteFile(directory.root(), identity);
+        if (!Files.notExists(votes.file) && !isComplete(Files.readString(votes.file, StandardCharsets.ISO_8859_1))) {
+            votes.repair();
+        }
+        return votes;
+    }
+
+    /** Must succeed before this peer grants a vote in the term, or acts as its leader. Rarely needs to write. */
+    public synchronized void permit(long term) throws IOException {
+        if (term > baseTerm + TERM_MARGIN) {
+            DurableFiles.replace(baseFile, renderBase(term).getBytes(StandardCharsets.US_ASCII));
+            baseTerm = term;
+        }
+    }
+
+    /** Writes a vote file with a term and no vote. */
+    static void write(Path file, long term) throws IOException {
+        DurableFiles.replace(file, ("term=" + term + "\nvotedFor=\n").getBytes(StandardCharsets.US_ASCII));
+    }
+
+    private void repair() throws IOException {
+        long logTerm = StoppedPeer.read(root).map(peer -> peer.last().term()).orElse(0L);
+        long term = Math.max(baseTerm, logTerm) + TERM_MARGIN + 1;
+        permit(term);
+        write(file, term);
+        LOG.warn("{} was incomplete, probably because of a write error. Continuing in Raft term {}.", file, term);
+    }
+
+    /** A file that was cut within its last line may still parse, but with a wrong term or candidate. */
+    private static boolean isComplete(String text) throws IOException {
+        Properties fields = new Properties();
+        try {
+            fields.load(new StringReader(text));
+        } catch (IllegalArgumentException invalidEscape) {
+            return false;
+        }
+        return text.endsWith("\n")
+                && fields.getProperty("term", "").matches("\\d{1,18}")
+                && fields.containsKey("votedFor");
+    }
+
+    private static long readBase(Path file) throws IOException {
+        if (Files.notExists(file)) {
+            return 0;
+        }
+        String text = Files.readString(file, StandardCharsets.ISO_8859_1);
+        Matcher fields = BASE.matcher(text);
+        if (!fields.matches() || !renderBase(Long.parseLong(fields.group(1))).equals(text)) {
+            throw new IOException(
+                    file
+                            + " is damaged or was written by a newer version. If this peer is the only voter, delete the file. Otherwise replace the peer.");
+        }
+        return Long.parseLong(fields.group(1));
+    }
+
+    private static String renderBase(long term) {
+        String body = "flare-base-term 1\nterm " + term + "\n";
+        CRC32C crc = new CRC32C();
+        crc.update(body.getBytes(StandardCharsets.US_ASCII));
+        return body + "crc32c " + Long.toHexString(crc.getValue()) + "\n";
+    }
+}

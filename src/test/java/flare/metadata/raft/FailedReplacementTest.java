@@ -1,0 +1,126 @@
+package flare.metadata.raft;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import flare.io.DurableFiles;
+import flare.metadata.files.FoundPeer;
+import flare.metadata.group.RaftTransport;
+import flare.metadata.peer.LedgerState;
+import flare.metadata.peer.RaftCluster;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.List;
+import java.util.UUID;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Write errors in the files that Ratis replaces: the vote and the configuration. */
+@Tag("slow")
+class FailedReplacementTest {
+
+    private static final Duration LIMIT = Duration.ofSeconds(60);
+    private static final List<String> PEERS = List.of("a", "b", "c");
+
+    @TempDir
+    Path root;
+
+    @Test
+    void allVotersStartWithIncompleteVoteFilesAndNoneVotesTwice() throws Exception {
+        try (RaftCluster cluster = new RaftCluster(root, PEERS.size())) {
+            cluster.startAll(PEERS);
+            awaitSessions(cluster);
+            cluster.stopAll();
+            for (long term : new long[] {500, 5_000_000}) {
+                assertThat(startAndAsk(cluster, "b", term)).isTrue();
+                Files.writeString(current("a").resolve("raft-meta"), "");
+                assertThat(startAndAsk(cluster, "c", term)).isFalse();
+            }
+
+            Files.writeString(current("a").resolve("raft-meta"), "");
+            Files.writeString(current("b").resolve("raft-meta"), "#\nvotedFor=a\nte");
+            Files.writeString(current("c").resolve("raft-meta"), "");
+            cluster.startAll(PEERS);
+            awaitSessions(cluster);
+            assertThat(cluster.failures).isEmpty();
+        }
+    }
+
+    @Test
+    void aCandidateThatCannotStoreItsVoteFails() throws Exception {
+        try (RaftCluster cluster = new RaftCluster(root, 2)) {
+            cluster.startAll(List.of("a", "b"));
+            awaitSessions(cluster);
+            cluster.stopAll();
+            cluster.start("a");
+            Files.createDirectory(current("a").resolve("raft-meta.tmp"));
+            cluster.start("b");
+
+            await().dontCatchUncaughtExceptions().atMost(LIMIT).until(() -> cluster.failures.containsKey("a"));
+            assertThat(cluster.failures.get("a")).hasMessageContaining("Cannot store the Raft vote");
+        }
+    }
+
+    @Test
+    void aPeerThatCannotStoreItsConfigurationFailsAndStartsAgain() throws Exception {
+        try (RaftCluster cluster = RaftCluster.ofOne(root)) {
+            cluster.start("a");
+            awaitSessions(cluster);
+            cluster.stopAll();
+            // The snapshot that a peer takes at shutdown covers its whole log.
+            for (Path file : DurableFiles.files(current("a"))) {
+                if (file.getFileName().toString().startsWith("log_")) {
+                    Files.delete(file);
+                }
+            }
+            Path obstacle = current("a").resolve("raft-meta.conf.tmp");
+            Files.createDirectories(obstacle.resolve("child"));
+            cluster.start("a");
+            await().dontCatchUncaughtExceptions().atMost(LIMIT).until(() -> cluster.failures.containsKey("a"));
+            cluster.stopAll();
+
+            DurableFiles.deleteTree(obstacle);
+            Files.writeString(current("a").resolve("raft-meta.conf"), "");
+            assertThat(FoundPeer.in(cluster.directory("a")).damage()).isEmpty();
+            cluster.start("a");
+            awaitSessions(cluster);
+        }
+    }
+
+    private boolean startAndAsk(RaftCluster cluster, String candidate, long term) throws IOException {
+        UUID group = UUID.fromString(group("a").getFileName().toString());
+        RatisNode.Replicated replicated =
+                new RatisNode.Replicated(LedgerState::open, Clock.systemUTC(), RaftTransport.plain());
+        try (RatisNode voter = PeerStart.start(
+                        cluster.settings("a"),
+                        cluster.directory("a"),
+                        "127.0.0.1",
+                        replicated,
+                        failure -> cluster.failures.put("a", failure));
+                VoteRequests requests = new VoteRequests("a", voter.address().getPort(), group)) {
+            requests.awaitVoter();
+            return requests.isGranted(candidate, term);
+        }
+    }
+
+    private static void awaitSessions(RaftCluster cluster) {
+        await().atMost(LIMIT)
+                .until(() -> cluster.running.values().stream()
+                        .allMatch(peer -> peer.status().sessionLive()));
+    }
+
+    private Path current(String peer) throws IOException {
+        return group(peer).resolve("current");
+    }
+
+    private Path group(String peer) throws IOException {
+        try (Stream<Path> groups = Files.list(root.resolve(peer).resolve("raft"))) {
+            return groups.findFirst().orElseThrow();
+        }
+    }
+}
