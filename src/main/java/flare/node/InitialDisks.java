@@ -3,7 +3,7 @@ package flare.node;
 import flare.cluster.NodeMap;
 import flare.cluster.NodeView;
 import flare.config.Settings;
-import flare.metadata.group.VoterPlan;
+import flare.metadata.peer.RaftMetadata;
 import flare.model.NodeState;
 import flare.node.disks.DiskState;
 import java.time.Duration;
@@ -54,7 +54,7 @@ final class InitialDisks {
 
     /** Returns the number of voters that the disks allow. The disks of the peers in {@code flare.raft.peers} are unknown. */
     int expectedVoters() {
-        return VoterPlan.expectedVoters(
+        return RaftMetadata.expectedVoters(
                 settings.raft().peers().isEmpty()
                         ? List.of(settings.node().disks().size())
                         : settings.node().peers().stream().map(this::countDisks).toList());

@@ -162,6 +162,11 @@ public final class RaftMetadata implements Metadata, AutoCloseable {
         return port.isPresent() ? Optional.of(URI.create("http://" + host + ":" + port.getAsInt())) : Optional.empty();
     }
 
+    /** Returns the number of voters that a store reaches at least, given the number of disks of each machine. */
+    public static int expectedVoters(List<Integer> disks) {
+        return VoterPlan.expectedVoters(disks);
+    }
+
     /** Returns true if the directory has ever been used by a peer. */
     public static boolean isUsed(Path directory) {
         return Files.exists(directory.resolve(MetaDirectory.IDENTITY));
