@@ -6,6 +6,7 @@ import flare.model.layout.ChunkRecord;
 import flare.model.layout.Coding;
 import flare.telemetry.SyncTimes;
 import java.net.URI;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
@@ -25,6 +26,12 @@ import org.apache.pekko.util.ByteString;
  * <p>Operations fail with {@link DataNodeException}, whose kind determines how the caller can react.
  */
 public interface DataNode extends CopyProvider {
+
+    /** The time for which a node treats read errors as temporary. It covers a controller reset or a path failover. */
+    Duration READ_ERROR_GRACE = Duration.ofSeconds(30);
+
+    /** The delay after which a second check of an UNREADABLE copy finds it either good or CORRUPT. */
+    Duration RECHECK_DELAY = READ_ERROR_GRACE.plusSeconds(1);
 
     /** Returns the expected identity of the node. Calls fail with REFUSED if a different node responds. */
     UUID uuid();

@@ -10,8 +10,10 @@ public class DataNodeException extends RuntimeException {
     public enum Kind {
         /** The node has no such copy. */
         NOT_FOUND,
-        /** The copy is corrupt, and the node has quarantined it. */
+        /** The copy is corrupt, or has been unreadable for {@link DataNode#READ_ERROR_GRACE}. It stays in place. */
         CORRUPT,
+        /** The disk returned an error for this copy. The copy may be intact, and a later read may succeed. */
+        UNREADABLE,
         /** A copy with different content already exists under that id. */
         CONFLICT,
         /** Only reserved space is left. */

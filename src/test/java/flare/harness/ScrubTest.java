@@ -110,7 +110,6 @@ class ScrubTest {
 
         await().atMost(LIMIT)
                 .until(() -> DiskCensus.isCopyOf(flipped, beforeFlip) && DiskCensus.isCopyOf(deleted, beforeDelete));
-        assertThat(DiskCensus.quarantined(server.directory())).hasSize(1);
         assertAllRight();
     }
 

@@ -44,6 +44,9 @@ class ShardRepairEndToEndTest {
             Files.write(shards.get(0), corrupt);
             assertThat(s3.send("GET", "/object/key", new byte[0]).is(200).body())
                     .isEqualTo(content);
+            await().atMost(TIMEOUT)
+                    .ignoreExceptions()
+                    .until(() -> !DiskCensus.quarantined(data).isEmpty());
             awaitRepair(server, data, Set.of());
             assertThat(Files.readAllBytes(shardFiles(data, Set.of()).get(0))).isNotEqualTo(corrupt);
 

@@ -5,6 +5,7 @@ import flare.data.DataNode;
 import flare.data.DataNodeException;
 import flare.data.DataNodeException.Kind;
 import flare.model.ChunkId;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -38,6 +39,9 @@ public final class MemoryNode implements DataNode {
 
     public final int number;
     public final TreeMap<ChunkId, Copy> copies = new TreeMap<>();
+    /** The errors that reads of some copies return. */
+    public final Map<ChunkId, Kind> readErrors = new HashMap<>();
+
     private final Map<UUID, MemoryNode> peers;
     private final Hooks hooks;
     public volatile boolean up = true;
@@ -147,6 +151,10 @@ public final class MemoryNode implements DataNode {
         Copy copy = copies.get(chunk);
         if (copy == null) {
             throw new DataNodeException(Kind.NOT_FOUND, "chunk " + chunk + " on node " + number);
+        }
+        Kind error = readErrors.get(chunk);
+        if (error != null) {
+            throw new DataNodeException(error, "chunk " + chunk + " on node " + number);
         }
         return new CopyReceipt(copy.length, copy.crc32c);
     }

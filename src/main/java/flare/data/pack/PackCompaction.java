@@ -4,7 +4,7 @@ import flare.data.pack.PackIndex.Copy;
 import flare.data.pack.PackIndex.PackStats;
 import flare.data.pack.PackIndex.State;
 import flare.data.pack.PackRecord.Located;
-import flare.model.ChunkId;
+import flare.model.FlareException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
@@ -16,8 +16,12 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Frees the space of deleted copies, one pack at a time: the pack's live records are appended to another pack, and then
@@ -25,12 +29,17 @@ import java.util.concurrent.Executor;
  * one thread, which may block.
  *
  * <p>A copy is dropped only if it has a tombstone or another copy has replaced it. A copy that is merely missing from
- * the index is kept, because the index may have lost rows.
+ * the index is kept, because the index may have lost rows. A live copy that is corrupt or unreadable stays in its
+ * pack until repair replaces or deletes it.
  *
  * <p>Each instance performs one run, which terminates because it considers only the packs that existed when it began.
  * Tombstones that are still needed count as live data, so that later runs do not rewrite the new packs again and again.
  */
 final class PackCompaction {
+
+    private static final Logger LOG = LoggerFactory.getLogger(PackCompaction.class);
+
+    private static final CompletionStage<?> DONE = CompletableFuture.completedStage(null);
 
     /** Compaction checks whether it should stop each time it has moved this many bytes. */
     private static final long STEP_BYTES = 1024 * 1024;
@@ -71,6 +80,7 @@ final class PackCompaction {
 
     /** Frees packs until no candidate is left or the throttle stops the run. Stopping early is safe. */
     void run(Throttle throttle) throws IOException {
+        packs.blocked.beginRun();
         boolean freed;
         do {
             freed = false;
@@ -94,17 +104,29 @@ final class PackCompaction {
                 return false;
             }
             long number = chosen.get();
-            if (!packs.neededTombstones.containsKey(number)) {
-                // Count this pack's tombstones, which the index does not track. Then repeat the selection.
-                packs.neededTombstones.put(number, countNeededTombstones(records(number)));
-            } else if (free(number, throttle)) {
-                deferred.clear();
-                return true;
-            } else {
-                deferred.add(number);
+            try {
+                if (!packs.neededTombstones.containsKey(number)) {
+                    // Count this pack's tombstones, which the index does not track. Then repeat the selection.
+                    packs.neededTombstones.put(number, countNeededTombstones(records(number)));
+                } else if (free(number, throttle)) {
+                    deferred.clear();
+                    return true;
+                } else {
+                    deferred.add(number);
+                }
+            } catch (UnreadablePackException | CompletionException e) {
+                if (!(FlareException.unwrap(e) instanceof UnreadablePackException error)) {
+                    throw e;
+                }
+                block(number, String.valueOf(error.getMessage()));
             }
         }
         return false;
+    }
+
+    private void block(long number, String reason) {
+        LOG.warn("Cannot compact pack {}; will retry: {}", folder.path(number), reason);
+        packs.blocked.add(number, liveCopies(number));
     }
 
     interface Throttle {
@@ -144,6 +166,8 @@ final class PackCompaction {
         List<Candidate> settled = packs.index.packs().entrySet().stream()
                 .filter(pack -> candidates.contains(pack.getKey()) && !deferred.contains(pack.getKey()))
                 .filter(pack -> pack.getValue().state() != State.OPEN)
+                .filter(pack ->
+                        !packs.blocked.isWaiting(pack.getKey(), pack.getValue().liveCopies()))
                 .map(pack -> new Candidate(
                         pack.getKey(), pack.getValue(), packs.neededTombstones.getOrDefault(pack.getKey(), 0L)))
                 .sorted(Comparator.comparingLong(Candidate::neededBytes))
@@ -159,8 +183,14 @@ final class PackCompaction {
 
     private Deque<Located> records(long number) throws IOException {
         int mark = stats(number).mark();
-        PackContents contents =
-                packs.open.read(number, file -> PackContents.read(folder.format(number), file, PackFile.HEADER_BYTES));
+        PackContents contents = packs.open.read(
+                number,
+                file -> packs.blocked.hasLastingErrors(number)
+                        ? PackContents.salvage(folder.format(number), file, PackFile.HEADER_BYTES)
+                        : PackContents.read(folder.format(number), file, PackFile.HEADER_BYTES));
+        if (contents.isDamaged()) {
+            packs.index.markDamaged(number);
+        }
         Deque<Located> records = new ArrayDeque<>(contents.records());
         records.removeIf(record -> record.location().offset() >= mark);
         return records;
@@ -175,89 +205,123 @@ final class PackCompaction {
     /** Moves the pack's live records and removes the pack. Returns false if the pack cannot be removed yet. */
     private boolean free(long number, Throttle throttle) throws IOException {
         PackStats stats = stats(number);
-        Deque<Located> remaining = records(number);
-        long tombstones = countNeededTombstones(remaining);
+        Deque<Located> records = records(number);
+        long tombstones = countNeededTombstones(records);
         if (stats.liveCopies() + tombstones > 0
                 && !throttle.hasSpaceFor(stats.liveBytes() + tombstones * PackFile.RECORD_HEADER_BYTES)) {
             return false;
         }
+        if (!moveAll(records, Pass.COPIES, throttle)) {
+            return false;
+        }
+        if (!isEmptied(number)) {
+            block(number, "it holds corrupt or unreadable copies that have not been repaired yet");
+            return false;
+        }
+        return moveAll(records, Pass.TOMBSTONES, throttle) && remove(number);
+    }
+
+    /** Tombstones are moved last, so that each attempt on a pack with a bad copy does not duplicate them. */
+    private enum Pass {
+        COPIES,
+        TOMBSTONES;
+
+        int bytes(PackRecord record) {
+            return this == COPIES ? record.bytes() : PackFile.RECORD_HEADER_BYTES;
+        }
+    }
+
+    /** Returns false if the throttle stopped the pass. */
+    private boolean moveAll(Deque<Located> records, Pass pass, Throttle throttle) {
+        Deque<Located> remaining = new ArrayDeque<>(records);
+        remaining.removeIf(located -> pass == Pass.COPIES
+                ? !located.record().isCopy()
+                : tombstoneTarget(located).isEmpty());
         while (!remaining.isEmpty()) {
             if (throttle.shouldStop()) {
                 return false;
             }
-            throttle.onMoved(move(remaining));
+            throttle.onMoved(moveBatch(remaining, pass));
         }
-        return isEmptied(number) && remove(number);
+        return true;
     }
 
     /** Moves the next batch of records and returns the number of bytes processed. */
-    private long move(Deque<Located> remaining) {
-        List<CompletableFuture<Boolean>> moving = new ArrayList<>();
-        List<Located> locked = new ArrayList<>();
+    private long moveBatch(Deque<Located> remaining, Pass pass) {
+        List<CompletableFuture<?>> moving = new ArrayList<>();
         List<Located> contended = new ArrayList<>();
         long bytes = 0;
         while (!remaining.isEmpty() && bytes < STEP_BYTES) {
             Located record = remaining.remove();
             Optional<Runnable> unlock = locks.tryLock(record.chunk());
             if (unlock.isPresent()) {
-                locked.add(record);
-                moving.add(move(record)
-                        .whenComplete((whole, failure) -> unlock.get().run())
+                moving.add(move(record, pass)
+                        .whenComplete((moved, failure) -> unlock.get().run())
                         .toCompletableFuture());
-                bytes += record.record().bytes();
             } else {
                 contended.add(record);
             }
+            bytes += pass.bytes(record.record());
         }
-        for (int i = 0; i < locked.size(); i++) {
-            finish(locked.get(i), moving.get(i));
-        }
+        CompletableFuture.allOf(moving.toArray(CompletableFuture[]::new)).join();
         // Wait for the contended locks only now. This thread holds no other locks, so it cannot deadlock.
         for (Located record : contended) {
-            finish(record, locks.withLock(record.chunk(), threads, () -> move(record)));
-            bytes += record.record().bytes();
+            locks.withLock(record.chunk(), threads, () -> move(record, pass))
+                    .toCompletableFuture()
+                    .join();
         }
         return bytes;
     }
 
-    private void finish(Located record, CompletionStage<Boolean> moved) {
-        if (!moved.toCompletableFuture().join()) {
-            store.quarantine(record.chunk()).toCompletableFuture().join();
+    /** Moves one record while the caller holds the chunk's lock. */
+    private CompletionStage<Void> move(Located located, Pass pass) {
+        try {
+            Optional<Copy> live = packs.index.find(located.chunk());
+            CompletionStage<?> moved = pass == Pass.COPIES ? moveCopy(located, live) : moveTombstone(located, live);
+            return moved.thenRun(() -> {});
+        } catch (IOException e) {
+            return CompletableFuture.failedStage(e);
         }
     }
 
-    /** Moves one record while the caller holds the chunk's lock. Returns false if the copy is live but corrupt. */
-    private CompletionStage<Boolean> move(Located located) {
+    private CompletionStage<?> moveTombstone(Located located, Optional<Copy> live) {
+        return tombstoneTarget(located)
+                .filter(location -> live.isEmpty() || !live.get().location().equals(location))
+                .<CompletionStage<?>>map(location -> packs.mover.append(
+                        PackRecord.tombstone(located.chunk(), located.record().generation(), location),
+                        ByteBuffer.allocate(0)))
+                .orElse(DONE);
+    }
+
+    private CompletionStage<?> moveCopy(Located located, Optional<Copy> live) throws IOException {
+        if (isReplaced(located, live)) {
+            return DONE;
+        }
+        PackedCopy copy = read(located);
+        if (copy == null) {
+            if (live.isEmpty()) {
+                // This bad copy is not in the index, but it may be the chunk's last copy. Keep the pack.
+                packs.index.markDamaged(located.location().pack());
+            }
+            return DONE;
+        }
+        PackedChunk chunk = copy.toChunk();
+        return packs.mover.append(chunk.record(Optional.of(located.location())), chunk.body());
+    }
+
+    /** Returns null if the copy is corrupt or has a lasting read error. */
+    private @Nullable PackedCopy read(Located located) throws IOException {
+        long pack = located.location().pack();
+        int length = located.record().length();
         try {
-            PackRecord record = located.record();
-            Optional<Copy> live = packs.index.find(record.chunk());
-            CompletionStage<?> tombstone = tombstoneTarget(located)
-                    .filter(location -> live.isEmpty() || !live.get().location().equals(location))
-                    .<CompletionStage<?>>map(location -> packs.mover.append(
-                            PackRecord.tombstone(record.chunk(), record.generation(), location),
-                            ByteBuffer.allocate(0)))
-                    .orElse(CompletableFuture.completedFuture(null));
-            if (!record.isCopy() || isReplaced(located, live)) {
-                return tombstone.thenApply(done -> true);
+            return packs.open
+                    .read(pack, file -> PackReader.read(folder.format(pack), file, located.location(), length))
+                    .copy();
+        } catch (UnreadablePackException e) {
+            if (packs.blocked.hasLastingErrors(pack)) {
+                return null;
             }
-            PackReader.ReadResult found = packs.open.read(
-                    located.location().pack(),
-                    file -> PackReader.read(
-                            folder.format(located.location().pack()), file, located.location(), record.length()));
-            PackedCopy copy = found.copy();
-            if (copy == null) {
-                if (live.isEmpty()) {
-                    // This corrupt copy is not in the index, but it may be the chunk's last copy. Keep the pack.
-                    packs.index.markDamaged(located.location().pack());
-                }
-                return tombstone.thenApply(done -> live.isEmpty());
-            }
-            PackedChunk chunk = copy.toChunk();
-            return packs.mover
-                    .append(chunk.record(Optional.of(located.location())), chunk.body())
-                    .thenCombine(tombstone, (location, done) -> true);
-        } catch (IOException e) {
-            return CompletableFuture.failedStage(e);
+            throw e;
         }
     }
 
@@ -280,13 +344,8 @@ final class PackCompaction {
                         && packs.index.packs().containsKey(location.pack()));
     }
 
-    /** Quarantines indexed copies that compaction did not find in the pack. Returns true if no live copy is left. */
+    /** Returns true if no live copy is left in the pack. */
     private boolean isEmptied(long number) throws IOException {
-        if (liveCopies(number) > 0) {
-            for (ChunkId chunk : packs.index.chunksIn(number)) {
-                store.quarantine(chunk).toCompletableFuture().join();
-            }
-        }
         // The live copy counter is too high if the index has lost rows. So if it is not zero, check whether the index
         // still lists any chunk in this pack.
         return liveCopies(number) == 0 || packs.index.chunksIn(number).isEmpty();
@@ -313,6 +372,7 @@ final class PackCompaction {
         }
         folder.sync();
         packs.open.drop(number);
+        packs.blocked.remove(number);
         packs.index.removePack(number);
         return true;
     }

@@ -27,10 +27,22 @@ record PackContents(List<Located> records, int end, int tail, boolean isClosed, 
     /** The read size for a single header, and the amount that is skipped after a read error. */
     private static final int SECTOR_BYTES = 4096;
 
-    /** Reads the records from offset {@code from} on. A pack with a table of contents is always read completely. */
+    /**
+     * Reads the records from offset {@code from} on. A pack with a table of contents is always read completely. Throws
+     * {@link UnreadablePackException} at the first read error.
+     */
     static PackContents read(PackFile format, Disk.DiskFile file, int from) throws IOException {
         Optional<PackContents> listed = fromTableOfContents(format, file);
-        return listed.isPresent() ? listed.get() : new Scan(format, file).run(from);
+        return listed.isPresent() ? listed.get() : new Scan(format, file, false).run(from);
+    }
+
+    /** Like {@link #read(PackFile, Disk.DiskFile, int)}, but skips unreadable parts of the file. */
+    static PackContents salvage(PackFile format, Disk.DiskFile file, int from) throws IOException {
+        try {
+            return read(format, file, from);
+        } catch (UnreadablePackException e) {
+            return new Scan(format, file, true).run(from);
+        }
     }
 
     private static Optional<PackContents> fromTableOfContents(PackFile format, Disk.DiskFile file) throws IOException {
@@ -49,7 +61,7 @@ record PackContents(List<Located> records, int end, int tail, boolean isClosed, 
                 .map(records -> new PackContents(records, end, end, true, false));
     }
 
-    /** Returns the bytes, or empty if they are unreadable or the file is too short. */
+    /** Returns the bytes, or empty if the file is too short. */
     private static Optional<ByteBuffer> read(Disk.DiskFile file, long position, int length) throws IOException {
         ByteBuffer bytes = ByteBuffer.allocate(length);
         return PackReader.fill(file, position, bytes) ? Optional.of(bytes.flip()) : Optional.empty();
@@ -61,15 +73,17 @@ record PackContents(List<Located> records, int end, int tail, boolean isClosed, 
         private final PackFile format;
         private final Disk.DiskFile file;
         private final long size;
+        private final boolean skipsErrors;
         private final List<Located> found = new ArrayList<>();
         private ByteBuffer window = ByteBuffer.allocate(0);
         private long windowAt;
         private boolean damaged;
 
-        Scan(PackFile format, Disk.DiskFile file) throws IOException {
+        Scan(PackFile format, Disk.DiskFile file, boolean skipsErrors) throws IOException {
             this.format = format;
             this.file = file;
             this.size = file.size();
+            this.skipsErrors = skipsErrors;
         }
 
         PackContents run(int from) throws IOException {
@@ -93,22 +107,20 @@ record PackContents(List<Located> records, int end, int tail, boolean isClosed, 
             }
             List<Located> valid = new ArrayList<>();
             for (Located located : found) {
-                if (located.location().offset() < tail
-                        || !located.record().isCopy()
-                        || PackReader.isIntact(format, file, located)) {
-                    valid.add(located);
-                } else {
-                    // An invalid record is usually a torn write. If the record is unreadable instead, mark the pack as
-                    // damaged so that the pack is not deleted.
-                    damaged |= at(located) + located.record().bytes() <= size
-                            && read(file, at(located), located.record().bytes()).isEmpty();
+                try {
+                    if (located.location().offset() < tail
+                            || !located.record().isCopy()
+                            || PackReader.isIntact(format, file, located)) {
+                        valid.add(located);
+                    }
+                } catch (UnreadablePackException e) {
+                    if (!skipsErrors) {
+                        throw e;
+                    }
+                    damaged = true;
                 }
             }
             return new PackContents(valid, end, Math.min(tail, end), false, damaged);
-        }
-
-        private static long at(Located located) {
-            return located.location().offset();
         }
 
         private boolean isInWindow(long at) {
@@ -120,9 +132,9 @@ record PackContents(List<Located> records, int end, int tail, boolean isClosed, 
          */
         private boolean fillWindow(long at, int wanted) throws IOException {
             for (int length : new int[] {wanted, PackFile.RECORD_HEADER_BYTES}) {
-                Optional<ByteBuffer> bytes = read(file, at, (int) Math.min(length, size - at));
-                if (bytes.isPresent()) {
-                    window = bytes.get();
+                ByteBuffer bytes = ByteBuffer.allocate((int) Math.min(length, size - at));
+                if (skipsErrors ? PackReader.tryFill(file, at, bytes) : PackReader.fill(file, at, bytes)) {
+                    window = bytes.flip();
                     windowAt = at;
                     return true;
                 }

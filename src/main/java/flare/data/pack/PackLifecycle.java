@@ -1,9 +1,11 @@
 package flare.data.pack;
 
+import flare.data.DataNode;
 import flare.data.DataNodeException;
 import flare.data.DataNodeException.Kind;
 import flare.data.disk.FailStopDisk;
 import java.io.IOException;
+import java.time.Instant;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
@@ -32,6 +34,8 @@ final class PackLifecycle {
     private @Nullable Failure failure;
     /** True if the index has already failed once and was reopened without a rebuild. Background thread only. */
     private boolean failedBefore;
+    /** The time at which opening first failed with a read error, or null. Background thread only. */
+    private @Nullable Instant unreadableSince;
 
     interface Opener {
         /** @param indexFailed notified when a writer cannot update the index */
@@ -72,12 +76,22 @@ final class PackLifecycle {
             PackSet[] opened = new PackSet[1];
             opened[0] = opener.open(cause -> failed(opened[0], cause));
             current = opened[0];
+            unreadableSince = null;
             return true;
         } catch (IOException | DataNodeException e) {
+            if (e instanceof UnreadablePackException && unreadableSince == null) {
+                unreadableSince = config.clock().instant();
+            }
             notReady = "Cannot read the packs: " + e.getMessage();
             LOG.warn("Cannot read the packs in {}: {}", config.directory(), e.getMessage());
             return false;
         }
+    }
+
+    /** Returns true if read errors have prevented opening for so long that recovery should skip them. */
+    boolean hasLastingReadErrors() {
+        return unreadableSince != null
+                && config.clock().instant().isAfter(unreadableSince.plus(DataNode.READ_ERROR_GRACE));
     }
 
     /**

@@ -16,8 +16,8 @@ final class PackReader {
     private PackReader() {}
 
     /**
-     * Fills the buffer from the given position. Returns false at the end of the file or after a read error. Throws if
-     * the channel is closed, because that does not mean that the data is damaged.
+     * Fills the buffer from the given position. Returns false at the end of the file, and throws
+     * {@link UnreadablePackException} after a read error.
      */
     static boolean fill(Disk.DiskFile file, long position, ByteBuffer into) throws IOException {
         try {
@@ -30,6 +30,15 @@ final class PackReader {
         } catch (ClosedChannelException e) {
             throw e;
         } catch (IOException e) {
+            throw new UnreadablePackException(e);
+        }
+    }
+
+    /** Like {@link #fill}, but also returns false after a read error. */
+    static boolean tryFill(Disk.DiskFile file, long position, ByteBuffer into) throws IOException {
+        try {
+            return fill(file, position, into);
+        } catch (UnreadablePackException e) {
             return false;
         }
     }
@@ -37,7 +46,7 @@ final class PackReader {
     static ReadResult read(PackFile format, Disk.DiskFile file, PackLocation location, int length) throws IOException {
         ByteBuffer bytes = ByteBuffer.allocate(PackFile.copyBytes(length));
         if (!fill(file, location.offset(), bytes)) {
-            return ReadResult.damaged("the record is unreadable");
+            return ReadResult.damaged("the record is truncated");
         }
         Optional<PackRecord> header = format.decode(bytes.flip(), location.offset());
         if (header.isEmpty()) {

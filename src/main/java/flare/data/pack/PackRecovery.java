@@ -12,13 +12,15 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Brings the index up to date at startup by scanning the packs for unindexed records. Data that may exist only in the
  * page cache is written to disk again before it is indexed. Existing packs are never appended to after a restart.
+ *
+ * <p>A read error fails the recovery, which is then repeated. Only lasting errors are skipped. A pack with skipped parts
+ * stays OPEN in the index, so that compaction leaves it alone and the next start reads it again.
  */
 final class PackRecovery {
 
@@ -32,37 +34,39 @@ final class PackRecovery {
     private final PackFolder folder;
     private final PackIndex index;
 
-    private final BooleanSupplier isClosing;
+    private final PackLifecycle lifecycle;
 
-    private PackRecovery(FailStopDisk disk, PackFolder folder, PackIndex index, BooleanSupplier isClosing) {
+    private PackRecovery(FailStopDisk disk, PackFolder folder, PackIndex index, PackLifecycle lifecycle) {
         this.disk = disk;
         this.folder = folder;
         this.index = index;
-        this.isClosing = isClosing;
+        this.lifecycle = lifecycle;
     }
 
-    /** @param isClosing returns true if the store is closing; an aborted recovery is repeated at the next start */
-    static PackIndex open(FailStopDisk disk, PackFolder folder, IndexRows.Source rows, BooleanSupplier isClosing)
+    /** Opens the index. If the store closes meanwhile, the recovery is aborted and repeated at the next start. */
+    static PackIndex open(FailStopDisk disk, PackFolder folder, IndexRows.Source rows, PackLifecycle lifecycle)
             throws IOException {
         try {
-            return recover(disk, folder, rows, isClosing);
+            return recover(disk, folder, rows, lifecycle);
+        } catch (UnreadablePackException e) {
+            throw e;
         } catch (IOException e) {
             disk.checkNotFailed();
-            if (isClosing.getAsBoolean()) {
+            if (lifecycle.isClosing()) {
                 throw e;
             }
             LOG.warn("Rebuilding the pack index: {}", e.getMessage());
             rows.discard();
-            return recover(disk, folder, rows, isClosing);
+            return recover(disk, folder, rows, lifecycle);
         }
     }
 
     private static PackIndex recover(
-            FailStopDisk disk, PackFolder folder, IndexRows.Source rows, BooleanSupplier isClosing) throws IOException {
+            FailStopDisk disk, PackFolder folder, IndexRows.Source rows, PackLifecycle lifecycle) throws IOException {
         IndexRows opened = rows.open();
         try {
             PackIndex index = new PackIndex(opened);
-            new PackRecovery(disk, folder, index, isClosing).run();
+            new PackRecovery(disk, folder, index, lifecycle).run();
             return index;
         } catch (IOException | RuntimeException | Error e) {
             opened.close();
@@ -81,9 +85,13 @@ final class PackRecovery {
         List<Long> unread = new ArrayList<>(numbers);
         unread.removeIf(number -> stats(number).state() != State.OPEN);
         Map<Long, PackContents> cached = new HashMap<>();
+        Set<Long> incomplete = new HashSet<>();
         int records = 0;
         for (long number : unread) {
             PackContents contents = read(number);
+            if (contents.isDamaged()) {
+                incomplete.add(number);
+            }
             rewriteTail(number, contents);
             index.applyTombstones(contents.records());
             records += contents.records().size();
@@ -100,17 +108,19 @@ final class PackRecovery {
                     number,
                     contents.end(),
                     contents.isClosed() ? State.CLOSED : State.UNFINISHED,
-                    contents.isDamaged()));
+                    contents.isDamaged() || incomplete.contains(number)));
         }
         for (Applied pack : all) {
-            index.markComplete(pack.number, pack.end, pack.state);
             if (pack.isDamaged) {
+                LOG.warn("Skipped the unreadable parts of pack {} until the next start", folder.path(pack.number));
                 index.markDamaged(pack.number);
+            } else {
+                index.markComplete(pack.number, pack.end, pack.state);
             }
         }
     }
 
-    /** A pack whose records have all been indexed. */
+    /** A pack whose readable records have been indexed. */
     private record Applied(long number, int end, State state, boolean isDamaged) {}
 
     private PackStats stats(long number) {
@@ -133,12 +143,24 @@ final class PackRecovery {
     }
 
     private PackContents read(long number) throws IOException {
-        if (isClosing.getAsBoolean()) {
+        if (lifecycle.isClosing()) {
             throw new IOException("The store is closing");
         }
+        int mark = stats(number).mark();
         try (Disk.DiskFile file = disk.open(folder.path(number))) {
-            return PackContents.read(folder.format(number), file, stats(number).mark());
+            return skipsErrors(number)
+                    ? PackContents.salvage(folder.format(number), file, mark)
+                    : PackContents.read(folder.format(number), file, mark);
+        } catch (IOException e) {
+            if (skipsErrors(number)) {
+                return new PackContents(List.of(), mark, mark, false, true);
+            }
+            throw new UnreadablePackException(e);
         }
+    }
+
+    private boolean skipsErrors(long number) {
+        return stats(number).isDamaged() || lifecycle.hasLastingReadErrors();
     }
 
     /**
@@ -146,7 +168,7 @@ final class PackRecovery {
      * keep the data only in the page cache but mark it as clean, so another fsync alone would not write it.
      */
     private void rewriteTail(long number, PackContents contents) throws IOException {
-        if (contents.isClosed()) {
+        if (contents.isClosed() || (contents.isDamaged() && contents.records().isEmpty())) {
             return;
         }
         try (Disk.DiskFile file = disk.reopen(folder.path(number))) {
@@ -155,9 +177,9 @@ final class PackRecovery {
             boolean rewritten = at < size;
             while (at < size) {
                 int length = (int) Math.min(PIECE_BYTES, size - at);
-                if (!rewrite(file, at, length)) {
+                if (!rewrite(number, file, at, length)) {
                     length = (int) Math.min(SECTOR_BYTES - at % SECTOR_BYTES, size - at);
-                    rewrite(file, at, length);
+                    rewrite(number, file, at, length);
                 }
                 at += length;
             }
@@ -168,9 +190,10 @@ final class PackRecovery {
         }
     }
 
-    private static boolean rewrite(Disk.DiskFile file, long at, int length) throws IOException {
+    private boolean rewrite(long number, Disk.DiskFile file, long at, int length) throws IOException {
         ByteBuffer bytes = ByteBuffer.allocate(length);
-        if (!PackReader.fill(file, at, bytes)) {
+        boolean filled = skipsErrors(number) ? PackReader.tryFill(file, at, bytes) : PackReader.fill(file, at, bytes);
+        if (!filled) {
             return false;
         }
         file.overwrite(bytes.flip(), at);

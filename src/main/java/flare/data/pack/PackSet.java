@@ -18,6 +18,8 @@ final class PackSet {
      */
     final Map<Long, Long> neededTombstones = new HashMap<>();
 
+    final BlockedPacks blocked = new BlockedPacks();
+
     PackSet(PackIndex index, OpenPacks open, PackWriter writer, PackWriter mover) {
         this.index = index;
         this.open = open;

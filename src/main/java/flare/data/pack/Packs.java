@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.time.Clock;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
@@ -87,16 +88,19 @@ public final class Packs implements AutoCloseable {
      * @param numbersAbove new packs are numbered above this value; it must be at least the number of any removed pack
      */
     public record Config(
-            Path directory, UUID cluster, UUID salt, long numbersAbove, PackLimits limits, IndexRows.Source rows) {}
+            Path directory,
+            UUID cluster,
+            UUID salt,
+            long numbersAbove,
+            PackLimits limits,
+            IndexRows.Source rows,
+            Clock clock) {}
 
     /** Callbacks into the chunk store that owns the packs. */
     public interface Store {
 
         /** Durably moves a pack to the trash. */
         void discard(Path pack);
-
-        /** Verifies the copy again and, if it is corrupt, quarantines it and writes a tombstone. */
-        CompletionStage<Void> quarantine(ChunkId chunk);
 
         /** Throws if the data directory has disappeared, for example because the disk was unmounted. */
         void checkDirectoryExists();
@@ -184,6 +188,8 @@ public final class Packs implements AutoCloseable {
                     file -> PackReader.read(folder.format(live.location.pack()), file, live.location, live.length));
         } catch (NoSuchFileException e) {
             throw e;
+        } catch (UnreadablePackException e) {
+            throw new CorruptChunkException("cannot read pack " + live.location + ": " + e.getMessage(), e);
         } catch (IOException e) {
             throw new DataNodeException(Kind.REFUSED, live.chunk + ": " + e.getMessage(), e);
         }
@@ -210,7 +216,7 @@ public final class Packs implements AutoCloseable {
                 boolean all = true;
                 for (int at = 0; at < record.capacity(); at += PackFile.ALIGNMENT) {
                     ByteBuffer piece = ByteBuffer.allocate(PackFile.ALIGNMENT);
-                    if (PackReader.fill(file, (long) live.location.offset() + at, piece)) {
+                    if (PackReader.tryFill(file, (long) live.location.offset() + at, piece)) {
                         record.put(at, piece.array());
                     } else {
                         all = false;
@@ -313,7 +319,7 @@ public final class Packs implements AutoCloseable {
     }
 
     private PackSet openSet(Consumer<IOException> indexFailed) throws IOException {
-        PackIndex index = PackRecovery.open(disk, folder, rows, lifecycle::isClosing);
+        PackIndex index = PackRecovery.open(disk, folder, rows, lifecycle);
         return new PackSet(
                 index,
                 open,

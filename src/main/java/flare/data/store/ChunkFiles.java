@@ -47,21 +47,6 @@ final class ChunkFiles {
         return disk.hasFile(layout.file(chunk));
     }
 
-    /** Quarantines the file if it is still corrupt. A good copy may have replaced it since the failed read. */
-    void quarantineIfStillCorrupt(ChunkId chunk) {
-        try (ChunkReader reader = open(chunk)) {
-            reader.verify();
-        } catch (CorruptChunkException e) {
-            try {
-                quarantine(chunk, e);
-            } catch (DataNodeException failed) {
-                LOG.warn("Cannot quarantine the corrupt copy of chunk {}: {}", chunk, failed.getMessage());
-            }
-        } catch (IOException e) {
-            LOG.warn("Cannot recheck the corrupt copy of chunk {}: {}", chunk, e.getMessage());
-        }
-    }
-
     void discard(Path temporary) {
         disk.delete(temporary);
     }
@@ -108,8 +93,11 @@ final class ChunkFiles {
         }
     }
 
-    /** Moves the file to the trash if its generation is below {@code freedIndex}. Returns false if it is kept. */
-    boolean delete(ChunkId chunk, long freedIndex, Trash trash) {
+    /**
+     * Moves the file to the trash if its generation is below {@code freedIndex}. Returns false if it is kept. A file
+     * that is found to be bad is quarantined instead.
+     */
+    boolean delete(ChunkId chunk, long freedIndex, Trash trash, SuspectCopies suspects) {
         Path file = layout.file(chunk);
         if (!disk.hasFile(file)) {
             directory.checkExists();
@@ -119,7 +107,17 @@ final class ChunkFiles {
             if (ChunkReader.header(disk, file, directory.cluster(), chunk).generation() >= freedIndex) {
                 return false;
             }
+            if (suspects.contains(chunk)) {
+                try (ChunkReader reader = open(chunk)) {
+                    reader.verify();
+                }
+            }
         } catch (CorruptChunkException e) {
+            DataNodeException error = suspects.record(chunk, e);
+            if (error.kind() == Kind.UNREADABLE) {
+                // The file may be a newer copy than the one that was freed. The caller retries.
+                throw error;
+            }
             quarantine(chunk, e);
             return true;
         } catch (IOException e) {

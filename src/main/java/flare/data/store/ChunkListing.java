@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletionStage;
 
 /** Lists and counts the chunks in files and packs together. */
@@ -37,10 +38,17 @@ final class ChunkListing {
     private List<ChunkId> readPage(Optional<ChunkId> after, int limit) {
         try {
             directory.checkExists();
-            return inventory.page(
+            // Leave out the copies that are known to be bad, so that a comparison of ids reveals them.
+            Set<ChunkId> bad = copies.suspects().confirmed();
+            int wanted = (int) Math.min(Integer.MAX_VALUE, (long) limit + bad.size());
+            List<ChunkId> page = inventory.page(
                     after,
-                    limit,
-                    () -> copies.packs().map(packs -> packs.page(after, limit)).orElse(List.of()));
+                    wanted,
+                    () -> copies.packs().map(packs -> packs.page(after, wanted)).orElse(List.of()));
+            return page.stream()
+                    .filter(chunk -> !bad.contains(chunk))
+                    .limit(limit)
+                    .toList();
         } catch (IOException e) {
             throw new DataNodeException(Kind.REFUSED, root + ": " + e.getMessage(), e);
         }

@@ -43,7 +43,7 @@ final class ChunkReader implements Closeable {
     }
 
     /**
-     * Opens the chunk's file. An existing but unreadable file is reported as corrupt, and a missing file causes
+     * Opens the chunk's file. A missing file causes
      * {@link java.nio.file.NoSuchFileException}. Other {@link IOException}s do not mean that the copy is bad.
      */
     static ChunkReader open(Disk disk, Path path, UUID cluster, ChunkId chunk)
@@ -81,8 +81,10 @@ final class ChunkReader implements Closeable {
     private static Disk.DiskFile openFile(Disk disk, Path path) throws IOException, CorruptChunkException {
         try {
             return disk.open(path);
-        } catch (Disk.IrregularFileException | AccessDeniedException e) {
-            throw new CorruptChunkException("cannot open the file: " + e.getMessage(), e);
+        } catch (Disk.IrregularFileException e) {
+            throw new CorruptChunkException("cannot open the file: " + e.getMessage());
+        } catch (AccessDeniedException e) {
+            throw new CorruptChunkException("cannot open the file: permission denied", e);
         } catch (FileSystemException e) {
             if (SystemErrors.ofThisProcess().isDamage(e)) {
                 throw new CorruptChunkException("cannot open the file: " + e.getMessage(), e);
@@ -181,8 +183,13 @@ final class ChunkReader implements Closeable {
     }
 
     void verify() throws IOException, CorruptChunkException {
-        for (int block = 0; block < crcs.size(); block += PIECE_BLOCKS) {
-            read(block, PIECE_BLOCKS);
+        verify(0, crcs.size());
+    }
+
+    /** Verifies the blocks from {@code from} (inclusive) to {@code to} (exclusive). */
+    void verify(int from, int to) throws IOException, CorruptChunkException {
+        for (int block = from; block < to; block += PIECE_BLOCKS) {
+            read(block, Math.min(PIECE_BLOCKS, to - block));
         }
     }
 

@@ -23,11 +23,13 @@ final class ChunkReads {
     private final ChunkFiles files;
     private final LiveCopies copies;
     private final DiskThreads threads;
+    private final SuspectCopies suspects;
 
     ChunkReads(ChunkFiles files, LiveCopies copies, DiskThreads threads) {
         this.files = files;
         this.copies = copies;
         this.threads = threads;
+        this.suspects = copies.suspects();
     }
 
     CompletionStage<CopyContent> read(ChunkId chunk, int firstBlock, int blocks) {
@@ -54,6 +56,13 @@ final class ChunkReads {
         long length = reader.receipt().length();
         int from = Math.min(firstBlock, reader.crcs().size());
         int to = (int) Math.min((long) from + blocks, reader.crcs().size());
+        if (suspects.contains(chunk)) {
+            // Fail before the response begins. A remote reader cannot distinguish a later failure from a network error.
+            reader.verify(from, to);
+            if (to - from == reader.crcs().size()) {
+                suspects.remove(chunk);
+            }
+        }
         if (to - from <= ChunkReader.PIECE_BLOCKS) {
             byte[] bytes = from == to ? new byte[0] : reader.read(from, to - from);
             return CopyContent.buffered(length, reader.crcs(), ByteString.fromArrayUnsafe(bytes));
@@ -66,6 +75,7 @@ final class ChunkReads {
         return threads.call(() -> copies.read(chunk, copy -> new CopyReceipt(copy.length(), copy.crc32c()), () -> {
             try (ChunkReader reader = files.open(chunk)) {
                 reader.verify();
+                suspects.remove(chunk);
                 return reader.receipt();
             }
         }));

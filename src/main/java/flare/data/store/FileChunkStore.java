@@ -96,7 +96,8 @@ public final class FileChunkStore implements ChunkStore {
         this.inventory = new Inventory(disk, layout, INVENTORY_WINDOW, files::setQuarantinedCount);
         this.settings = settings;
         this.threads = new DiskThreads("disk-" + layout.root().getFileName(), settings.ioThreads());
-        this.copies = new LiveCopies(directory, files, new LiveCopies.Space(trash, space), threads);
+        SuspectCopies suspects = new SuspectCopies(layout.root(), clock);
+        this.copies = new LiveCopies(directory, files, new LiveCopies.Space(trash, space), threads, suspects);
         this.writes = new ChunkWrites(
                 disk,
                 directory,
@@ -202,7 +203,8 @@ public final class FileChunkStore implements ChunkStore {
                             salt,
                             Math.max(directory.identity().incarnation() << PACK_SEQUENCE_BITS, trash.newestPack()),
                             packing.limits.apply(space.reserveBytes()),
-                            packing.index.apply(layout)),
+                            packing.index.apply(layout),
+                            clock),
                     disk,
                     copies.locks(),
                     threads,

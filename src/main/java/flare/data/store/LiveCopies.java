@@ -30,6 +30,9 @@ import org.slf4j.LoggerFactory;
 /**
  * Reads, installs and deletes copies, whether they are stored in packs or in files. Lookups try the packs first. Every
  * change to a chunk is made under the chunk's lock. Methods are called on the disk threads.
+ *
+ * <p>A failed read changes nothing on the disk, because this node cannot know whether another copy exists. A bad copy
+ * is quarantined only when it is deleted or replaced.
  */
 final class LiveCopies implements Packs.Store {
 
@@ -41,21 +44,27 @@ final class LiveCopies implements Packs.Store {
     private final ChunkFiles files;
     private final Space space;
     private final DiskThreads threads;
+    private final SuspectCopies suspects;
     private final ChunkLocks locks = new ChunkLocks();
     /** Null until packs are enabled. */
     private volatile @Nullable Packs packs;
 
-    LiveCopies(StoreDirectory directory, ChunkFiles files, Space space, DiskThreads threads) {
+    LiveCopies(StoreDirectory directory, ChunkFiles files, Space space, DiskThreads threads, SuspectCopies suspects) {
         this.directory = directory;
         this.files = files;
         this.space = space;
         this.threads = threads;
+        this.suspects = suspects;
     }
 
     record Space(Trash trash, SpaceGauge gauge) {}
 
     ChunkLocks locks() {
         return locks;
+    }
+
+    SuspectCopies suspects() {
+        return suspects;
     }
 
     void use(Packs opened) {
@@ -70,9 +79,7 @@ final class LiveCopies implements Packs.Store {
         T run() throws IOException, CorruptChunkException;
     }
 
-    /**
-     * Reads a copy from a pack or a file. Reports failures as {@link DataNodeException} and quarantines a corrupt copy.
-     */
+    /** Reads a copy from a pack or a file. Reports failures as {@link DataNodeException}. */
     <T> T read(ChunkId chunk, Function<PackedCopy, T> packed, Reading<T> file) {
         Packs all = packs;
         if (all == null) {
@@ -80,10 +87,11 @@ final class LiveCopies implements Packs.Store {
         }
         Supplier<Optional<T>> readPacked = () -> {
             try {
-                return all.read(chunk).map(packed);
+                Optional<PackedCopy> copy = all.read(chunk);
+                copy.ifPresent(verified -> suspects.remove(chunk));
+                return copy.map(packed);
             } catch (CorruptChunkException e) {
-                logIfFailed(chunk, quarantine(chunk));
-                throw corrupt(chunk, e);
+                throw suspects.record(chunk, e);
             }
         };
         DataNodeException busy = null;
@@ -121,20 +129,11 @@ final class LiveCopies implements Packs.Store {
             directory.checkExists();
             throw new DataNodeException(Kind.NOT_FOUND, "No copy of chunk " + chunk + " in " + directory);
         } catch (CorruptChunkException e) {
-            logIfFailed(chunk, locks.withLock(chunk, threads, () -> {
-                files.quarantineIfStillCorrupt(chunk);
-                return DONE;
-            }));
-            throw corrupt(chunk, e);
+            throw suspects.record(chunk, e);
         } catch (IOException e) {
             throw new DataNodeException(
                     Kind.REFUSED, "Cannot read chunk " + chunk + " in " + directory + ": " + e.getMessage(), e);
         }
-    }
-
-    private DataNodeException corrupt(ChunkId chunk, CorruptChunkException e) {
-        return new DataNodeException(
-                Kind.CORRUPT, "Corrupt copy of chunk " + chunk + " in " + directory + ": " + e.getMessage(), e);
     }
 
     /** Durably renames a synced file to its final name, unless the same copy already exists. */
@@ -147,6 +146,7 @@ final class LiveCopies implements Packs.Store {
                 return DONE;
             }
             files.install(temporary, incoming);
+            suspects.remove(incoming.chunk());
             // Delete the packed copy only after the file is durable, because it may be the last copy.
             return packed.isPresent()
                     ? writeTombstone(all.get(), packed.get(), incoming.header().generation())
@@ -165,6 +165,7 @@ final class LiveCopies implements Packs.Store {
             if (isFile && files.keepExisting(incoming)) {
                 return DONE;
             }
+            suspects.remove(incoming.chunk());
             CompletionStage<Void> written = all.write(chunk, packed);
             return isFile ? written.thenCompose(durable -> threads.call(() -> discardFile(incoming.chunk()))) : written;
         });
@@ -213,18 +214,41 @@ final class LiveCopies implements Packs.Store {
         return locks.withLock(chunk, threads, () -> {
             Packs all = packs;
             Optional<LiveRecord> packed = all == null ? Optional.empty() : all.find(chunk);
-            boolean fileIsGone = files.delete(chunk, freedIndex, space.trash);
+            boolean fileIsGone = files.delete(chunk, freedIndex, space.trash, suspects);
             if (all == null || packed.isEmpty()) {
+                suspects.remove(chunk);
                 return CompletableFuture.completedStage(fileIsGone);
             }
             if (packed.get().generation() >= freedIndex) {
                 return CompletableFuture.completedStage(false);
             }
+            if (suspects.contains(chunk)) {
+                quarantineIfBad(all, packed.get());
+            }
             return writeTombstone(all, packed.get(), freedIndex).thenApply(ended -> {
+                suspects.remove(chunk);
                 CHUNK_TRASHED.reached();
                 return fileIsGone;
             });
         });
+    }
+
+    /** Saves the remains of a freed copy that is still bad, unless the disk has no space for them. */
+    private void quarantineIfBad(Packs all, LiveRecord existing) {
+        try {
+            all.read(existing);
+        } catch (CorruptChunkException e) {
+            try {
+                quarantineRemains(all, existing, e);
+            } catch (DataNodeException failed) {
+                if (failed.kind() != Kind.FULL) {
+                    throw failed;
+                }
+                LOG.warn("Cannot quarantine the copy of chunk {}: {}", existing.chunk(), failed.getMessage());
+            }
+        } catch (NoSuchFileException e) {
+            LOG.warn("Cannot quarantine the copy of chunk {}: its pack is missing", existing.chunk());
+        }
     }
 
     /** Writes a tombstone. If the disk is full, frees space and retries: first the trash, then the reserve file. */
@@ -266,35 +290,6 @@ final class LiveCopies implements Packs.Store {
     @Override
     public boolean isFull() {
         return space.gauge.isFull();
-    }
-
-    @Override
-    public CompletionStage<Void> quarantine(ChunkId chunk) {
-        return locks.withLock(chunk, threads, () -> {
-            Optional<Packs> all = packs();
-            Optional<LiveRecord> existing = all.flatMap(ready -> ready.find(chunk));
-            if (existing.isEmpty()) {
-                return DONE;
-            }
-            try {
-                all.get().read(existing.get());
-                // The copy is intact. A good copy replaced the corrupt one after the reader reported it.
-                return DONE;
-            } catch (CorruptChunkException e) {
-                quarantineRemains(all.get(), existing.get(), e);
-                return writeTombstone(all.get(), existing.get(), existing.get().generation() + 1);
-            } catch (NoSuchFileException e) {
-                throw new DataNodeException(Kind.BUSY, chunk + ": " + e.getMessage(), e);
-            }
-        });
-    }
-
-    private static void logIfFailed(ChunkId chunk, CompletionStage<Void> work) {
-        work.whenComplete((done, failure) -> {
-            if (failure != null) {
-                LOG.warn("Cannot quarantine the corrupt copy of chunk {}: {}", chunk, failure.getMessage());
-            }
-        });
     }
 
     @Override

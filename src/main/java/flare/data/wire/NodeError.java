@@ -11,6 +11,7 @@ import java.util.Optional;
 enum NodeError {
     NOT_FOUND(404, Kind.NOT_FOUND),
     CORRUPT(500, Kind.CORRUPT),
+    UNREADABLE(503, Kind.UNREADABLE),
     CONFLICT(409, Kind.CONFLICT),
     FULL(507, Kind.FULL),
     REFUSED(503, Kind.REFUSED),
@@ -55,6 +56,7 @@ enum NodeError {
         return switch (kind) {
             case NOT_FOUND -> NOT_FOUND;
             case CORRUPT -> CORRUPT;
+            case UNREADABLE -> UNREADABLE;
             case CONFLICT -> CONFLICT;
             case FULL -> FULL;
             case REFUSED -> REFUSED;

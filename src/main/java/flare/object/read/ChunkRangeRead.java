@@ -243,7 +243,7 @@ final class ChunkRangeRead {
         reasons.add(origin + ": " + failure.getMessage());
         if (origin instanceof Origin.Copy copy) {
             context.metrics().failedOver(kind.name());
-            if (isDamaged) {
+            if (isDamaged || kind == Kind.UNREADABLE) {
                 suspects.add(copy.node());
                 reportSuspects();
             }

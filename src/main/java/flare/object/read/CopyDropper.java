@@ -24,14 +24,16 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
+import scala.concurrent.duration.FiniteDuration;
 
 /**
  * Removes a damaged copy from its chunk's record, so that healing replaces it. The data node verifies the copy first,
  * because the corruption may have happened in transit. The state machine never removes a chunk's last copy.
  *
  * <p>A shard has only one copy. It is dropped only after enough other shards of its stripe were verified to rebuild it
- * (E6).
+ * (E6). A copy with a read error is checked again later, and is dropped only if the error lasts.
  *
  * <p>The number of concurrent checks is limited, and reports beyond the limit are ignored. A later read or the scrub
  * finds those copies again.
@@ -39,7 +41,7 @@ import org.jspecify.annotations.Nullable;
 public final class CopyDropper implements DamageReport {
 
     private static final int MAX_IN_FLIGHT = 64;
-    /** Maximum number of checks of one copy. A check is repeated only if the chunk gained a copy in the meantime. */
+    /** Maximum number of checks of one copy. A check is repeated after a read error or a conflict. */
     private static final int MAX_CHECKS = 3;
 
     private static final Duration SHARD_CHECK_TIMEOUT = Duration.ofMinutes(1);
@@ -78,11 +80,38 @@ public final class CopyDropper implements DamageReport {
         // Record the log index first, so that the command cannot drop a copy that is rewritten after the check.
         long checkedAt = environment.metadata().status().appliedIndex();
         return node.verify(chunk.id())
-                .handle((receipt, failure) -> isDamaged(chunk, receipt, failure))
-                .thenCompose(damaged -> damaged ? drop(chunk, id, checkedAt) : CompletableFuture.completedStage(SOUND))
-                .thenCompose(outcome -> outcome.equals(KEPT) && checksLeft > 1
-                        ? check(chunk, id, node, checksLeft - 1)
-                        : CompletableFuture.completedStage(outcome));
+                .handle((receipt, failure) -> {
+                    if (failure != null && CopyReader.kindOf(FlareException.unwrap(failure)) == Kind.UNREADABLE) {
+                        return checksLeft > 1
+                                ? checkLater(chunk, id, node, checksLeft - 1)
+                                : CompletableFuture.completedStage(KEPT);
+                    }
+                    if (!isDamaged(chunk, receipt, failure)) {
+                        return CompletableFuture.completedStage(SOUND);
+                    }
+                    return drop(chunk, id, checkedAt)
+                            .thenCompose(outcome -> outcome.equals(KEPT) && checksLeft > 1
+                                    ? check(chunk, id, node, checksLeft - 1)
+                                    : CompletableFuture.completedStage(outcome));
+                })
+                .thenCompose(Function.identity());
+    }
+
+    /** Repeats a check after a delay. The good copy that the reader found may be gone by then, so one is verified. */
+    private CompletionStage<String> checkLater(ChunkRecord chunk, NodeId id, DataNode node, int checksLeft) {
+        List<ChunkRecord> others = chunk.nodes().stream()
+                .filter(other -> !other.equals(id))
+                .map(other -> chunk.withNodes(List.of(other)))
+                .toList();
+        int needed = chunk.shard().isEmpty() ? 1 : 0;
+        CompletableFuture<Void> due = new CompletableFuture<>();
+        environment
+                .materializer()
+                .scheduleOnce(FiniteDuration.fromNanos(DataNode.RECHECK_DELAY.toNanos()), () -> due.complete(null));
+        return due.thenCompose(now -> findGood(others, needed, List.of()))
+                .thenCompose(good -> good.size() < needed
+                        ? CompletableFuture.completedStage(KEPT)
+                        : check(chunk, id, node, checksLeft));
     }
 
     private static boolean isDamaged(

@@ -227,6 +227,9 @@ final class Reconstruction {
         if (kind == Kind.CORRUPT || kind == Kind.NOT_FOUND) {
             sources.recordFailure(source, Kind.CORRUPT, reason);
             context.damage().report(source.shard(), source.node());
+        } else if (kind == Kind.UNREADABLE) {
+            sources.recordFailure(source, Kind.UNREACHABLE, reason);
+            context.damage().report(source.shard(), source.node());
         } else if (kind == Kind.BUSY) {
             sources.recordFailure(source, kind, reason);
         } else {

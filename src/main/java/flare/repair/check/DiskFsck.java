@@ -213,7 +213,7 @@ public final class DiskFsck {
             switch (verdict) {
                 case GOOD -> observed.seen++;
                 case MISSING, CORRUPT -> gone.add(observed);
-                case UNKNOWN, NO_RESPONSE -> unanswered++;
+                case UNREADABLE, UNKNOWN, NO_RESPONSE -> unanswered++;
             }
         });
         if (gone.isEmpty()) {

@@ -34,6 +34,11 @@ record ScrubState(
         return new ScrubState(running, manual, lastStart, Optional.of(to), pass.plus(found), last);
     }
 
+    /** Adds late findings to the most recently started pass, which may have ended. */
+    ScrubState amend(ScrubPass found) {
+        return new ScrubState(running, manual, lastStart, after, pass.plus(found), running ? last : last.plus(found));
+    }
+
     ScrubState end(long nowMillis) {
         ScrubPass ended = pass.ended(nowMillis);
         return new ScrubState(false, manual, lastStart, Optional.empty(), ended, ended);

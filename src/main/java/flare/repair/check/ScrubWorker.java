@@ -48,6 +48,7 @@ final class ScrubWorker implements Worker {
     private final ScrubMetrics metrics;
     private final Clocks clocks;
     private final long term;
+    private final Rechecks rechecks;
 
     private @Nullable ScrubState state;
     private Optional<PassBounds> bounds = Optional.empty();
@@ -73,6 +74,7 @@ final class ScrubWorker implements Worker {
         this.metrics = metrics;
         this.clocks = clocks;
         this.term = term;
+        this.rechecks = new Rechecks(clocks.nanoTime());
     }
 
     @Override
@@ -97,9 +99,31 @@ final class ScrubWorker implements Worker {
         }
         state = now;
         boolean wanted = now.running() && !stored.paused() && (pace.isEnabled() || now.manual());
-        Step step = wanted ? scrub(now) : idle(now, stored.paused(), nowMillis);
+        List<ChunkId> due = stored.paused() ? List.of() : rechecks.takeDue();
+        Step step;
+        if (!due.isEmpty()) {
+            step = recheck(now, due);
+        } else if (wanted) {
+            step = scrub(now);
+        } else {
+            Step idle = idle(now, stored.paused(), nowMillis);
+            step = rechecks.isEmpty() ? idle : new Step.Idle(pace.interval());
+        }
         alarm = alarm(state, nowMillis, stored.paused());
         return step;
+    }
+
+    /** Checks chunks again after a read error. Only their bad copies are added to the results of the pass. */
+    private Step recheck(ScrubState now, List<ChunkId> chunks) {
+        ScrubPass found = check(badCopies.lookUp(chunks), badCopies.lostNodes());
+        metrics.add(found);
+        if (found.corrupt() > 0) {
+            ScrubState amended =
+                    now.amend(new ScrubPass(0, 0, 0, 0, found.corrupt(), 0, found.kept(), found.damaged(), 0));
+            state = amended;
+            save(amended);
+        }
+        return new Step.Busy(found.bytes());
     }
 
     private Step idle(ScrubState now, boolean paused, long nowMillis) {
@@ -236,6 +260,9 @@ final class ScrubWorker implements Worker {
         ScrubPass found = ScrubPass.NONE;
         for (BadCopyHandler.Result result : badCopies.check(chunks, lost)) {
             found = found.plus(result.found());
+            if (result.unreadable()) {
+                rechecks.add(result.chunk());
+            }
             if (result.found().damaged() > 0) {
                 addExample(result.chunk());
             }

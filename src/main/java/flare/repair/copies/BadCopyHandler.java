@@ -42,7 +42,8 @@ public final class BadCopyHandler {
         this.removal = new CopyRemoval(metadata);
     }
 
-    public record Result(ChunkId chunk, ScrubPass found) {}
+    /** @param unreadable true if a copy had a read error, so that the chunk needs another check */
+    public record Result(ChunkId chunk, ScrubPass found, boolean unreadable) {}
 
     public Set<NodeId> lostNodes() {
         return metadata.read(new Query.ListNodes()).stream()
@@ -60,7 +61,11 @@ public final class BadCopyHandler {
         Map<ChunkId, Map<NodeId, Verdict>> verdicts = verifier.verify(reachable);
         Round round = new Round(checkedAt, lost, new HashSet<>(reachable), new HashMap<>(verdicts));
         return reachable.stream()
-                .map(chunk -> new Result(chunk.id(), check(chunk, verdicts.getOrDefault(chunk.id(), Map.of()), round)))
+                .map(chunk -> {
+                    Map<NodeId, Verdict> byNode = verdicts.getOrDefault(chunk.id(), Map.of());
+                    return new Result(
+                            chunk.id(), check(chunk, byNode, round), byNode.containsValue(Verdict.UNREADABLE));
+                })
                 .toList();
     }
 
@@ -171,6 +176,14 @@ public final class BadCopyHandler {
                 .getOrDefault(chunk.id(), Map.of())
                 .getOrDefault(node, Verdict.UNKNOWN);
         return now == Verdict.GOOD || (now.isKnown() && removal.dropBad(chunk.id(), node, again));
+    }
+
+    /** Returns the current records of those chunks that still exist. */
+    public List<ChunkRecord> lookUp(List<ChunkId> chunks) {
+        return chunks.stream()
+                .flatMap(id -> metadata.read(new Query.ListChunks(id.blob(), id.ordinal(), 1)).stream()
+                        .filter(record -> record.id().equals(id)))
+                .toList();
     }
 
     public boolean isLocated(ChunkId chunk, NodeId node) {

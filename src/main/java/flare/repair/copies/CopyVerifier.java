@@ -33,19 +33,22 @@ public final class CopyVerifier {
         GOOD,
         CORRUPT,
         MISSING,
-        /** The node responded but could not check this copy, because it was busy or could not read the file. */
+        /** The disk returned an error that may be temporary. If the error lasts, a later check returns CORRUPT. */
+        UNREADABLE,
+        /** The node responded but could not check this copy, for example because it was busy. */
         UNKNOWN,
         /** The node did not respond, so its other copies cannot be checked either. */
         NO_RESPONSE;
 
         public boolean isKnown() {
-            return this != UNKNOWN && this != NO_RESPONSE;
+            return this == GOOD || this == CORRUPT || this == MISSING;
         }
 
         public static Verdict of(DataNodeException error) {
             return switch (error.kind()) {
                 case CORRUPT -> CORRUPT;
                 case NOT_FOUND -> MISSING;
+                case UNREADABLE -> UNREADABLE;
                 case UNREACHABLE -> NO_RESPONSE;
                 default -> UNKNOWN;
             };

@@ -63,7 +63,6 @@ class PackCompactionTest {
         assertThat(packs.packs.page(Optional.empty(), 100))
                 .hasSize(model.size())
                 .isSorted();
-        assertThat(packs.setAside).isEmpty();
     }
 
     @Test

@@ -12,8 +12,8 @@ import flare.model.BlobId;
 import flare.model.ChunkId;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Clock;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
@@ -44,7 +44,6 @@ final class PackFixture implements AutoCloseable {
     Packs packs;
     volatile boolean tight = true;
     volatile Runnable afterDiscard = () -> {};
-    final List<ChunkId> setAside = new ArrayList<>();
 
     PackFixture(long seed, PackLimits limits) {
         this(seed, limits, rows -> rows);
@@ -75,7 +74,7 @@ final class PackFixture implements AutoCloseable {
         threads = new DiskThreads("packs-test", 2);
         try {
             packs = Packs.open(
-                    new Packs.Config(PACKS, CLUSTER, SALT, (long) life << 32, limits, index),
+                    new Packs.Config(PACKS, CLUSTER, SALT, (long) life << 32, limits, index, Clock.systemUTC()),
                     latched,
                     claims,
                     threads,
@@ -92,16 +91,6 @@ final class PackFixture implements AutoCloseable {
             latched.rename(pack, TRASH.resolve(pack.getFileName() + "-" + life));
             latched.syncDirectory(TRASH);
             afterDiscard.run();
-        }
-
-        @Override
-        public CompletionStage<Void> quarantine(ChunkId chunk) {
-            return claims.withLock(
-                    chunk,
-                    threads,
-                    () -> packs.find(chunk)
-                            .map(live -> packs.delete(live, 9).thenRun(() -> setAside.add(chunk)))
-                            .orElse(CompletableFuture.completedStage(null)));
         }
 
         @Override

@@ -280,7 +280,7 @@ class FileChunkStoreTest {
     }
 
     @Test
-    void quarantinesACorruptCopyInsteadOfServingIt() throws Exception {
+    void keepsACorruptCopyInPlaceUntilItIsReplacedOrDeleted() throws Exception {
         int piece = ChunkReader.PIECE_BLOCKS * BlockCrcs.BLOCK_BYTES;
         byte[] content = bytes(new Random(11), 3 * piece);
         for (int at :
@@ -288,12 +288,16 @@ class FileChunkStoreTest {
             fixture.put(store, CHUNK, content);
             flip(CHUNK, at);
             assertThat(kind(() -> fixture.get(store, CHUNK))).isEqualTo(Kind.CORRUPT);
-            Awaitility.await().until(() -> kind(() -> fixture.get(store, CHUNK)) == Kind.NOT_FOUND);
+            assertThat(kind(() -> await(store.read(CHUNK, 0, Integer.MAX_VALUE))))
+                    .as("the next read fails before its first byte")
+                    .isEqualTo(Kind.CORRUPT);
         }
-        assertThat(setAside()).hasSize(3);
+        assertThat(setAside()).hasSize(2);
         fixture.put(store, CHUNK, content);
         flip(CHUNK, 1000);
         assertThat(kind(() -> await(store.verify(CHUNK)))).isEqualTo(Kind.CORRUPT);
+        assertThat(fixture.get(store, CHUNK, 1, 8)).as("the intact blocks").hasSize(2 * piece);
+        await(store.delete(CHUNK, 1));
         assertThat(setAside()).hasSize(4);
     }
 

@@ -87,6 +87,7 @@ class LocalDataNodeTest {
         file[600_000] ^= 1;
         disk.replace(layout.file(CHUNK), file);
         assertKind(order(content.length, crc32c(content), 9), Kind.CORRUPT);
+        disk.delete(layout.file(CHUNK));
         assertKind(order(content.length, crc32c(content), 9), Kind.NOT_FOUND);
     }
 

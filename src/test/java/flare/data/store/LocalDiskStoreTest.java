@@ -119,7 +119,7 @@ class LocalDiskStoreTest {
                 .isInstanceOfSatisfying(
                         DataNodeException.class, e -> assertThat(e.kind()).isEqualTo(Kind.CORRUPT));
         assertThat(received.stream().mapToInt(ByteString::size).sum()).isLessThanOrEqualTo(corruptOffset);
-        Awaitility.await("quarantine").until(() -> !Files.exists(layout.file(CHUNK)));
+        assertThat(layout.file(CHUNK)).exists();
     }
 
     @Test
@@ -189,12 +189,14 @@ class LocalDiskStoreTest {
     }
 
     @Test
-    void quarantinesAFileWithoutReadPermission() throws Exception {
+    void keepsAFileWithoutReadPermission() throws Exception {
         fixture.put(store, CHUNK, bytes(new Random(4), 1000));
         Files.setPosixFilePermissions(layout.file(CHUNK), PosixFilePermissions.fromString("---------"));
         store.close();
         store = StoreFixture.open(UnprivilegedDisk.create(), root);
-        assertCorruptAndSetAside("unreadable file", 1);
+        assertThatThrownBy(() -> fixture.get(store, CHUNK)).hasMessageContaining("permission denied");
+        Files.setPosixFilePermissions(layout.file(CHUNK), PosixFilePermissions.fromString("rw-r--r--"));
+        assertThat(fixture.get(store, CHUNK)).hasSize(1000);
         assertThat(await(store.health()).disk()).isEqualTo(DiskState.OK);
     }
 
@@ -283,6 +285,7 @@ class LocalDiskStoreTest {
                 .as(what)
                 .isInstanceOfSatisfying(
                         DataNodeException.class, e -> assertThat(e.kind()).isEqualTo(Kind.CORRUPT));
+        await(store.delete(CHUNK, 1));
         try (var names = Files.list(Objects.requireNonNull(layout.file(CHUNK).getParent()))) {
             assertThat(names.filter(name -> name.toString().endsWith(".corrupt")))
                     .as(what)

@@ -27,7 +27,6 @@ import java.util.OptionalInt;
 import java.util.Random;
 import java.util.stream.IntStream;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -206,13 +205,14 @@ class PackedStoreTest {
 
     /** The copy is quarantined as a chunk file, so that operators can handle it like any other. */
     @Test
-    void quarantinesACorruptCopyInsteadOfServingIt() throws Exception {
+    void quarantinesACorruptCopyOnlyWhenItIsDeleted() throws Exception {
         store.openPacks();
         byte[] content = bytes(new Random(7), 1_000);
         fixture.put(store, CHUNK, content);
         damage();
         assertThat(kind(() -> fixture.get(store, CHUNK))).isEqualTo(Kind.CORRUPT);
-        Awaitility.await().until(() -> kind(() -> fixture.get(store, CHUNK)) == Kind.NOT_FOUND);
+        assertThat(store.quarantinedCount()).isZero();
+        await(store.delete(CHUNK, 1));
         assertThat(store.quarantinedCount()).isOne();
         Path aside = LAYOUT.directory(StoreLayout.slot(CHUNK))
                 .resolve(setAside(CHUNK).get(0));

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
-/** One unreadable file is quarantined, while several in a short time fail the disk. */
+/** One unreadable file stays in place, while several in a short time fail the disk. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class ReadFaultsTest {
 
@@ -60,20 +60,18 @@ class ReadFaultsTest {
     }
 
     @Test
-    void quarantinesOneUnreadableFileWithoutFailingTheDisk() {
+    void keepsOneUnreadableFileWithoutFailingTheDisk() {
         disk.failReads(LAYOUT.file(chunk(0)));
-        assertKind(Kind.CORRUPT, () -> fixture.get(store, chunk(0)));
-        assertKind(Kind.NOT_FOUND, () -> fixture.get(store, chunk(0)));
+        assertKind(Kind.UNREADABLE, () -> fixture.get(store, chunk(0)));
         assertThat(await(store.health()).disk()).isEqualTo(DiskState.OK);
-        assertThat(await(store.health()).setAside()).isOne();
+        assertThat(await(store.health()).setAside()).isZero();
         fixture.put(store, chunk(9), new byte[10]);
     }
 
     @Test
-    void aFileThatTheFileSystemHasLostIsCorrupt() {
+    void aFileThatTheFileSystemHasLostIsUnreadable() {
         disk.failOpens(LAYOUT.file(chunk(0)));
-        assertKind(Kind.CORRUPT, () -> await(store.verify(chunk(0))));
-        assertKind(Kind.NOT_FOUND, () -> await(store.verify(chunk(0))));
+        assertKind(Kind.UNREADABLE, () -> await(store.verify(chunk(0))));
     }
 
     @Test
@@ -82,13 +80,13 @@ class ReadFaultsTest {
             disk.failReads(LAYOUT.file(chunk(i)));
             assertThat(await(store.health()).disk()).isEqualTo(DiskState.OK);
             ChunkId chunk = chunk(i);
-            assertKind(Kind.CORRUPT, () -> fixture.get(store, chunk));
+            assertKind(Kind.UNREADABLE, () -> fixture.get(store, chunk));
         }
         assertThat(await(store.health()).disk()).isEqualTo(DiskState.FAILED);
         long changes = disk.changes();
         assertKind(Kind.REFUSED, () -> fixture.put(store, chunk(9), new byte[10]));
         assertKind(Kind.REFUSED, () -> await(store.delete(chunk(3), 7)));
-        assertKind(Kind.CORRUPT, () -> fixture.get(store, chunk(2)));
+        assertKind(Kind.UNREADABLE, () -> fixture.get(store, chunk(2)));
         assertThat(disk.changes()).isEqualTo(changes);
         assertThat(fixture.get(store, chunk(3))).as("what can be read is").hasSize(1003);
     }
@@ -128,9 +126,8 @@ class ReadFaultsTest {
     @Test
     void countsQuarantinedFilesAcrossRestartsUntilTheyAreRemoved() throws IOException {
         for (int i = 0; i < 2; i++) {
-            disk.failReads(LAYOUT.file(chunk(i)));
-            ChunkId chunk = chunk(i);
-            assertKind(Kind.CORRUPT, () -> await(store.verify(chunk)));
+            disk.replace(LAYOUT.file(chunk(i)), new byte[1]);
+            await(store.delete(chunk(i), 1));
         }
         assertThat(store.quarantinedCount()).isEqualTo(2);
         store.close();

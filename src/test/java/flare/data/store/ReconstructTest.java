@@ -100,6 +100,7 @@ class ReconstructTest {
         disk.replace(path, file);
         ReconstructRequest request = request(0, List.of(1, 2, 3), new int[] {1, 1, 1});
         assertFails(request, Kind.CORRUPT);
+        disk.delete(path);
         assertFails(request, Kind.NOT_FOUND);
     }
 

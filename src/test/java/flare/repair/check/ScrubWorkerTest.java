@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import flare.config.ScrubSettings;
+import flare.data.DataNode;
+import flare.data.DataNodeException.Kind;
 import flare.metadata.Command;
 import flare.metadata.Command.WorkerAction;
 import flare.metadata.Query;
@@ -114,6 +116,24 @@ class ScrubWorkerTest {
         world.nowNanos += PERIOD.toNanos();
         untilIdle();
         assertThat(calls).hasSize(140);
+    }
+
+    @Test
+    void dropsAnUnreadableCopyOnlyIfTheErrorLasts() {
+        world.put("key", 3, 2, 1, 2);
+        world.records().forEach(record -> world.node(1).readErrors.put(record.id(), Kind.UNREADABLE));
+        world.node(2).readErrors.put(chunk(2), Kind.UNREADABLE);
+        untilIdle();
+        assertThat(world.records()).allMatch(record -> record.nodes().size() == 2);
+        assertThat(scrub.stats().alarm()).isEmpty();
+
+        world.node(1).readErrors.replaceAll((chunk, kind) -> Kind.CORRUPT);
+        world.node(2).readErrors.replaceAll((chunk, kind) -> Kind.CORRUPT);
+        world.node(1).readErrors.remove(chunk(0));
+        world.nowNanos += DataNode.RECHECK_DELAY.toNanos();
+        scrub.step();
+        assertThat(world.records()).extracting(record -> record.nodes().size()).containsExactly(2, 1, 2);
+        assertThat(scrub.stats().alarm().orElseThrow()).contains("1 chunk has no good copy");
     }
 
     @Test
