@@ -84,6 +84,10 @@ enum Comparison {
     }
 
     boolean matches(Value expected, String actual, RequestContext context) {
+        if (!isTextual()) {
+            context.budget()
+                    .spend(parsingSteps((long) actual.length() + expected.text().length()));
+        }
         return switch (this) {
             case STRING_EQUALS, STRING_LIKE, ARN_LIKE -> expected.pattern().matches(actual, context);
             case STRING_EQUALS_IGNORE_CASE ->
@@ -101,6 +105,14 @@ enum Comparison {
                         .filter(address -> expected.block().orElseThrow().contains(address))
                         .isPresent();
             case NULL -> throw new IllegalStateException("The Null operator does not compare values");
+        };
+    }
+
+    /** Estimates the work of parsing both values. For numbers, it grows with the square of their length. */
+    private long parsingSteps(long length) {
+        return switch (this) {
+            case BOOL, IP_ADDRESS -> 50 + length;
+            default -> 1000 + length * length / 64;
         };
     }
 

@@ -35,6 +35,9 @@ record Condition(
     private static final Set<String> IDENTITY_KEYS =
             Set.of("aws:userid", "aws:username", "aws:principalaccount", PRINCIPAL_ARN);
 
+    /** The fixed cost of one evaluation in an {@link EvaluationBudget}. */
+    private static final int EVALUATION_STEPS = 20;
+
     /** The set operator for a key with multiple values. */
     enum Quantifier {
         NONE,
@@ -49,6 +52,7 @@ record Condition(
     /** Evaluates the condition. {@code allows} is true if the condition belongs to an Allow statement. */
     boolean matches(RequestContext context, boolean allows) {
         List<String> actual = context.all(key);
+        context.budget().spend(EVALUATION_STEPS + values.size());
         // A policy can forbid a grantee with Deny and StringEquals, or with Allow and StringNotEquals. Compare each
         // grantee separately, so that a request cannot evade the policy by listing additional grantees.
         if (key.isGrantList() && comparison.isTextual() && allows == negated && listsGrantee(actual, context)) {
@@ -68,6 +72,7 @@ record Condition(
     }
 
     private boolean listsGrantee(List<String> lists, RequestContext context) {
+        lists.forEach(list -> context.budget().spend((long) EVALUATION_STEPS * list.length()));
         return lists.stream()
                 .flatMap(list -> GrantList.grantees(list).stream())
                 .anyMatch(grantee -> matchesAnyValue(grantee, context));

@@ -13,15 +13,17 @@ import org.jspecify.annotations.Nullable;
 /** The values of a request's condition keys. Keys are case-insensitive, except for a tag name after the slash. */
 public final class RequestContext {
 
-    public static final RequestContext EMPTY = new RequestContext(Map.of(), null);
+    public static final RequestContext EMPTY = new RequestContext(Map.of(), null, EvaluationBudget.UNLIMITED);
 
     private final Map<String, List<String>> values;
 
     private final @Nullable Deferred deferred;
+    private final EvaluationBudget budget;
 
-    private RequestContext(Map<String, List<String>> values, @Nullable Deferred deferred) {
+    private RequestContext(Map<String, List<String>> values, @Nullable Deferred deferred, EvaluationBudget budget) {
         this.values = values;
         this.deferred = deferred;
+        this.budget = budget;
     }
 
     List<String> all(ConditionKey key) {
@@ -35,12 +37,17 @@ public final class RequestContext {
         return all.size() == 1 ? Optional.of(all.get(0)) : Optional.empty();
     }
 
+    EvaluationBudget budget() {
+        return budget;
+    }
+
+    /** Returns a builder for another check of the same request. All these checks share one {@link EvaluationBudget}. */
     public Builder toBuilder() {
-        return new Builder(new HashMap<>(values), deferred);
+        return new Builder(new HashMap<>(values), deferred, budget);
     }
 
     public static Builder builder() {
-        return new Builder(new HashMap<>(), null);
+        return new Builder(new HashMap<>(), null, new EvaluationBudget());
     }
 
     /**
@@ -48,7 +55,7 @@ public final class RequestContext {
      * needs one of those keys, which most requests avoid. It must not fail.
      */
     public static Builder withDefaults(Supplier<RequestContext> defaults) {
-        return new Builder(new HashMap<>(), new Deferred(defaults));
+        return new Builder(new HashMap<>(), new Deferred(defaults), new EvaluationBudget());
     }
 
     /** Returns a builder with the condition keys for the principal, its connection and the current time. */
@@ -69,10 +76,12 @@ public final class RequestContext {
     public static final class Builder {
         private final Map<String, List<String>> values;
         private final @Nullable Deferred deferred;
+        private final EvaluationBudget budget;
 
-        private Builder(Map<String, List<String>> values, @Nullable Deferred deferred) {
+        private Builder(Map<String, List<String>> values, @Nullable Deferred deferred, EvaluationBudget budget) {
             this.values = values;
             this.deferred = deferred;
+            this.budget = budget;
         }
 
         /** Throws {@link IllegalArgumentException} if the key is not a known condition key. */
@@ -95,7 +104,7 @@ public final class RequestContext {
         }
 
         public RequestContext build() {
-            return new RequestContext(Map.copyOf(values), deferred);
+            return new RequestContext(Map.copyOf(values), deferred, budget);
         }
     }
 

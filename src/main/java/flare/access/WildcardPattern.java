@@ -1,5 +1,6 @@
 package flare.access;
 
+import java.nio.IntBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -13,10 +14,17 @@ import java.util.stream.IntStream;
  * variables such as {@code ${key}}. The value of a variable is always matched literally.
  *
  * <p>Matching backtracks only to the most recent {@code *}, so it takes at most O(pattern length × text length) time.
+ * This work is charged to the request's {@link EvaluationBudget}.
  */
 final class WildcardPattern {
 
     static final int MAX_LENGTH = 2048;
+
+    /** Bounds the memory for a pattern that repeats a long variable. A longer expansion exhausts the budget. */
+    private static final int MAX_EXPANDED_LENGTH = 64 * 1024;
+
+    private static final int CALL_STEPS = 4;
+    private static final int STEPS_PER_CHARGE = 4096;
 
     private static final int ANY = -1;
     private static final int ONE = -2;
@@ -90,10 +98,14 @@ final class WildcardPattern {
     }
 
     private static int[] tokens(String text, Wildcards wildcards) {
-        IntStream points = text.codePoints();
-        return wildcards == Wildcards.NO
-                ? points.toArray()
-                : points.map(c -> c == '*' ? ANY : c == '?' ? ONE : c).toArray();
+        int[] tokens = new int[text.codePointCount(0, text.length())];
+        int at = 0;
+        for (int i = 0; i < tokens.length; i++) {
+            int c = text.codePointAt(at);
+            at += Character.charCount(c);
+            tokens[i] = wildcards == Wildcards.NO ? c : c == '*' ? ANY : c == '?' ? ONE : c;
+        }
+        return tokens;
     }
 
     /** Returns a lower-case copy, for case-insensitive matching. */
@@ -111,18 +123,19 @@ final class WildcardPattern {
 
     /** Returns true if the text matches. A pattern never matches if one of its variables has no value. */
     boolean matches(String text, RequestContext context) {
+        context.budget().spend(CALL_STEPS + prefix.length() / Long.BYTES);
         if (parts.size() == 1) {
             return prefix.length() == fixed.length
                     ? text.equals(prefix)
-                    : text.startsWith(prefix) && matches(fixed, text, prefix.length());
+                    : text.startsWith(prefix) && matches(fixed, text, prefix.length(), context.budget());
         }
         Optional<int[]> resolved = resolved(context);
-        return resolved.isPresent() && matches(resolved.get(), text, 0);
+        return resolved.isPresent() && matches(resolved.get(), text, 0, context.budget());
     }
 
     /** Matches a pattern that has wildcards, but in which <code>${</code> is ordinary text. */
     static boolean matchesWithoutVariables(String pattern, String text) {
-        return matches(tokens(pattern, Wildcards.YES), text, 0);
+        return matches(tokens(pattern, Wildcards.YES), text, 0, EvaluationBudget.UNLIMITED);
     }
 
     /** Returns the text with its variables expanded, or empty if it contains a wildcard or an unset variable. */
@@ -178,34 +191,47 @@ final class WildcardPattern {
     }
 
     private Optional<int[]> resolved(RequestContext context) {
-        IntStream all = IntStream.empty();
+        List<int[]> pieces = new ArrayList<>(parts.size());
+        int length = 0;
         for (Part part : parts) {
+            int[] piece;
             if (part instanceof Part.Variable variable) {
                 Optional<String> value = context.singleValue(variable.key()).or(variable::defaultValue);
                 if (value.isEmpty()) {
                     return Optional.empty();
                 }
-                all = IntStream.concat(all, value.get().codePoints());
-            } else if (part instanceof Part.Fixed known) {
-                all = IntStream.concat(all, IntStream.of(known.tokens()));
+                piece = tokens(value.get(), Wildcards.NO);
+            } else {
+                piece = ((Part.Fixed) part).tokens();
             }
+            length += piece.length;
+            context.budget()
+                    .spend(length > MAX_EXPANDED_LENGTH ? EvaluationBudget.MAX_STEPS : CALL_STEPS + piece.length);
+            pieces.add(piece);
         }
-        return Optional.of(all.toArray());
+        IntBuffer all = IntBuffer.allocate(length);
+        pieces.forEach(all::put);
+        return Optional.of(all.array());
     }
 
     /** @param start the number of leading tokens and characters that are known to be equal */
-    private static boolean matches(int[] pattern, String text, int start) {
+    private static boolean matches(int[] pattern, String text, int start, EvaluationBudget budget) {
         int p = start;
         int t = start;
         int star = -1;
         int afterStar = 0;
+        int steps = 0;
         while (t < text.length()) {
+            if (++steps == STEPS_PER_CHARGE) {
+                budget.spend(steps);
+                steps = 0;
+            }
             int c = text.codePointAt(t);
             if (p < pattern.length && (pattern[p] == ONE || pattern[p] == c)) {
                 p++;
                 t += Character.charCount(c);
             } else if (p == pattern.length - 1 && pattern[p] == ANY) {
-                return true;
+                t = text.length();
             } else if (p < pattern.length && pattern[p] == ANY) {
                 star = p++;
                 afterStar = t;
@@ -214,13 +240,15 @@ final class WildcardPattern {
                 afterStar += Character.charCount(text.codePointAt(afterStar));
                 t = afterStar;
             } else {
-                return false;
+                break;
             }
         }
         while (p < pattern.length && pattern[p] == ANY) {
             p++;
+            steps++;
         }
-        return p == pattern.length;
+        budget.spend(steps);
+        return t == text.length() && p == pattern.length;
     }
 
     /** Returns true if a string with this prefix could match the pattern. Variables may take any value. */

@@ -310,7 +310,16 @@ final class BucketAuthorization {
         return new OtherActions() {
             @Override
             public boolean allow(String action, String key, Optional<ObjectInfo> object) {
-                return isAllowed(ofRequest, action, key, object);
+                try {
+                    return isAllowed(ofRequest, action, key, object);
+                } catch (FlareException error) {
+                    // The evaluation has exceeded its budget. The response may have begun, so only this detail is
+                    // denied.
+                    if (error.fault() == Fault.ACCESS_DENIED) {
+                        return false;
+                    }
+                    throw error;
+                }
             }
 
             @Override
