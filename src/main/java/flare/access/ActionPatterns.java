@@ -17,4 +17,11 @@ public final class ActionPatterns {
         return WildcardPattern.matchesWithoutVariables(
                 WildcardPattern.lowerCase(pattern), WildcardPattern.lowerCase(action));
     }
+
+    /** Returns true if the pattern begins with {@code flare:} and matches one of Flare's own actions. */
+    public static boolean namesFlareAction(String pattern) {
+        String lower = WildcardPattern.lowerCase(pattern);
+        return lower.startsWith("flare:")
+                && Actions.namesFlareAction(WildcardPattern.of(lower, WildcardPattern.Wildcards.YES));
+    }
 }

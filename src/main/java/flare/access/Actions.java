@@ -65,6 +65,15 @@ final class Actions {
         return KNOWN.stream().allMatch(action -> matches(pattern, action) == action.equals(S3Actions.LISTEN));
     }
 
+    /** Returns true for an action that MinIO accepts, and that a translation replaces or can safely drop. */
+    static boolean isOnlyInMinio(String action) {
+        String name = WildcardPattern.lowerCase(action);
+        return UNSUPPORTED.contains(name)
+                || Set.of("s3:deletebucketcors", "s3:resetbucketreplicationstate")
+                        .contains(name)
+                || Stream.of("admin:", "kms:", "s3tables:").anyMatch(name::startsWith);
+    }
+
     static boolean isUnsupported(String action) {
         return UNSUPPORTED.contains(WildcardPattern.lowerCase(action));
     }

@@ -52,6 +52,11 @@ public final class Policy {
         return parsed(json, new PolicyParser(Optional.of(bucket), Input.NEW));
     }
 
+    /** Checks a user policy that is about to be translated from MinIO's meaning, as {@link #ofNewUserPolicy} would. */
+    public static void validateForMinio(byte[] json) {
+        parsed(json, new PolicyParser(Optional.empty(), Input.MINIO));
+    }
+
     private static Policy parsed(byte[] json, PolicyParser parser) {
         try {
             return parser.parse(json);
@@ -63,6 +68,11 @@ public final class Policy {
     /** Returns one message for each action, resource or condition value that has no effect. */
     public List<String> warnings() {
         return warnings;
+    }
+
+    /** Returns one message for each restriction that covers fewer requests than the same text does in MinIO. */
+    public List<String> gaps() {
+        return RestrictionGaps.find(statements);
     }
 
     Effect evaluate(AccessRequest request) {

@@ -45,7 +45,9 @@ final class PolicyParser {
      */
     enum Input {
         STORED,
-        NEW
+        NEW,
+        /** A new policy that may also use the forms that only MinIO accepts. It is checked, but never evaluated. */
+        MINIO
     }
 
     private final Optional<BucketName> bucket;
@@ -62,9 +64,11 @@ final class PolicyParser {
     Policy parse(byte[] json) {
         JsonNode root = PolicyJson.read(json);
         PolicyJson.requireKnown(root, POLICY_FIELDS, "a policy");
-        String version = PolicyJson.text(root, "Version").orElse(OLD_VERSION);
-        withVariables = version.equals(VERSION_WITH_VARIABLES);
-        if (!withVariables && !version.equals(OLD_VERSION)) {
+        String version = PolicyJson.text(root, "Version")
+                .filter(text -> input != Input.MINIO || !text.isEmpty())
+                .orElse(OLD_VERSION);
+        withVariables = version.equals(VERSION_WITH_VARIABLES) || input == Input.MINIO;
+        if (!version.equals(VERSION_WITH_VARIABLES) && !version.equals(OLD_VERSION)) {
             throw new MalformedPolicyException(
                     "Invalid Version '" + version + "': expected " + VERSION_WITH_VARIABLES + " or " + OLD_VERSION);
         }
@@ -83,6 +87,10 @@ final class PolicyParser {
             } catch (MalformedPolicyException e) {
                 throw new MalformedPolicyException("Statement " + number + ": " + e.getMessage(), e);
             }
+        }
+        if (input == Input.NEW && bucket.isEmpty()) {
+            warnings.addAll(RestrictionGaps.find(parsed));
+            RestrictionGaps.findMissingTagging(parsed).ifPresent(warnings::add);
         }
         return new Policy(parsed, List.copyOf(warnings));
     }
@@ -111,7 +119,7 @@ final class PolicyParser {
         }
         Statement statement = new Statement(
                 number, sid, allows, principals, actions, resources(node, allows), conditions(node, allows));
-        if (input == Input.NEW) {
+        if (input != Input.STORED) {
             statement.inapplicableAction(bucket).ifPresent(action -> reportInapplicableAction(action, allows));
         }
         return Optional.of(statement);
@@ -121,7 +129,7 @@ final class PolicyParser {
         boolean negated = statement.has("NotPrincipal");
         boolean hasExactlyOne = statement.has("Principal") != negated;
         if (bucket.isEmpty()) {
-            if (negated || statement.has("Principal")) {
+            if (negated || (statement.has("Principal") && input != Input.MINIO)) {
                 throw new MalformedPolicyException(
                         "A user policy must not have a Principal, because it always applies to its user");
             }
@@ -143,6 +151,9 @@ final class PolicyParser {
         List<WildcardPattern> patterns = new ArrayList<>();
         List<String> rejected = new ArrayList<>();
         for (String action : PolicyJson.texts(statement.get(field), field)) {
+            if (input == Input.MINIO && Actions.isOnlyInMinio(action)) {
+                continue;
+            }
             WildcardPattern pattern = WildcardPattern.of(action, Wildcards.YES).lowerCase();
             boolean isS3Action =
                     action.equals("*") || WildcardPattern.lowerCase(action).startsWith(Actions.SERVICE);
@@ -177,7 +188,11 @@ final class PolicyParser {
         List<WildcardPattern> patterns = new ArrayList<>();
         for (String resource : PolicyJson.texts(statement.get(field), field)) {
             if (resource.equals("*") || resource.startsWith(RESOURCE_PREFIX)) {
-                patterns.add(resource(field, resource));
+                WildcardPattern pattern = resource(field, resource);
+                patterns.add(pattern);
+                if (input == Input.MINIO) {
+                    RestrictionGaps.impliedBucket(pattern).ifPresent(arn -> patterns.add(resource(field, arn)));
+                }
                 if (!resource.equals("*") && !BUCKET_START.matcher(resource).lookingAt()) {
                     reportNeverMatching(
                             field + " '" + resource + "' cannot match any bucket: the bucket name must directly follow "
@@ -220,7 +235,7 @@ final class PolicyParser {
                     .orElseThrow(
                             () -> new MalformedPolicyException("Unknown condition operator '" + entry.getKey() + "'"));
             Set<Map.Entry<String, JsonNode>> keys = PolicyJson.object(entry.getValue(), entry.getKey());
-            if (keys.isEmpty() && input == Input.NEW) {
+            if (keys.isEmpty() && input != Input.STORED) {
                 throw new MalformedPolicyException("The condition operator " + entry.getKey()
                         + " has no key, so it would always be true. Add a key or remove the operator");
             }
@@ -272,7 +287,7 @@ final class PolicyParser {
 
     /** In policy version 2008-10-17 a variable is literal text, so a Deny that uses one would never apply. */
     private void requireVersionForVariables(String text) {
-        if (input == Input.NEW && !withVariables && text.contains("${")) {
+        if (input != Input.STORED && !withVariables && text.contains("${")) {
             throw new MalformedPolicyException("The variable in '" + text + "' requires \"Version\": \""
                     + VERSION_WITH_VARIABLES + "\". Add it at the top of the policy");
         }

@@ -2,6 +2,8 @@ package flare.userimport;
 
 import static flare.userimport.Report.await;
 
+import flare.access.minio.PolicyTranslator;
+import flare.access.minio.Translation;
 import flare.iam.UserService;
 import flare.iam.UserService.KeyHolder;
 import flare.model.BucketInfo.Document;
@@ -82,7 +84,7 @@ final class KeyImport {
                     account.policy().map(policy -> PolicyTranslator.translate(policy, owner.keepsName()));
             KeyOptions options = new KeyOptions(
                     Optional.of(Marks.keyName(account.name())), account.expires(), limit.map(KeyImport::document));
-            limit.ifPresent(translation -> translation.reportNotes(report, subject(accessKey)));
+            limit.ifPresent(translation -> report.addNotes(translation, subject(accessKey)));
             String rewriting = limit.map(Translation::describeRewriting).orElse("");
             return Optional.of(new Wanted(credentials, options, account.enabled(), rewriting));
         } catch (IllegalArgumentException e) {

@@ -11,6 +11,7 @@ import flare.model.user.PolicyName;
 import flare.model.user.UserInfo;
 import flare.model.user.UserKey;
 import flare.model.user.UserName;
+import flare.s3.minio.ImportedNames;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
@@ -85,7 +86,7 @@ record Marks(String source) {
     }
 
     private String importedFrom() {
-        return "imported-from-" + source;
+        return ImportedNames.MARK_PREFIX + source;
     }
 
     private static String sha256(String text) {

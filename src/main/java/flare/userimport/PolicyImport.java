@@ -4,6 +4,8 @@ import static flare.userimport.Report.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
+import flare.access.minio.PolicyTranslator;
+import flare.access.minio.Translation;
 import flare.iam.PolicyService;
 import flare.model.Fault;
 import flare.model.FlareException;
@@ -136,7 +138,7 @@ final class PolicyImport {
                             + " version, detach and remove the policy " + name + ", and import again");
             return true;
         }
-        translation.reportNotes(report, subject);
+        report.addNotes(translation, subject);
         String action = (stored.isEmpty() ? "create" : "update") + " the policy" + translation.describeRewriting();
         return isCurrent || report.change(subject, action, () -> service.putPolicy(name, document));
     }

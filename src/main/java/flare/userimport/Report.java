@@ -1,5 +1,6 @@
 package flare.userimport;
 
+import flare.access.minio.Translation;
 import flare.admin.json.user.UserImportResult.Entry;
 import flare.admin.json.user.UserImportResult.Kind;
 import flare.model.Fault;
@@ -56,6 +57,12 @@ final class Report {
 
     void difference(String subject, String message) {
         add(Kind.DIFFERENCE, subject, message);
+    }
+
+    void addNotes(Translation translation, String subject) {
+        for (Translation.Note note : translation.notes()) {
+            add(note.kind() == Translation.Kind.MISSING ? Kind.MISSING : Kind.DIFFERENCE, subject, note.message());
+        }
     }
 
     void missing(String subject, String message) {

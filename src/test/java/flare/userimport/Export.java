@@ -3,6 +3,7 @@ package flare.userimport;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import flare.access.minio.PolicyTranslator;
 import flare.admin.json.AdminJson;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

@@ -77,13 +77,25 @@ final class AttachmentCalls {
                 throw new FlareException(
                         Fault.INVALID_ARGUMENT, "Name at least one policy, and either a user or a group");
             }
-            Change<PolicyName> change = toChange.apply(names);
+            Change<PolicyName> requested = toChange.apply(names);
             return holder(user.or(() -> group).orElseThrow(), group.isPresent())
-                    .thenCompose(holder -> holder.apply(change).thenApply(done -> changed(holder, change)))
+                    .thenCompose(holder -> withRenamed(holder, requested, names)
+                            .thenCompose(change -> holder.apply(change).thenApply(done -> changed(holder, change))))
                     .thenCompose(changed -> request.respondEncrypted(AdminResponses.object()
                             .put("updatedAt", clock.instant().toString())
                             .set(resultField, AdminResponses.strings(changed))));
         });
+    }
+
+    private CompletionStage<Change<PolicyName>> withRenamed(
+            Holder holder, Change<PolicyName> change, List<String> names) {
+        return new ImportedNames(policies)
+                .policies(holder.attached(), change.remove().isEmpty() ? List.of() : names)
+                .thenApply(renamed -> {
+                    Set<PolicyName> removed = new TreeSet<>(change.remove());
+                    removed.addAll(renamed);
+                    return new Change<>(change.add(), removed);
+                });
     }
 
     private static List<String> changed(Holder before, Change<PolicyName> change) {

@@ -9,6 +9,7 @@ import flare.model.user.GroupName;
 import flare.model.user.UserInfo;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 
 /** The calls of {@code mc admin group}. */
@@ -46,7 +47,20 @@ final class GroupCalls {
     private CompletionStage<Void> remove(GroupName group, List<UserInfo> members) {
         return members.isEmpty()
                 ? policies.removeGroup(group)
-                : directory.group(group.value()).thenCompose(found -> change(members, Change.removing(List.of(group))));
+                : directory
+                        .group(group.value())
+                        .thenCompose(found -> Directory.inSequence(members, user -> leave(user, group)))
+                        .thenAccept(done -> {});
+    }
+
+    private CompletionStage<Void> leave(UserInfo user, GroupName group) {
+        return new ImportedNames(policies)
+                .groups(user.groups(), group)
+                .thenCompose(renamed -> policies.changeUser(
+                        user.id(),
+                        Change.none(),
+                        Change.removing(Stream.concat(Stream.of(group), renamed.stream())
+                                .toList())));
     }
 
     private CompletionStage<Void> change(List<UserInfo> members, Change<GroupName> groups) {

@@ -5,11 +5,15 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import flare.access.minio.OriginalDocument;
+import flare.access.minio.SentPolicy;
 import flare.admin.json.user.NewKey;
 import flare.iam.UserService.KeyHolder;
 import flare.model.Fault;
 import flare.model.FlareException;
+import flare.model.user.KeyOptions;
 import flare.model.user.UserKey;
+import flare.model.user.UserName;
 import flare.s3.minio.ServiceAccounts.OfUser;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -52,7 +56,10 @@ final class KeyCalls {
                                 fields.time("expiration")
                                         .flatMap(KeyCalls::expiry)
                                         .orElse(null),
-                                fields.node("policy").flatMap(KeyCalls::limit).orElse(null))))
+                                fields.node("policy")
+                                        .flatMap(policy ->
+                                                limit(policy, accounts.owner(request, fields.text("targetUser"))))
+                                        .orElse(null))))
                 .thenCompose(issued -> {
                     ObjectNode response = AdminResponses.object();
                     response.putObject("credentials")
@@ -86,7 +93,9 @@ final class KeyCalls {
     private static NewKey edited(KeyHolder holder, Fields fields) {
         UserKey key = holder.key();
         Optional<String> expiry = fields.time("newExpiration").or(key::expires).flatMap(KeyCalls::expiry);
-        Optional<String> limit = fields.node("newPolicy").map(KeyCalls::limit).orElseGet(() -> limitOf(holder));
+        Optional<String> limit = fields.node("newPolicy")
+                .map(policy -> limit(policy, holder.user().name()))
+                .orElseGet(() -> limitOf(holder));
         return new NewKey(
                 key.accessKey(),
                 fields.text("newSecretKey").orElse(key.credentials().secret()),
@@ -100,7 +109,7 @@ final class KeyCalls {
     }
 
     /** Returns empty for MinIO's blank policy, which has neither a version nor statements and stands for no limit. */
-    private static Optional<String> limit(JsonNode policy) {
+    private static Optional<String> limit(JsonNode policy, UserName owner) {
         if (!policy.isObject()) {
             throw new FlareException(Fault.MALFORMED_ACCESS_POLICY, "The policy must be a JSON object");
         }
@@ -108,10 +117,13 @@ final class KeyCalls {
                 .allMatch(field -> field.getValue().isEmpty()
                         && (field.getValue().isNull()
                                 || field.getValue().asText().isEmpty()));
-        return blank
-                ? Optional.empty()
-                : Optional.of(
-                        new String(MinioPolicies.translate(policy.toString().getBytes(UTF_8)), UTF_8));
+        if (blank) {
+            return Optional.empty();
+        }
+        SentPolicy.Translated translated = SentPolicy.parse(
+                        policy.toString().getBytes(UTF_8), !owner.equals(ServiceAccounts.ROOT_KEYS))
+                .toStored(KeyOptions.MAX_LIMIT_BYTES, Optional.empty());
+        return Optional.of(new String(translated.document(), UTF_8));
     }
 
     private static Optional<String> limitOf(KeyHolder holder) {
@@ -126,7 +138,12 @@ final class KeyCalls {
     CompletionStage<HttpResponse> info(AdminRequest request) {
         return accounts.find(request, request.requireParameter(ACCESS_KEY)).thenCompose(holder -> {
             ObjectNode info = describe(accounts.parentOf(holder.user()), holder.key())
-                    .put("policy", limitOf(holder).orElse(""))
+                    .put(
+                            "policy",
+                            holder.limit()
+                                    .map(limit -> OriginalDocument.ofKeyLimit(limit.bytes())
+                                            .toString())
+                                    .orElse(""))
                     .put("userType", "Service Account")
                     .put("userProvider", "builtin");
             if (holder.key().expires().isEmpty()) {

@@ -4,16 +4,15 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.util.RawValue;
 import flare.access.BuiltinPolicy;
+import flare.access.minio.OriginalDocument;
+import flare.access.minio.SentPolicy;
 import flare.admin.PolicyAdministration;
-import flare.admin.json.AdminJson;
 import flare.admin.json.user.PolicyStatus;
 import flare.iam.PolicyService;
 import flare.model.Fault;
 import flare.model.FlareException;
 import flare.model.user.NamedPolicy;
 import flare.model.user.PolicyName;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -42,10 +41,15 @@ final class PolicyCalls {
             throw new FlareException(
                     Fault.INVALID_ARGUMENT, "The policy name '" + name + "' must not contain a comma in this API");
         }
-        return administration.put(name, MinioPolicies.translate(request.body())).thenApply(stored -> {
-            // MinIO's clients cannot show warnings.
-            stored.warnings().forEach(warning -> LOG.warn("Policy '{}': {}", name, warning));
-            return AdminResponses.OK;
+        SentPolicy sent = SentPolicy.parse(request.body(), true);
+        return policies.findPolicy(name).thenCompose(old -> {
+            // Keep the mark of an import, so that the next import still recognizes the policy.
+            SentPolicy.Translated translated = sent.toStored(NamedPolicy.MAX_BYTES, old.flatMap(ImportedNames::mark));
+            return administration.put(name, translated.document()).thenApply(stored -> {
+                // MinIO's clients cannot show warnings.
+                translated.warnings().forEach(warning -> LOG.warn("Policy '{}': {}", name, warning));
+                return AdminResponses.OK;
+            });
         });
     }
 
@@ -92,26 +96,18 @@ final class PolicyCalls {
             for (BuiltinPolicy builtin : BuiltinPolicy.values()) {
                 String name = MinioPolicies.minioName(new PolicyName(builtin.label()));
                 if (!MinioPolicies.isOnlyBuiltIntoFlare(name)) {
-                    byName.set(name, parse(builtin.json().getBytes(StandardCharsets.UTF_8)));
+                    byName.set(name, OriginalDocument.of(builtin.json().getBytes(StandardCharsets.UTF_8)));
                 }
             }
             // Keep each document as compact text, because the trees of all policies would be many times larger.
             stored.forEach(policy -> byName.putRawValue(
                     policy.name().value(),
-                    new RawValue(parse(policy.document().bytes()).toString())));
+                    new RawValue(OriginalDocument.of(policy.document().bytes()).toString())));
             return AdminResponses.json(byName);
         });
     }
 
     private static JsonNode document(PolicyStatus policy) {
-        return parse(Objects.requireNonNull(policy.document()).getBytes(StandardCharsets.UTF_8));
-    }
-
-    private static JsonNode parse(byte[] stored) {
-        try {
-            return AdminJson.mapper().readTree(stored);
-        } catch (IOException e) {
-            throw new UncheckedIOException("A stored policy is not valid JSON", e);
-        }
+        return OriginalDocument.of(Objects.requireNonNull(policy.document()).getBytes(StandardCharsets.UTF_8));
     }
 }

@@ -26,7 +26,7 @@ import java.util.concurrent.CompletionStage;
  */
 final class ServiceAccounts {
 
-    private static final UserName ROOT_KEYS = new UserName("root-keys");
+    static final UserName ROOT_KEYS = new UserName("root-keys");
 
     /** The service accounts of one user. {@code parent} is the user's name in this API. */
     record OfUser(String parent, List<UserKey> keys) {}
@@ -125,7 +125,7 @@ final class ServiceAccounts {
                 : user.name().value();
     }
 
-    private UserName owner(AdminRequest request, Optional<String> parent) {
+    UserName owner(AdminRequest request, Optional<String> parent) {
         UserName owner = parent.map(name -> name.equals(directory.rootName()) ? ROOT_KEYS : directory.userName(name))
                 .or(request::callerName)
                 .orElse(ROOT_KEYS);

@@ -139,6 +139,71 @@ class MinioAdminApiTest {
     }
 
     @Test
+    void givesPoliciesTheirMinioMeaningAtEveryEntryPoint() {
+        String policy = """
+                {'Version': '2012-10-17', 'Statement': [
+                 {'Effect': 'Allow', 'Action': ['s3:*'], 'Resource': ['arn:aws:s3:::kept/*', 'arn:aws:s3:::vault']},
+                 {'Effect': 'Deny', 'Action': ['s3:DeleteObject'], 'Resource': ['arn:aws:s3:::kept/*']},
+                 {'Effect': 'Deny', 'Action': ['s3:*'], 'Resource': ['arn:aws:s3:::vault/*']}]}""";
+        List.of("/kept", "/kept/a", "/vault").forEach(path -> root.s3("PUT", path));
+        root.call("PUT", "add-canned-policy?name=keep", policy).ok();
+        AdminClient lea = root.addUser("lea", "readwrite");
+        lea.addKey("", "lea-new", ", 'policy': " + policy).ok();
+        lea.addKey("", "lea-edited", "").ok();
+        root.callEncrypted("POST", "update-service-account?accessKey=lea-edited", "{'newPolicy': " + policy + "}")
+                .ok();
+
+        for (AdminClient client : List.of(root.addUser("kim", "keep"), root.as("lea-new"), root.as("lea-edited"))) {
+            assertThat(List.of(
+                            client.s3("DELETE", "/kept/a?versionId=null"),
+                            client.s3("GET", "/vault"),
+                            client.s3("GET", "/kept")))
+                    .as(client.accessKey())
+                    .containsExactly(403, 403, 200);
+        }
+        assertThat(List.of(
+                        root.get("info-canned-policy?name=keep").json(),
+                        root.get("list-canned-policies").json().path("keep"),
+                        parse(quoted(root.getEncrypted("info-service-account?accessKey=lea-new")
+                                .path("policy")
+                                .asText()))))
+                .containsOnly(parse(quoted(policy)));
+    }
+
+    /** Stores a policy that allows everything, with the mark of an import. */
+    private void putImported(String name) {
+        AdminClient adminPort = new AdminClient(flare.admin(), "", "", Optional.empty());
+        String marked = "{'Id': 'imported-from-minio:0', " + allow("'s3:*'").substring(1);
+        adminPort
+                .send(adminPort.wire("PUT", "/admin/policies/" + name), quoted(marked))
+                .ok();
+    }
+
+    @Test
+    void revokesPoliciesAndGroupsThatAnImportHasRenamed() {
+        List.of("minio-readwrite", "logs", "minio-logs", "imported-from-minio").forEach(this::putImported);
+        root.call("PUT", "add-canned-policy?name=logs", allow("'s3:GetObject'")).ok();
+        AdminClient max = root.addUser("max", "minio-readwrite", "readwrite");
+        AdminClient nia = root.addUser("nia", "logs", "minio-logs");
+        root.callEncrypted("POST", "idp/builtin/policy/detach", "{'policies': ['readwrite'], 'user': 'max'}")
+                .ok();
+        root.callEncrypted("POST", "idp/builtin/policy/detach", "{'policies': ['logs'], 'user': 'nia'}")
+                .ok();
+        assertThat(max.s3("GET", "/photos/cat")).isEqualTo(403);
+        assertThat(nia.s3("GET", "/photos/cat")).isEqualTo(200);
+
+        root.call("PUT", "update-group-members", "{'group': 'ops', 'members': ['nia']}")
+                .ok();
+        root.call("PUT", "update-group-members", "{'group': 'minio-ops', 'members': ['max']}")
+                .ok();
+        root.attach("imported-from-minio", "group", "minio-ops").ok();
+        assertThat(max.s3("GET", "/photos/cat")).isEqualTo(200);
+        root.call("PUT", "update-group-members", "{'group': 'ops', 'members': ['max'], 'isRemove': true}")
+                .ok();
+        assertThat(max.s3("GET", "/photos/cat")).isEqualTo(403);
+    }
+
+    @Test
     void grantsAdministrationOnlyForAllAdminActions() {
         root.call("PUT", "add-canned-policy?name=all-admin", allow("'admin:*'")).ok();
         root.call("PUT", "add-canned-policy?name=some-admin", allow("'admin:CreateUser', 's3:*'"))

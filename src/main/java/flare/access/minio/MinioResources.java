@@ -1,4 +1,4 @@
-package flare.userimport;
+package flare.access.minio;
 
 import flare.access.AccessRequest;
 import java.util.Optional;
@@ -34,6 +34,12 @@ record MinioResources(Set<String> patterns, boolean negated) {
         Stream<String> unchanged = patterns.stream().filter(pattern -> !hasWildcard(pattern) || pattern.endsWith("*"));
         Stream<String> shortened = patterns.stream().flatMap(pattern -> beforeFinalSlash(pattern).stream());
         return with(Stream.concat(unchanged, shortened).filter(pattern -> !pattern.contains("/")));
+    }
+
+    /** Also keeps the patterns that match buckets only in S3, such as {@code *-logs}. */
+    MinioResources forBucketsInEitherStore() {
+        Stream<String> inS3 = patterns.stream().filter(pattern -> !negated && !pattern.contains("/"));
+        return with(Stream.concat(inS3, forBuckets().patterns.stream()));
     }
 
     /** Returns the part before a last character that can match the slash after a bucket's name. */

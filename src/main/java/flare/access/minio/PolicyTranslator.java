@@ -1,12 +1,11 @@
-package flare.userimport;
+package flare.access.minio;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import flare.access.Policy;
-import flare.admin.json.AdminJson;
 import flare.model.FlareException;
-import flare.s3.minio.MinioPolicies;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -16,9 +15,20 @@ import java.util.TreeSet;
  * Rewrites a policy of MinIO so that Flare allows the same requests. If an exact translation is impossible, the result
  * allows less, and a note says so. Equal policies give equal results, in whatever order MinIO has exported their lists.
  */
-final class PolicyTranslator {
+public final class PolicyTranslator {
 
     static final String VERSION = "2012-10-17";
+    static final ObjectMapper JSON = new ObjectMapper();
+
+    enum Source {
+        /** The policy was in use in MinIO, and the operator gets a report with the notes. */
+        EXPORT,
+        /**
+         * The client cannot show notes. A part that cannot be translated is therefore an error, and a Deny keeps the
+         * actions and buckets that it names, even if MinIO would ignore them.
+         */
+        REQUEST
+    }
 
     private PolicyTranslator() {}
 
@@ -27,22 +37,26 @@ final class PolicyTranslator {
      *
      * @param keepsUserName false if the policy applies to a user that has another name in Flare
      */
-    static Translation translate(byte[] document, boolean keepsUserName) {
+    public static Translation translate(byte[] document, boolean keepsUserName) {
         JsonNode policy = parse(document);
         if (!policy.isObject()) {
             throw new IllegalArgumentException("The policy must be a JSON object");
         }
-        StatementTranslator translator = new StatementTranslator(new MinioConditions(keepsUserName));
+        return translate(policy, keepsUserName, Source.EXPORT);
+    }
+
+    static Translation translate(JsonNode policy, boolean keepsUserName, Source source) {
+        StatementTranslator translator = new StatementTranslator(new MinioConditions(keepsUserName), source);
         elements(policy.path("Statement")).forEach(translator::add);
         Translation result = translator.result();
-        JsonNode withAdminActions = parse(MinioPolicies.translate(assemble(result.statements(), Optional.empty())));
-        return new Translation(
-                (ArrayNode) withAdminActions.path("Statement"), result.added(), result.removed(), result.notes());
+        return result.statements().isEmpty()
+                ? new Translation(noPermissions(), result.added(), result.removed(), result.notes())
+                : result;
     }
 
     /** Returns the document to store. Throws {@link IllegalArgumentException} if Flare does not accept it. */
-    static byte[] document(ArrayNode statements, Optional<String> id) {
-        byte[] document = assemble(statements, id);
+    public static byte[] document(ArrayNode statements, Optional<String> id) {
+        byte[] document = bytes(assemble(statements, id));
         try {
             Policy.ofNewUserPolicy(document);
         } catch (FlareException e) {
@@ -51,15 +65,23 @@ final class PolicyTranslator {
         return document;
     }
 
-    private static byte[] assemble(ArrayNode statements, Optional<String> id) {
-        ObjectNode policy = AdminJson.mapper().createObjectNode().put("Version", VERSION);
+    static ObjectNode assemble(ArrayNode statements, Optional<String> id) {
+        ObjectNode policy = JSON.createObjectNode().put("Version", VERSION);
         id.ifPresent(text -> policy.put("Id", text));
-        return AdminJson.bytes(policy.set("Statement", statements.isEmpty() ? noPermissions() : statements));
+        return policy.set("Statement", statements);
+    }
+
+    static byte[] bytes(JsonNode json) {
+        try {
+            return JSON.writeValueAsBytes(json);
+        } catch (IOException e) {
+            throw new IllegalStateException("Cannot serialize a policy", e);
+        }
     }
 
     /** Returns statements without an effect, because a policy must have at least one statement. */
-    static ArrayNode noPermissions() {
-        ArrayNode statements = AdminJson.mapper().createArrayNode();
+    public static ArrayNode noPermissions() {
+        ArrayNode statements = JSON.createArrayNode();
         statements
                 .addObject()
                 .put("Effect", "Allow")
@@ -68,9 +90,9 @@ final class PolicyTranslator {
         return statements;
     }
 
-    static JsonNode parse(byte[] document) {
+    public static JsonNode parse(byte[] document) {
         try {
-            return AdminJson.mapper().readTree(document);
+            return JSON.readTree(document);
         } catch (IOException e) {
             throw new IllegalArgumentException("The policy is not valid JSON", e);
         }

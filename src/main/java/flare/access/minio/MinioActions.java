@@ -1,4 +1,4 @@
-package flare.userimport;
+package flare.access.minio;
 
 import flare.access.ActionPatterns;
 import java.util.ArrayList;
@@ -36,6 +36,15 @@ record MinioActions(List<String> patterns, boolean negated) {
             Map.entry("s3:GetBucketRequestPayment", List.of("s3:GetBucketPolicy")),
             Map.entry("s3:GetAccelerateConfiguration", List.of("s3:GetBucketPolicy")));
 
+    /** MinIO rejects these names, so a policy that lists one means Flare's action. */
+    private static final Set<String> NOT_IN_MINIO = Set.of(
+            "s3:PutBucketAcl",
+            "s3:GetBucketAcl",
+            "s3:GetBucketWebsite",
+            "s3:GetBucketLogging",
+            "s3:GetBucketRequestPayment",
+            "s3:GetAccelerateConfiguration");
+
     /** Further actions of MinIO whose Deny must also deny one of Flare's actions. */
     private static final Map<String, String> ALSO_DENIED_BY = Map.of(
             "s3:DeleteObjectVersion", "s3:DeleteObjectVersion",
@@ -61,9 +70,13 @@ record MinioActions(List<String> patterns, boolean negated) {
 
     /** Returns Flare's actions for all requests to which the statement applies in MinIO. */
     Set<String> inFlare(boolean allows) {
-        return select(
-                action -> CHECKED.getOrDefault(action, List.of(action)).stream().anyMatch(this::matches)
-                        || (!allows && ALSO_DENIED_BY.containsKey(action) && matches(ALSO_DENIED_BY.get(action))));
+        return select(action -> {
+            if (NOT_IN_MINIO.contains(action) && patterns.stream().anyMatch(action::equalsIgnoreCase)) {
+                return !negated;
+            }
+            return CHECKED.getOrDefault(action, List.of(action)).stream().anyMatch(this::matches)
+                    || (!allows && ALSO_DENIED_BY.containsKey(action) && matches(ALSO_DENIED_BY.get(action)));
+        });
     }
 
     static Set<String> select(Predicate<String> test) {
@@ -100,10 +113,23 @@ record MinioActions(List<String> patterns, boolean negated) {
 
     /** Returns the actions that Flare does not have, such as {@code s3:ForceDeleteBucket}. */
     List<String> unknownActions() {
-        return listed().filter(pattern -> !isAdminAction(pattern))
+        return listed().filter(pattern -> !isAdminAction(pattern) && !ActionPatterns.namesFlareAction(pattern))
                 .filter(pattern -> select(action -> ActionPatterns.matches(pattern, action))
                         .isEmpty())
                 .toList();
+    }
+
+    boolean areAllUnknown() {
+        return unknownActions().size() == patterns.size() && !impliesAdminActions();
+    }
+
+    List<String> flareActions() {
+        return listed().filter(ActionPatterns::namesFlareAction).toList();
+    }
+
+    static boolean mayCoverOwnKeys(String adminAction) {
+        String name = adminAction.toLowerCase(Locale.ROOT);
+        return name.contains("serviceaccount") || name.contains("*") || name.contains("?");
     }
 
     private Stream<String> listed() {

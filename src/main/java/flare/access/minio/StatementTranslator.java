@@ -1,12 +1,13 @@
-package flare.userimport;
+package flare.access.minio;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import flare.access.AccessRequest;
-import flare.admin.json.AdminJson;
-import flare.admin.json.user.UserImportResult.Kind;
-import flare.userimport.Translation.Note;
+import flare.access.PolicyEvaluator;
+import flare.access.minio.PolicyTranslator.Source;
+import flare.access.minio.Translation.Kind;
+import flare.access.minio.Translation.Note;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -24,8 +25,9 @@ import java.util.stream.Collectors;
  */
 final class StatementTranslator {
 
+    /** MinIO accepts a Principal in a user policy, and ignores it. */
     private static final Set<String> FIELDS =
-            Set.of("Sid", "Effect", "Action", "NotAction", "Resource", "NotResource", "Condition");
+            Set.of("Sid", "Effect", "Principal", "Action", "NotAction", "Resource", "NotResource", "Condition");
 
     /** The actions that Flare also requires for an upload with tags or a copy, by the action that MinIO checks. */
     private static final Map<String, String> PART_OF_WRITES = Map.of(
@@ -43,13 +45,15 @@ final class StatementTranslator {
             String sid, boolean allows, MinioActions actions, MinioResources resources, ObjectNode conditions) {}
 
     private final MinioConditions conditions;
-    private final ArrayNode statements = AdminJson.mapper().createArrayNode();
+    private final Source source;
+    private final ArrayNode statements = PolicyTranslator.JSON.createArrayNode();
     private final Set<String> added = new TreeSet<>();
     private final Set<String> removed = new TreeSet<>();
     private final List<Note> notes = new ArrayList<>();
     private int number;
 
-    StatementTranslator(MinioConditions conditions) {
+    StatementTranslator(MinioConditions conditions, Source source) {
+        this.source = source;
         this.conditions = conditions;
     }
 
@@ -65,25 +69,28 @@ final class StatementTranslator {
         if ((!allows && !effect.equals("Deny")) || !statement.propertyStream().allMatch(StatementTranslator::isKnown)) {
             throw new IllegalArgumentException("Statement " + number + " has an invalid Effect or an unknown field");
         }
+        MinioActions actions = actions(statement);
+        if (!actions.unknownActions().isEmpty()) {
+            note(Kind.DIFFERENCE, "Flare has no action " + String.join(", ", actions.unknownActions()));
+            if (actions.inFlare(allows).isEmpty() && actions.areAllUnknown()) {
+                return;
+            }
+        }
         MinioConditions.Result translated = conditions.translate(statement.path("Condition"), effect);
         if (!translated.unsupported().isEmpty()) {
-            note(
-                    Kind.MISSING,
+            noteInexact(
                     "Flare cannot evaluate the condition " + String.join(", ", translated.unsupported())
-                            + " as MinIO does, so "
-                            + (allows ? "the statement is left out" : "the Deny applies without it"));
+                            + " as MinIO does",
+                    allows ? "the statement is left out" : "the Deny applies without it");
             if (allows) {
                 return;
             }
         }
         Parsed parsed = new Parsed(
-                statement.path("Sid").asText(""),
-                allows,
-                actions(statement),
-                resources(statement, allows),
-                translated.kept());
+                statement.path("Sid").asText(""), allows, actions, resources(statement, allows), translated.kept());
         addS3Statements(parsed);
         addAdminStatement(parsed);
+        addFlareStatement(statement, parsed);
         noteDifferences(parsed);
     }
 
@@ -124,19 +131,25 @@ final class StatementTranslator {
     private Optional<String> approximate(String pattern, boolean restricts) {
         Optional<String> wider =
                 Optional.of(pattern.substring(0, pattern.indexOf("${")) + "*").filter(replacement -> restricts);
-        note(
-                Kind.MISSING,
-                "Flare cannot resolve the variable in the resource " + pattern + ", so the resource is "
+        noteInexact(
+                "Flare cannot resolve the variable in the resource " + pattern,
+                "the resource is "
                         + wider.map(replacement -> "replaced by " + replacement).orElse("left out"));
         return wider;
     }
 
     private void addS3Statements(Parsed statement) {
-        MinioResources buckets = statement.resources().forBuckets();
+        boolean keepsWritten = source == Source.REQUEST && !statement.allows();
+        MinioResources buckets = keepsWritten
+                ? statement.resources().forBucketsInEitherStore()
+                : statement.resources().forBuckets();
         MinioResources objects = statement.resources().forObjects();
         Predicate<String> applies = action -> !(ON_OBJECTS.test(action) ? objects : buckets).matchNothing();
         Set<String> inMinio = filter(statement.actions().inFlare(statement.allows()), applies);
         Set<String> asWritten = MinioActions.select(applies.and(statement.actions()::matchesInS3));
+        if (keepsWritten && !statement.actions().negated()) {
+            inMinio.addAll(asWritten);
+        }
         added.addAll(filter(inMinio, action -> !asWritten.contains(action)));
         removed.addAll(filter(asWritten, action -> !inMinio.contains(action)));
 
@@ -182,6 +195,13 @@ final class StatementTranslator {
         }
     }
 
+    static boolean allowsOnlyTagsInWrites(JsonNode written) {
+        return written.path("Effect").asText().equals("Allow")
+                && written.path("Condition").path("Null").has(WRITE_KEY)
+                && written.has("Action")
+                && PART_OF_WRITES.keySet().containsAll(PolicyTranslator.texts(written.path("Action")));
+    }
+
     private void write(Parsed statement, Set<String> actions, Predicate<String> isRelevant, MinioResources resources) {
         if (actions.isEmpty()) {
             return;
@@ -204,7 +224,10 @@ final class StatementTranslator {
         finish(statement, written);
     }
 
-    /** Leaves MinIO's {@code admin:} actions in the statement, for the translation that MinIO's admin API also uses. */
+    /**
+     * Flare has a single permission for administration, so only allowing {@code admin:*} grants it, and denying any
+     * {@code admin:} action denies it. MinIO ignores the resources of these actions.
+     */
     private void addAdminStatement(Parsed statement) {
         boolean isImplied = statement.actions().impliesAdminActions()
                 && statement.resources().matchServer();
@@ -214,7 +237,7 @@ final class StatementTranslator {
         if (actions.isEmpty()) {
             return;
         }
-        boolean coversAll = actions.contains(MinioActions.ALL_ADMIN_ACTIONS);
+        boolean coversAll = actions.stream().anyMatch(MinioActions.ALL_ADMIN_ACTIONS::equalsIgnoreCase);
         if (statement.allows() && (isImplied || !coversAll)) {
             note(
                     Kind.MISSING,
@@ -227,8 +250,22 @@ final class StatementTranslator {
             note(Kind.DIFFERENCE, "denying " + String.join(", ", actions) + " denies all administration in Flare");
         }
         ObjectNode written = start(statement);
-        (coversAll ? List.of(MinioActions.ALL_ADMIN_ACTIONS) : actions).forEach(written.putArray("Action")::add);
+        ArrayNode inFlare = written.putArray("Action").add(PolicyEvaluator.ADMINISTER);
+        if (!statement.allows() && actions.stream().anyMatch(MinioActions::mayCoverOwnKeys)) {
+            inFlare.add(PolicyEvaluator.MANAGE_OWN_KEYS);
+        }
         finish(statement, written.put("Resource", "*"));
+    }
+
+    /** Keeps Flare's own actions, which need no translation. */
+    private void addFlareStatement(JsonNode original, Parsed statement) {
+        List<String> actions = statement.actions().flareActions();
+        if (!actions.isEmpty()) {
+            ObjectNode written = start(statement);
+            actions.forEach(written.putArray("Action")::add);
+            String field = statement.resources().negated() ? "NotResource" : "Resource";
+            finish(statement, written.set(field, original.get(field)));
+        }
     }
 
     private ObjectNode start(Parsed statement) {
@@ -247,9 +284,6 @@ final class StatementTranslator {
 
     private void noteDifferences(Parsed statement) {
         MinioActions actions = statement.actions();
-        if (!actions.unknownActions().isEmpty()) {
-            note(Kind.DIFFERENCE, "Flare has no action " + String.join(", ", actions.unknownActions()));
-        }
         if (!statement.allows() && actions.matches("s3:ListBucket") != actions.matches("s3:ListBucketVersions")) {
             note(
                     Kind.DIFFERENCE,
@@ -268,6 +302,13 @@ final class StatementTranslator {
                     "for s3:ExistingObjectTag, Flare uses the stored tags in every request. MinIO uses them only in"
                             + " reads");
         }
+    }
+
+    private void noteInexact(String problem, String consequence) {
+        if (source == Source.REQUEST) {
+            throw new IllegalArgumentException("Statement " + number + ": " + problem + ". Remove that part");
+        }
+        note(Kind.MISSING, problem + ", so " + consequence);
     }
 
     private void note(Kind kind, String message) {

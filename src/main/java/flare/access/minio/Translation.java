@@ -1,7 +1,6 @@
-package flare.userimport;
+package flare.access.minio;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
-import flare.admin.json.user.UserImportResult.Kind;
 import java.util.List;
 import java.util.Set;
 
@@ -11,16 +10,18 @@ import java.util.Set;
  * @param added the actions and resources that MinIO implied, and that the statements now name
  * @param removed the actions that had no effect in MinIO, but would have one in Flare
  */
-record Translation(ArrayNode statements, Set<String> added, Set<String> removed, List<Note> notes) {
+public record Translation(ArrayNode statements, Set<String> added, Set<String> removed, List<Note> notes) {
 
-    record Note(Kind kind, String message) {}
-
-    void reportNotes(Report report, String subject) {
-        notes.forEach(note -> report.add(note.kind(), subject, note.message()));
+    public enum Kind {
+        /** A permission was left out. */
+        MISSING,
+        DIFFERENCE
     }
 
+    public record Note(Kind kind, String message) {}
+
     /** Returns an ending for the report of a change, or an empty text if the policy needed no rewriting. */
-    String describeRewriting() {
+    public String describeRewriting() {
         String adding = added.isEmpty() ? "" : ", adding " + String.join(", ", added) + " (implied in MinIO)";
         return removed.isEmpty()
                 ? adding

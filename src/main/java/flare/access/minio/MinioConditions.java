@@ -1,10 +1,9 @@
-package flare.userimport;
+package flare.access.minio;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import flare.access.Policy;
-import flare.admin.json.AdminJson;
 import flare.model.FlareException;
 import java.util.ArrayList;
 import java.util.List;
@@ -30,7 +29,7 @@ final class MinioConditions {
     private static final Set<String> EMPTY_IN_MINIO = Set.of("s3:versionid", "aws:referer", "aws:useragent");
 
     private static final Pattern UNKNOWN_VARIABLE =
-            Pattern.compile("\\$\\{(?!(?:aws:username|jwt:sub|jwt:preferred_username|jwt:email)})");
+            Pattern.compile("\\$\\{(?!(?:aws:username|jwt:sub|jwt:preferred_username|jwt:email|[*?$])})");
 
     /**
      * @param kept the Condition element for Flare
@@ -55,13 +54,13 @@ final class MinioConditions {
 
     /** Sorts operators, keys and values, because MinIO exports them in a different order each time. */
     Result translate(JsonNode conditions, String effect) {
-        ObjectNode kept = AdminJson.mapper().createObjectNode();
+        ObjectNode kept = PolicyTranslator.JSON.createObjectNode();
         List<String> unsupported = new ArrayList<>();
         sorted(conditions)
                 .forEach((operator, keys) -> sorted(keys).forEach((original, values) -> {
                     String key = original.equalsIgnoreCase(USER_ID) ? USER_NAME : original;
                     List<String> given = PolicyTranslator.texts(values);
-                    ArrayNode translated = AdminJson.mapper().createArrayNode();
+                    ArrayNode translated = PolicyTranslator.JSON.createArrayNode();
                     given.stream()
                             .flatMap(value -> translateVariables(value).stream())
                             .sorted()
@@ -90,7 +89,7 @@ final class MinioConditions {
     }
 
     private static boolean isAccepted(String effect, String operator, String key, ArrayNode values) {
-        ObjectNode policy = AdminJson.mapper().createObjectNode().put("Version", PolicyTranslator.VERSION);
+        ObjectNode policy = PolicyTranslator.JSON.createObjectNode().put("Version", PolicyTranslator.VERSION);
         policy.putObject("Statement")
                 .put("Effect", effect)
                 .put("Action", "s3:*")
@@ -99,7 +98,7 @@ final class MinioConditions {
                 .putObject(operator)
                 .set(key, values);
         try {
-            Policy.ofNewUserPolicy(AdminJson.bytes(policy));
+            Policy.ofNewUserPolicy(PolicyTranslator.bytes(policy));
             return true;
         } catch (FlareException rejected) {
             return false;

@@ -1,6 +1,6 @@
-package flare.userimport;
+package flare.access.minio;
 
-import static flare.userimport.Export.statement;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -11,7 +11,7 @@ import flare.access.Policy;
 import flare.access.PolicyEvaluator;
 import flare.access.PolicySource;
 import flare.access.RequestContext;
-import flare.admin.json.user.UserImportResult.Kind;
+import flare.access.minio.Translation.Kind;
 import flare.iam.Principal;
 import flare.testing.Seed;
 import java.util.List;
@@ -109,7 +109,7 @@ class PolicyTranslatorTest {
     private record Translated(Translation translation, Policy policy) {
 
         static Translated of(String... statements) {
-            Translation translation = PolicyTranslator.translate(Export.json(Export.policy(statements)), true);
+            Translation translation = PolicyTranslator.translate(policyOf(statements), true);
             return new Translated(
                     translation, Policy.ofUser(PolicyTranslator.document(translation.statements(), Optional.empty())));
         }
@@ -154,6 +154,17 @@ class PolicyTranslatorTest {
                 KEYS.forEach(key -> compareObjectRequests(new Minio(statements, bucket, key), flare));
             }
         }
+    }
+
+    static byte[] policyOf(String... statements) {
+        return ("{'Version': '2012-10-17', 'Statement': [" + String.join(", ", statements) + "]}")
+                .replace('\'', '"')
+                .getBytes(UTF_8);
+    }
+
+    static String statement(String effect, String action, String resource) {
+        return "{'Effect': '%s', 'Action': ['%s'], 'Resource': ['arn:aws:s3:::%s']}"
+                .formatted(effect, action, resource);
     }
 
     private static List<String> pick(Random random, List<String> all) {
@@ -252,8 +263,7 @@ class PolicyTranslatorTest {
         String home = statement("Allow", "s3:GetObject", "home/${aws:userid}/*");
 
         assertThat(Translated.of(home).allows("s3:GetObject", "home/anna/a")).isTrue();
-        assertThat(PolicyTranslator.translate(Export.json(Export.policy(home)), false)
-                        .notes())
+        assertThat(PolicyTranslator.translate(policyOf(home), false).notes())
                 .singleElement()
                 .matches(note -> note.kind() == Kind.MISSING);
     }
