@@ -33,7 +33,7 @@ public final class HoconDocument {
 
     private static final Pattern INCLUDE = Pattern.compile("(?m)^[^#\\n]*\\binclude\\s");
 
-    private static final String QUOTED = "\"(?:[^\"\\\\]++|\\\\.)*+\"";
+    static final String QUOTED = "\"(?:[^\"\\\\]++|\\\\.)*+\"";
     /** Matches a quoted string, or the start of a substitution with the first element of its path. */
     private static final Pattern TOKEN = Pattern.compile(QUOTED + "|\\$\\{\\??(" + QUOTED + "|[^\".}]++)");
 
@@ -54,13 +54,14 @@ public final class HoconDocument {
                 .setSyntax(ConfigSyntax.CONF)
                 .setOriginDescription(file)
                 .setIncluder(new NoIncludes(file, lines));
+        HoconOutline outline = HoconOutline.of(file, lines);
         try {
             Config parsed = ConfigFactory.parseString(lines, options);
             rejectReferences(file, lines, parsed.root());
             Variables resolver = new Variables(file, variables, new AtomicLong());
             ConfigObject root = parsed.resolve(ConfigResolveOptions.noSystem().appendResolver(resolver))
                     .root();
-            return new HoconNode(file, 1, "", root);
+            return new HoconNode(file, 1, "", root, outline);
         } catch (ConfigException.Parse e) {
             throw new InvalidSettingException(HoconErrors.describe(e));
         } catch (ConfigException e) {

@@ -27,12 +27,14 @@ public final class HoconNode {
     private final int line;
     private final String path;
     private final ConfigValue value;
+    private final HoconOutline outline;
 
-    HoconNode(String file, int line, String path, ConfigValue value) {
+    HoconNode(String file, int line, String path, ConfigValue value, HoconOutline outline) {
         this.file = file;
         this.line = line;
         this.path = path;
         this.value = value;
+        this.outline = outline;
     }
 
     public boolean isBlock() {
@@ -57,7 +59,7 @@ public final class HoconNode {
                         .thenComparing(Map.Entry::getKey))
                 .forEach(entry -> {
                     String childPath = (path.isEmpty() ? "" : path + ".") + ConfigUtil.joinPath(entry.getKey());
-                    entries.put(entry.getKey(), child(childPath, entry.getValue()));
+                    entries.put(entry.getKey(), child(childPath, entry.getValue(), entry.getKey()));
                 });
         return entries;
     }
@@ -91,7 +93,7 @@ public final class HoconNode {
         }
         List<HoconNode> elements = new ArrayList<>();
         for (ConfigValue element : list) {
-            elements.add(child(path + "[" + elements.size() + "]", element));
+            elements.add(child(path + "[" + elements.size() + "]", element, Integer.toString(elements.size())));
         }
         return elements;
     }
@@ -113,8 +115,12 @@ public final class HoconNode {
         };
     }
 
-    /** Renders the value as JSON with sorted keys. */
+    /** Renders the value as JSON with sorted keys. Rejects a repeated field, as a strict JSON parser would. */
     public String json() {
+        outline.findRepetition().ifPresent(repeated -> {
+            throw mistake("Duplicate field '" + repeated.field() + "' on line " + repeated.line()
+                    + " would replace the earlier one. Write each field once, and put several values in a list");
+        });
         return value.render(ConfigRenderOptions.concise());
     }
 
@@ -136,8 +142,8 @@ public final class HoconNode {
         return value.valueType() == ConfigValueType.NULL;
     }
 
-    private HoconNode child(String childPath, ConfigValue child) {
-        return new HoconNode(file, lineOf(child), childPath, child);
+    private HoconNode child(String childPath, ConfigValue child, String name) {
+        return new HoconNode(file, lineOf(child), childPath, child, outline.child(name));
     }
 
     /** The value of an environment variable has no line, so it gets the line of the enclosing block. */
