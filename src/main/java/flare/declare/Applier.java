@@ -77,13 +77,13 @@ public final class Applier implements Declarations {
 
     /**
      * After a change has failed or conflicted, skips the later changes to the same bucket or user, because they may
-     * depend on it. A change that ends public access is never skipped.
+     * depend on it. A change that only revokes access is never skipped.
      */
     private List<ApplyResult.Change> execute(Plan plan) {
         List<ApplyResult.Change> results = new ArrayList<>();
         Set<String> failedSubjects = new HashSet<>();
         for (Plan.Change change : plan.changes()) {
-            boolean isSkipped = failedSubjects.contains(change.subject()) && !change.endsPublicAccess();
+            boolean isSkipped = failedSubjects.contains(change.subject()) && !change.revokesAccess();
             if (change.conflict().isPresent() || isSkipped) {
                 failedSubjects.add(change.subject());
                 results.add(notApplied(change));

@@ -68,12 +68,21 @@ public final class DeclarationKeeper implements Check {
                             : Plurals.count(declaration.targets().size(), "target") + ", ")
                     + Plurals.count(declaration.buckets().size(), "bucket") + " and "
                     + Plurals.count(declaration.users().size(), "user") + " applied";
-            report(result.problems());
+            report(describeUnapplied(result));
             return true;
         } catch (FlareException e) {
             report(List.of(String.valueOf(e.getMessage())));
             return !Applier.isTemporary(e);
         }
+    }
+
+    /** Also names the skipped changes, because one of them may be meant to revoke access. */
+    private static List<String> describeUnapplied(ApplyResult result) {
+        return result.changes().stream()
+                .filter(change -> !change.applied())
+                .map(change -> change.describe()
+                        + (change.problem() == null ? " is not applied, because an earlier change failed" : ""))
+                .toList();
     }
 
     private static Declaration unfinished(Declaration attempted, ApplyResult result) {

@@ -14,14 +14,10 @@ record Plan(List<Change> changes, List<String> warnings) {
      *
      * @param action a phrase such as {@code set versioning to on}. It never contains a secret.
      * @param conflict the reason why the cluster would reject the change
-     * @param endsPublicAccess true if the change must be made even after an earlier change has failed
+     * @param revokesAccess true if the change must be made even after an earlier change has failed
      */
     record Change(
-            String subject,
-            String action,
-            Consumer<Cluster> step,
-            Optional<String> conflict,
-            boolean endsPublicAccess) {
+            String subject, String action, Consumer<Cluster> step, Optional<String> conflict, boolean revokesAccess) {
 
         Change(String subject, String action, Consumer<Cluster> step, Optional<String> conflict) {
             this(subject, action, step, conflict, false);
@@ -37,6 +33,7 @@ record Plan(List<Change> changes, List<String> warnings) {
         UserPlanner users = new UserPlanner(declaration.users(), groups, current, oidc);
         changes.addAll(users.plan());
         warnings.addAll(users.warnings());
+        warnings.addAll(users.nameWarnings());
         TargetPlanner targets = new TargetPlanner(current);
         changes.addAll(targets.plan(declaration.targets()));
         for (Declaration.Bucket bucket : declaration.buckets()) {

@@ -2,6 +2,7 @@ package flare.declare;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import flare.admin.doctor.ProviderNameCheck;
 import flare.config.oidc.OidcSettings;
 import flare.metadata.FeatureLevel;
 import flare.model.BucketInfo.Document;
@@ -54,6 +55,19 @@ final class UserPlanner {
                 .toList();
     }
 
+    /** Returns a warning for each local user without credentials whose name looks like that of a provider's user. */
+    List<String> nameWarnings() {
+        return users.stream()
+                .filter(user -> user.keys().isEmpty() && user.trust().isEmpty())
+                .map(Declaration.User::name)
+                .filter(name -> existing(name)
+                        .map(ProviderNameCheck::isLocalWithoutCredentials)
+                        .orElse(true))
+                .flatMap(name -> ProviderNameCheck.describe(name, oidc).stream())
+                .map(finding -> finding.subject() + " " + finding.value() + ". " + finding.wayOut())
+                .toList();
+    }
+
     /** Orders the changes so that a key or a trust rule works only when the user has the declared permissions. */
     private void plan(Declaration.User user) {
         UserName name = user.name();
@@ -63,13 +77,13 @@ final class UserPlanner {
         boolean isEnabled = existing(name).map(UserInfo::enabled).orElse(true);
         boolean wantsEnabled = user.enabled().orElse(isEnabled);
         if (isEnabled && !wantsEnabled) {
-            add(name, "disable", cluster -> cluster.enableUser(name, false));
+            revoke(name, "disable", cluster -> cluster.enableUser(name, false));
         }
         List<TrustRule> rules = existing(name).map(UserInfo::trustRules).orElse(List.of());
         Change<TrustRule> trust =
                 user.trust().map(wanted -> Change.between(rules, wanted)).orElse(Change.none());
         for (TrustRule rule : trust.remove()) {
-            add(
+            revoke(
                     name,
                     "remove " + describe(rule),
                     cluster -> cluster.changeTrustRules(name, Change.removing(List.of(rule))));
@@ -100,7 +114,7 @@ final class UserPlanner {
             if (key.declared()
                     && listed.stream().noneMatch(other -> other.accessKey().equals(key.accessKey()))) {
                 removedKeys.add(key.accessKey());
-                add(name, "remove key " + key.accessKey(), cluster -> cluster.removeKey(name, key.accessKey()));
+                revoke(name, "remove key " + key.accessKey(), cluster -> cluster.removeKey(name, key.accessKey()));
             }
         }
     }
@@ -121,6 +135,18 @@ final class UserPlanner {
             } else if (hasSameSecret && hasSameOptions && old.declared()) {
                 continue;
             }
+            boolean revokes = old != null && addsNoAccess(before, after);
+            if (old != null
+                    && !hasSameSecret
+                    && !revokes
+                    && keyConflict(name, key.accessKey(), 0).isEmpty()) {
+                // The old secret may have leaked, so only the new options wait for the user's other changes.
+                revoke(
+                        name,
+                        "replace the secret of key " + key.accessKey(),
+                        cluster -> cluster.declareKey(name, key.credentials()));
+                hasSameSecret = true;
+            }
             String action = old == null
                     ? "add key "
                     : !hasSameSecret ? "replace the secret of key " : old.declared() ? "update key " : "adopt key ";
@@ -133,11 +159,16 @@ final class UserPlanner {
                     ? cluster -> cluster.declareKey(name, key.credentials())
                     : cluster -> cluster.declareKey(name, key.credentials(), after);
             List<Plan.Change> target = conflict.isPresent() ? conflicting : changes;
-            target.add(
-                    new Plan.Change(subject(name), action + key.accessKey() + describe(before, after), step, conflict));
+            target.add(new Plan.Change(
+                    subject(name), action + key.accessKey() + describe(before, after), step, conflict, revokes));
         }
-        // A conflict stops the user's later changes, and must not delay the replacement of another key's secret.
+        // A conflict stops the user's later changes, and must not delay those to other keys.
         changes.addAll(conflicting);
+    }
+
+    private static boolean addsNoAccess(KeyOptions before, KeyOptions after) {
+        return (before.limit().isEmpty() || before.limit().equals(after.limit()))
+                && !after.expires().orElse(Instant.MAX).isAfter(before.expires().orElse(Instant.MAX));
     }
 
     private KeyOptions options(UserKey key) {
@@ -218,6 +249,10 @@ final class UserPlanner {
 
     private void add(UserName name, String action, Consumer<Cluster> step) {
         changes.add(change(name, action, step));
+    }
+
+    private void revoke(UserName name, String action, Consumer<Cluster> step) {
+        changes.add(new Plan.Change(subject(name), action, step, Optional.empty(), true));
     }
 
     private static Plan.Change change(UserName name, String action, Consumer<Cluster> step) {

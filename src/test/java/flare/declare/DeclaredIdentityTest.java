@@ -2,6 +2,9 @@ package flare.declare;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import flare.admin.doctor.Finding;
+import flare.admin.doctor.ProviderNameCheck;
+import flare.admin.doctor.Severity;
 import flare.admin.json.ApplyResult;
 import flare.config.Settings;
 import flare.config.oidc.OidcSettings;
@@ -14,12 +17,16 @@ import flare.model.user.PolicyName;
 import flare.model.user.UserInfo;
 import flare.model.user.UserName;
 import flare.object.service.MetadataUserService;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -49,9 +56,12 @@ class DeclaredIdentityTest {
     }
 
     @SuppressWarnings("NullAway") // Only buckets need the S3 client.
+    private Applier applier() {
+        return new Applier(new Cluster(metadata, users(), null), Optional.of("root"), oidc, Runnable::run);
+    }
+
     private ApplyResult apply(String text) {
-        return new Applier(new Cluster(metadata, users(), null), Optional.of("root"), oidc, Runnable::run)
-                .applyPossibleChanges(DeclarationReaderTest.read(text));
+        return applier().applyPossibleChanges(DeclarationReaderTest.read(text));
     }
 
     private List<String> applied(String text) {
@@ -171,5 +181,47 @@ class DeclaredIdentityTest {
         assertThat(anna().key("k").orElseThrow().limited()).isTrue();
         assertThat(applied(EVERYTHING.replace("limit = readonly", "limit = backups.json")))
                 .isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", ", limit = none"})
+    void replacesASecretButWidensNothingWhileAGroupIsMissing(String options) {
+        applied(EVERYTHING);
+
+        apply("users.anna { groups = [opps], keys = [{ access-key = k, secret-key = new secret" + options + " }] }");
+
+        assertThat(anna().key("k").orElseThrow().credentials().secret()).isEqualTo("new secret");
+        assertThat(anna().key("k").orElseThrow().limited()).isTrue();
+    }
+
+    @Test
+    void reportsARevocationThatWasSkipped(@TempDir Path directory) throws IOException {
+        applied("users.anna.policies = [readwrite]");
+        Path file = Files.writeString(
+                directory.resolve("state.conf"), "users.anna { groups = [opps], policies = [readonly] }");
+        Settings settings = Settings.load("flare.declare.file = \"" + file + "\"");
+        DeclarationKeeper keeper = new DeclarationKeeper(
+                new ConfiguredDeclaration(settings.declare(), Optional.empty(), List.of()), applier());
+
+        keeper.apply();
+
+        assertThat(keeper.run().toCompletableFuture().join())
+                .anyMatch(finding -> finding.severity() == Severity.FAIL
+                        && finding.value().contains("remove policy readwrite is not applied"));
+    }
+
+    @Test
+    void warnsOfALocalUserThatIsNamedLikeAUserOfAProvider() {
+        String declaration = """
+                users { "carl@k8s".enabled = false, "dora@example" {} }
+                users."ci@k8s".keys = [{ access-key = k, secret-key = ${SECRET} }]""";
+
+        assertThat(apply(declaration).warnings()).singleElement().asString().contains("carl@k8s is a local user");
+        assertThat(new ProviderNameCheck(oidc, users())
+                        .run()
+                        .toCompletableFuture()
+                        .join())
+                .extracting(Finding::subject)
+                .containsExactly("user carl@k8s");
     }
 }

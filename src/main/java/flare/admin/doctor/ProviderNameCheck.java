@@ -1,0 +1,70 @@
+package flare.admin.doctor;
+
+import flare.config.oidc.OidcSettings;
+import flare.iam.UserService;
+import flare.model.user.UserInfo;
+import flare.model.user.UserName;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/** Finds local users that an operator has probably created for a person who had not logged in through a provider yet. */
+public final class ProviderNameCheck implements Check {
+
+    private static final String NAME = "user names";
+    private static final int PAGE_SIZE = 100;
+    private static final int MAX_FINDINGS = 20;
+
+    private final OidcSettings settings;
+    private final UserService users;
+
+    public ProviderNameCheck(OidcSettings settings, UserService users) {
+        this.settings = settings;
+        this.users = users;
+    }
+
+    public static boolean isLocalWithoutCredentials(UserInfo user) {
+        return user.origin().isEmpty()
+                && user.keys().isEmpty()
+                && user.trustRules().isEmpty();
+    }
+
+    /** Returns a warning if the name of a local user ends like the names of a provider's users. */
+    public static Optional<Finding> describe(UserName name, OidcSettings settings) {
+        return settings.providers().keySet().stream()
+                .filter(provider -> name.value().endsWith("@" + provider))
+                .findFirst()
+                .map(
+                        provider -> Finding.warn(
+                                NAME,
+                                "user " + name,
+                                "is a local user. A person who logs in through " + provider
+                                        + " gets another name, and none of this user's settings",
+                                "Remove it from the declaration and with 'flare user remove', and change the person's user after the first login. To keep the person out, do so at the provider"));
+    }
+
+    @Override
+    public String name() {
+        return NAME;
+    }
+
+    @Override
+    public CompletionStage<List<Finding>> run() {
+        return scan("", new ArrayList<>());
+    }
+
+    private CompletionStage<List<Finding>> scan(String after, List<Finding> found) {
+        return users.list(after, PAGE_SIZE).thenCompose(page -> {
+            page.users().stream()
+                    .filter(ProviderNameCheck::isLocalWithoutCredentials)
+                    .flatMap(user -> describe(user.name(), settings).stream())
+                    .limit(MAX_FINDINGS - found.size())
+                    .forEach(found::add);
+            return page.next().isEmpty()
+                    ? CompletableFuture.completedStage(found)
+                    : scan(page.next().get(), found);
+        });
+    }
+}
