@@ -37,6 +37,10 @@ final class RestrictionGaps {
     static List<String> find(List<Statement> policy) {
         List<String> gaps = new ArrayList<>();
         for (Statement statement : policy) {
+            // A translation denies tagging outside of uploads in a separate statement, which is complete as it is.
+            if (statement.uses(key -> key.text().equals("s3:objectcreationoperation"))) {
+                continue;
+            }
             Stream.concat(findVersions(statement, policy), findBucket(statement, policy).stream())
                     .forEach(gap -> gaps.add("Statement " + statement.number() + " " + gap));
         }

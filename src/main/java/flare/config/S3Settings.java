@@ -22,7 +22,8 @@ public record S3Settings(
         Optional<Path> rootSecretKeyFile,
         String rootId,
         String rootDisplayName,
-        String defaultObjectOwnership) {
+        String defaultObjectOwnership,
+        boolean minioSessionPolicies) {
 
     private static final Pattern HOST_NAME =
             Pattern.compile("(?!(.*\\.)?[0-9]+$)[a-z0-9]([a-z0-9-]*[a-z0-9])?(\\.[a-z0-9]([a-z0-9-]*[a-z0-9])?)*");
@@ -93,6 +94,40 @@ public record S3Settings(
                     "a secret key (FLARE_ROOT_SECRET_KEY or FLARE_ROOT_SECRET_KEY_FILE), because "
                             + "root-access-key is set");
         }
+    }
+
+    /** The constructor of earlier releases, in which session policies have their meaning in S3. */
+    public S3Settings(
+            String region,
+            Duration clockSkew,
+            boolean presignedV2,
+            boolean minioApi,
+            List<String> domain,
+            List<String> websiteDomain,
+            List<String> ignoredHeaders,
+            List<String> storageClasses,
+            Optional<String> rootAccessKey,
+            Optional<String> rootSecretKey,
+            Optional<Path> rootSecretKeyFile,
+            String rootId,
+            String rootDisplayName,
+            String defaultObjectOwnership) {
+        this(
+                region,
+                clockSkew,
+                presignedV2,
+                minioApi,
+                domain,
+                websiteDomain,
+                ignoredHeaders,
+                storageClasses,
+                rootAccessKey,
+                rootSecretKey,
+                rootSecretKeyFile,
+                rootId,
+                rootDisplayName,
+                defaultObjectOwnership,
+                false);
     }
 
     /** Requires separate domains, because a host name must belong either to a website or to the S3 API. */

@@ -10,12 +10,14 @@ import flare.admin.doctor.DiskCheck;
 import flare.admin.doctor.Doctor;
 import flare.admin.doctor.EncryptionKeyCheck;
 import flare.admin.doctor.ListedDisksCheck;
+import flare.admin.doctor.MinioPoliciesCheck;
 import flare.admin.doctor.NodeCertificateCheck;
 import flare.admin.doctor.NodesCheck;
 import flare.admin.doctor.NotificationsCheck;
 import flare.admin.doctor.OpenFilesCheck;
 import flare.admin.doctor.ProviderCheck;
 import flare.admin.doctor.ProviderMappingCheck;
+import flare.admin.doctor.ProviderNameCheck;
 import flare.admin.doctor.RaftCheck;
 import flare.admin.doctor.ReadyCheck;
 import flare.admin.doctor.SecretCheck;
@@ -163,6 +165,10 @@ final class DoctorFactory {
         services.providers().all().forEach(provider -> checks.add(new ProviderCheck(provider)));
         if (!settings.oidc().providers().isEmpty()) {
             checks.add(new ProviderMappingCheck(settings.oidc(), services.users()));
+            checks.add(new ProviderNameCheck(settings.oidc(), services.users()));
+        }
+        if (settings.s3().minioApi() || settings.s3().minioSessionPolicies()) {
+            checks.add(new MinioPoliciesCheck(services.users()));
         }
         checks.add(services.replication());
         checks.add(services.audit());

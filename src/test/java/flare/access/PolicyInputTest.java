@@ -88,7 +88,7 @@ class PolicyInputTest {
         assertThat(Policy.ofNewUserPolicy(document(
                                 "{'Effect': 'Deny', 'Action': 's3:*', 'Resource': 'arn:aws:s3:::" + name + "'}"))
                         .warnings())
-                .isEmpty();
+                .allMatch(warning -> warning.contains("on the bucket itself"));
     }
 
     @ParameterizedTest
@@ -214,7 +214,7 @@ class PolicyInputTest {
                 .contains("s3:GetObject", "arn:aws:s3:::BUCKET/*");
         for (String resource : List.of("*", "arn:aws:s3:::b*", "arn:aws:s3:::*")) {
             assertThat(Policy.ofNewUserPolicy(document("{'Effect': 'Deny', 'Resource': '" + resource
-                                    + "', 'Action': ['s3:DeleteObject', 's3:DeleteBucket', 'flare:Administer']}"))
+                                    + "', 'Action': ['s3:PutObject', 's3:DeleteBucket', 'flare:Administer']}"))
                             .warnings())
                     .isEmpty();
         }

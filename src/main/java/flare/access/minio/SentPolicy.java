@@ -61,6 +61,7 @@ public final class SentPolicy {
         Function<ArrayNode, byte[]> encode = assemble.andThen(PolicyTranslator::bytes);
         List<String> warnings = new ArrayList<>();
         translation.notes().forEach(note -> warnings.add(note.message()));
+        translation.removed().forEach(action -> warnings.add("as in MinIO, a statement has no effect on " + action));
         ArrayNode statements = translation.statements();
         byte[] document = encode.apply(statements);
         if (document.length > maxBytes) {

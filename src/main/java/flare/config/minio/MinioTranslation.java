@@ -338,6 +338,7 @@ public final class MinioTranslation {
             set("flare.log.format", new Value("--json", "json"));
         }
         set("flare.s3.minio-api", new Value(DEFAULT, "true"));
+        set("flare.s3.minio-session-policies", new Value(DEFAULT, "true"));
     }
 
     private void set(String key, Value value) {

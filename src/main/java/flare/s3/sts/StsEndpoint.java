@@ -44,6 +44,7 @@ public final class StsEndpoint {
     private final Map<String, StsAction> actions = new TreeMap<>();
     private final StsAuthenticator authenticator;
     private final Materializer materializer;
+    private final boolean minioPolicies;
 
     /**
      * @param accounts empty on a server without credentials
@@ -62,6 +63,7 @@ public final class StsEndpoint {
                 new Verifier(new Verifier.Rules(CredentialScope.STS, settings.region(), settings.clockSkew(), false));
         this.authenticator = new StsAuthenticator(verifier, accounts, clock);
         this.materializer = materializer;
+        this.minioPolicies = settings.minioSessionPolicies();
     }
 
     /** Returns true if a request that has no bucket in its host name is for STS. */
@@ -92,7 +94,7 @@ public final class StsEndpoint {
 
     private CompletionStage<HttpResponse> run(
             S3Request head, RequestBody body, byte[] content, Consumer<String> onAction) {
-        StsParameters parameters = StsParameters.parse(head.target().rawQuery(), content);
+        StsParameters parameters = StsParameters.parse(head.target().rawQuery(), content, minioPolicies);
         StsAction action = select(parameters);
         onAction.accept(action.name());
         parameters.requireKnown(action);

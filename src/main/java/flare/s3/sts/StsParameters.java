@@ -1,6 +1,7 @@
 package flare.s3.sts;
 
 import flare.access.Policy;
+import flare.access.minio.SentPolicy;
 import flare.iam.SessionRequest;
 import flare.model.BucketInfo.Document;
 import flare.model.PercentCode;
@@ -36,12 +37,15 @@ public final class StsParameters {
     private static final Pattern PRINTABLE_NAME = Pattern.compile("[A-Za-z-]{1,32}");
 
     private final Map<String, String> values;
+    private final boolean minioPolicies;
 
-    private StsParameters(Map<String, String> values) {
+    private StsParameters(Map<String, String> values, boolean minioPolicies) {
         this.values = values;
+        this.minioPolicies = minioPolicies;
     }
 
-    static StsParameters parse(String rawQuery, byte[] form) {
+    /** @param minioPolicies true if a session policy has MinIO's meaning */
+    static StsParameters parse(String rawQuery, byte[] form, boolean minioPolicies) {
         Map<String, String> values = new LinkedHashMap<>();
         String text = rawQuery + "&" + withoutByteOrderMark(new String(form, StandardCharsets.UTF_8));
         String[] pairs = text.split("&", MAX_PARAMETERS + 1);
@@ -62,7 +66,7 @@ public final class StsParameters {
                 throw StsException.validation("The parameter " + printable(name) + " has two different values");
             }
         }
-        return new StsParameters(values);
+        return new StsParameters(values, minioPolicies);
     }
 
     /** Returns a parameter without surrounding white space. An empty parameter is treated as absent. */
@@ -83,7 +87,7 @@ public final class StsParameters {
         return new SessionRequest(
                 optional(DURATION).map(StsParameters::parseDuration).orElse(DEFAULT_DURATION),
                 name,
-                Optional.ofNullable(values.get(POLICY)).map(StsParameters::parsePolicy));
+                Optional.ofNullable(values.get(POLICY)).map(this::parsePolicy));
     }
 
     /** Rejects unknown parameters, because ignoring one could grant more than the client requested. */
@@ -123,7 +127,7 @@ public final class StsParameters {
         return duration;
     }
 
-    private static Document parsePolicy(String text) {
+    private Document parsePolicy(String text) {
         String json = withoutByteOrderMark(text);
         // An empty policy is usually an unset variable in a script. Ignoring it would grant all permissions.
         if (json.isBlank()) {
@@ -141,7 +145,13 @@ public final class StsParameters {
                             + SessionRequest.MAX_POLICY_BYTES + " bytes");
         }
         // Validate the original text, so that an error has the line and column that the user sees.
-        Policy.ofNewUserPolicy(json.getBytes(StandardCharsets.UTF_8));
+        byte[] original = json.getBytes(StandardCharsets.UTF_8);
+        if (minioPolicies) {
+            return new Document(SentPolicy.parse(original, true)
+                    .toSessionPolicy(SessionRequest.MAX_POLICY_BYTES)
+                    .document());
+        }
+        Policy.ofNewUserPolicy(original);
         return new Document(bytes);
     }
 

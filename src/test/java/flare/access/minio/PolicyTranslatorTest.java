@@ -149,6 +149,7 @@ class PolicyTranslatorTest {
             Translated flare =
                     Translated.of(statements.stream().map(MinioStatement::json).toArray(String[]::new));
             assertThat(flare.notes(Kind.MISSING)).allMatch(note -> note.contains("the admin API"));
+            assertThat(flare.policy().gaps()).as("%s", statements).isEmpty();
             for (String bucket : BUCKETS) {
                 compareBucketRequests(new Minio(statements, bucket, ""), flare);
                 KEYS.forEach(key -> compareObjectRequests(new Minio(statements, bucket, key), flare));

@@ -117,8 +117,8 @@ record AdminClient(URI server, String accessKey, String secret, Optional<String>
     }
 
     /** Returns a client with temporary credentials from STS. */
-    AdminClient session() throws IOException {
-        StsClient session = new StsClient(server.getPort(), accessKey, secret, "").assumeRole();
+    AdminClient session(String... parameters) throws IOException {
+        StsClient session = new StsClient(server.getPort(), accessKey, secret, "").assumeRole(parameters);
         return new AdminClient(server, session.accessKey(), session.secretKey(), Optional.of(session.token()));
     }
 

@@ -44,6 +44,7 @@ class MinioAdminApiTest {
         flare = Flare.start(Settings.load("""
                 flare.data-dir = "%s", flare.http.port = 0, flare.admin.port = 0, flare.raft.port = 0, flare.data.port = 0
                 flare.data.nodes = 1, flare.http.access-log = true, flare.s3.minio-api = true
+                flare.s3.minio-session-policies = true
                 flare.s3.root-access-key = boss, flare.s3.root-secret-key = %s
                 """.formatted(directory, AdminClient.secretOf("boss"))));
         root = new AdminClient(flare.objects(), "boss", AdminClient.secretOf("boss"), Optional.empty());
@@ -139,7 +140,7 @@ class MinioAdminApiTest {
     }
 
     @Test
-    void givesPoliciesTheirMinioMeaningAtEveryEntryPoint() {
+    void givesPoliciesTheirMinioMeaningAtEveryEntryPoint() throws IOException {
         String policy = """
                 {'Version': '2012-10-17', 'Statement': [
                  {'Effect': 'Allow', 'Action': ['s3:*'], 'Resource': ['arn:aws:s3:::kept/*', 'arn:aws:s3:::vault']},
@@ -153,7 +154,11 @@ class MinioAdminApiTest {
         root.callEncrypted("POST", "update-service-account?accessKey=lea-edited", "{'newPolicy': " + policy + "}")
                 .ok();
 
-        for (AdminClient client : List.of(root.addUser("kim", "keep"), root.as("lea-new"), root.as("lea-edited"))) {
+        for (AdminClient client : List.of(
+                root.addUser("kim", "keep"),
+                root.as("lea-new"),
+                root.as("lea-edited"),
+                lea.session("Policy", policy.replace('\'', '"')))) {
             assertThat(List.of(
                             client.s3("DELETE", "/kept/a?versionId=null"),
                             client.s3("GET", "/vault"),
