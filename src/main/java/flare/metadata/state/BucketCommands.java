@@ -9,6 +9,7 @@ import flare.metadata.rows.Family;
 import flare.metadata.rows.Keys;
 import flare.metadata.wire.BucketRow;
 import flare.metadata.wire.BucketRowOrBuilder;
+import flare.metadata.wire.ClusterValue;
 import flare.model.BucketId;
 import flare.model.BucketInfo.Versioning;
 import flare.model.BucketLock;
@@ -23,6 +24,8 @@ import java.util.TreeSet;
 
 /** Applies commands that create, delete and configure buckets. */
 final class BucketCommands {
+
+    static final int RETENTION_FROM_LOG_TIME = 12;
 
     static final HandlerTable<BucketCommands> HANDLERS = new HandlerTable<BucketCommands>()
             .on(Command.CreateBucket.class, BucketCommands::create)
@@ -165,6 +168,18 @@ final class BucketCommands {
         }
         return requested.withRetention(LockCodec.decode(bucket.getLock())
                 .defaultRetention()
-                .map(retention -> retention.from(entry.earliestNow())));
+                .map(retention -> retention.from(retentionStart())));
+    }
+
+    /**
+     * Returns the log time. The lower bound on the real time, which peers must use below the feature level, follows a
+     * clock that is or was behind, and so shortens the retention.
+     */
+    private Instant retentionStart() {
+        byte[] row = entry.batch().get(Family.META, Keys.CLUSTER);
+        boolean usesLogTime = row != null
+                && EntryBatch.parse(Family.META, row, ClusterValue.parser()).getFeatureLevel()
+                        >= BucketCommands.RETENTION_FROM_LOG_TIME;
+        return usesLogTime ? Instant.ofEpochMilli(entry.nowMillis()) : entry.earliestNow();
     }
 }

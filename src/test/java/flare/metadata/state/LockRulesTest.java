@@ -3,7 +3,7 @@ package flare.metadata.state;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import flare.metadata.Command;
-import flare.metadata.FeatureLevel;
+import flare.metadata.Query;
 import flare.metadata.codec.Envelope;
 import flare.metadata.codec.LogTime;
 import flare.metadata.codec.Outcome;
@@ -32,7 +32,7 @@ final class LockRulesTest extends VersionRulesFixture {
 
     @BeforeEach
     void upgrade() throws Exception {
-        for (int level = 2; level <= FeatureLevel.SUPPORTED; level++) {
+        for (int level = 2; level < BucketCommands.RETENTION_FROM_LOG_TIME; level++) {
             accept(new Command.RaiseFeatureLevel(level));
         }
     }
@@ -126,6 +126,31 @@ final class LockRulesTest extends VersionRulesFixture {
                 .isBetween(365L, 366L);
         ObjectInfo requested = accept(locked("c", Mode.COMPLIANCE, 5));
         assertThat(requested.extras().lock().retention().orElseThrow().mode()).isEqualTo(Mode.COMPLIANCE);
+    }
+
+    @Test
+    void aClockThatIsBehindShortensTheDefaultRetentionOnlyBeforeTheUpgrade() throws Exception {
+        lockable(Optional.of(new DefaultRetention(Mode.COMPLIANCE, 30, 0)));
+        pass(Duration.ofDays(100));
+        long behind = now().minus(Duration.ofDays(20)).toEpochMilli();
+        assertThat(retentionAt(new LogTime(now().toEpochMilli(), behind)))
+                .isCloseTo(Duration.ofDays(10), Duration.ofMinutes(1));
+
+        accept(new Command.RaiseFeatureLevel(BucketCommands.RETENTION_FROM_LOG_TIME));
+
+        // The clock is still behind, or it was corrected after the start.
+        for (long stamp : List.of(behind, now().toEpochMilli())) {
+            assertThat(retentionAt(new LogTime(stamp, behind))).isCloseTo(Duration.ofDays(30), Duration.ofMinutes(1));
+        }
+    }
+
+    private Duration retentionAt(LogTime time) throws Exception {
+        index++;
+        state.apply(
+                new Position(TERM, index), time, List.of(new Envelope(0, 0, 0, put(KEY, "a", WriteCondition.NONE))));
+        ObjectInfo stored = state.query(new Query.StatObject(BUCKET, KEY));
+        return Duration.between(
+                now(), stored.extras().lock().retention().orElseThrow().until());
     }
 
     private void lockable(Optional<DefaultRetention> byDefault) throws Exception {

@@ -15,10 +15,12 @@ final class ModelLocks {
 
     private final ModelEntry entry;
     private final ModelBuckets buckets;
+    private final ModelCluster cluster;
 
-    ModelLocks(ModelEntry entry, ModelBuckets buckets) {
+    ModelLocks(ModelEntry entry, ModelBuckets buckets, ModelCluster cluster) {
         this.entry = entry;
         this.buckets = buckets;
+        this.cluster = cluster;
     }
 
     Command.Done set(Command.SetObjectLock set) {
@@ -45,8 +47,14 @@ final class ModelLocks {
                 || bucket.lock.flatMap(lock -> lock.defaultRetention()).isEmpty()) {
             return requested;
         }
+        boolean usesLogTime =
+                cluster.state != null && cluster.state.featureLevel() >= BucketCommands.RETENTION_FROM_LOG_TIME;
         return new VersionLock(
-                Optional.of(bucket.lock.get().defaultRetention().get().from(entry.earliestNow())),
+                Optional.of(bucket.lock
+                        .get()
+                        .defaultRetention()
+                        .get()
+                        .from(usesLogTime ? entry.now() : entry.earliestNow())),
                 requested.legalHold());
     }
 

@@ -29,7 +29,7 @@ public final class ModelState implements ReplicatedState {
     final ModelChanges changes = new ModelChanges(entry, buckets);
     final ModelBlobs blobs = new ModelBlobs();
     final ModelCopies copies = new ModelCopies(entry, cluster, nodes, sessions, blobs);
-    final ModelLocks locks = new ModelLocks(entry, buckets);
+    final ModelLocks locks = new ModelLocks(entry, buckets, cluster);
     final ModelQuotas quotas = new ModelQuotas(buckets, () -> this.space);
     final ModelReplicas replicas = new ModelReplicas(entry, cluster, buckets, blobs, locks);
     final ModelObjects objects = new ModelObjects(entry, buckets, blobs, copies, locks, quotas, replicas);
