@@ -94,6 +94,17 @@ class SecretOnDisksTest {
     }
 
     @Test
+    void keepsTheSecretThatADiskBringsAlong() throws IOException {
+        write(OLD, 0, 1, 2);
+        write(NEW, 3);
+        assertEverywhere(start(), OLD);
+
+        Path kept = Path.of(
+                copy(3) + ".replaced-" + ClusterSecret.of(NEW).fingerprints().get(0));
+        assertThat(kept).hasContent(NEW);
+    }
+
+    @Test
     void newestFileWinsATieAtTheStart() throws IOException {
         write(OLD, 0, 3);
         write(NEW, 1, 2);

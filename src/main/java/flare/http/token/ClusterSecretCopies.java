@@ -144,6 +144,12 @@ public final class ClusterSecretCopies {
             }
         }
         Map<Disk, String> failures = new LinkedHashMap<>(found.failures());
+        for (Disk disk : updates.keySet()) {
+            if (!current.contains(disk)) {
+                failures.putAll(saveIfValid(disk, texts.getOrDefault(disk, "")));
+            }
+        }
+        updates.keySet().removeAll(failures.keySet());
         failures.putAll(copies.write(updates));
         updates.keySet().removeAll(failures.keySet());
 
@@ -153,6 +159,7 @@ public final class ClusterSecretCopies {
             if (updates.containsKey(disk) && texts.containsKey(disk)) {
                 LOG.warn(
                         "Replaced {} with the cluster secret in use, because the file was outdated or damaged. "
+                                + "A valid secret that the disk had when it was opened is kept next to it. "
                                 + "To change the secret, write the same valid file to every disk.",
                         copies.path(disk));
             }
@@ -168,6 +175,15 @@ public final class ClusterSecretCopies {
                 .filter(problem -> !state.problems().contains(problem))
                 .forEach(problem -> LOG.warn("Cannot keep a copy of the cluster secret: {}", problem));
         state = new State(List.copyOf(stored), List.copyOf(exposed), List.copyOf(failures.values()));
+    }
+
+    /** Saves a secret that a disk has brought along, because it may be another server's only copy. Returns any failure. */
+    private Map<Disk, String> saveIfValid(Disk disk, String other) {
+        if (!isValid(other)) {
+            return Map.of();
+        }
+        String suffix = ".replaced-" + ClusterSecret.of(other).fingerprints().get(0);
+        return copies.write(suffix, Map.of(disk, (other + "\n").getBytes(StandardCharsets.UTF_8)));
     }
 
     private static boolean isExposed(DiskCopies.Content file) {
