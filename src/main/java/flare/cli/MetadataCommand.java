@@ -51,6 +51,7 @@ import picocli.CommandLine.Parameters;
             "  flare metadata import metadata-2026-01-31.tar --dir /var/lib/flare",
             "  flare metadata import metadata-2026-01-31.tar --dir /var/lib/flare --repair",
             "  flare metadata import metadata-2026-01-31.tar /mnt/disk{1...6}",
+            "  flare metadata import metadata-2026-01-31.tar --peers 'node{1...3}' /mnt/disk{1...4}",
             "  flare metadata export --dir /mnt/disk2/meta metadata.tar",
             "  flare metadata recover /mnt/disk{1...6}",
             "  flare metadata reset-time",
@@ -202,12 +203,7 @@ final class MetadataCommand extends CommandGroup {
                             description = "The new peer's flare.data-dir. It must not contain metadata.")
                     @Nullable
                     Path dataDir,
-            @Option(
-                            names = "--peer",
-                            paramLabel = "ID@HOST:PORT",
-                            defaultValue = "api-1@127.0.0.1:8010",
-                            description = "The new peer's entry in flare.raft.peers (default: ${DEFAULT-VALUE}).")
-                    String peer,
+            @Mixin RestoredPeerOptions naming,
             @Option(
                             names = "--repair",
                             description = "Rebuild counts, queues and indexes from the primary records. Problems "
@@ -251,6 +247,7 @@ final class MetadataCommand extends CommandGroup {
         }
         PrintWriter out = command.commandLine().getOut();
         FsckRepair repairs = !repair ? FsckRepair.NONE : lowerCounts ? FsckRepair.ALL : FsckRepair.KEEP_REFERENCES;
+        String peer = naming.resolve();
         StoppedDisks.Replaced result;
         try (InputStream in = Files.newInputStream(file);
                 StoppedDisks stopped = StoppedDisks.lock(disks)) {
@@ -270,7 +267,10 @@ final class MetadataCommand extends CommandGroup {
                 RecoverCommand.recordInDataDir(stopped, command.commandLine().getErr());
             }
         } catch (InvalidSettingException e) {
-            throw new CommandFailedException(ExitCode.USAGE, "Invalid --peer " + peer + ": expected id@host:port");
+            throw new CommandFailedException(
+                    ExitCode.USAGE,
+                    "Invalid --peer " + peer
+                            + ": expected id@host:port. To list the machines of a cluster, use --peers.");
         } catch (IOException e) {
             throw new CommandFailedException(ExitCode.FAILURE, "Nothing was imported: " + IoReason.of(e));
         } catch (IllegalStateException e) {
@@ -316,8 +316,8 @@ final class MetadataCommand extends CommandGroup {
                 out.println("keys      Encrypted objects need the key " + String.join(", ", imported.fileKeys())
                         + ". Copy the encryption-key file that contains it to " + directory);
             }
-            out.println("next      Start the server with flare.raft.peer = " + imported.peer()
-                    + " and check the data ('flare scrub start', 'flare fsck').");
+            out.println("next      " + RecoverCommand.OTHER_MACHINES);
+            out.println("          Start the server as usual, and check the data ('flare scrub start', 'flare fsck').");
             out.println("          Then run 'flare repair resume --orphans'. Until then, nothing is deleted "
                     + "from the disks.");
         }

@@ -32,8 +32,12 @@ import picocli.CommandLine.Spec;
         })
 final class RecoverCommand implements Runnable {
 
+    private static final int DEFAULT_RAFT_PORT = 8010;
     private static final String LOSS =
             "The last writes may be missing, because only the lost voters may have stored them.";
+
+    static final String OTHER_MACHINES =
+            "In a cluster, first rename every meta/ directory on the other machines (docs/backup.md).";
 
     @Spec
     @SuppressWarnings("NullAway.Init") // set by picocli
@@ -80,6 +84,15 @@ final class RecoverCommand implements Runnable {
         }
     }
 
+    private static int findRaftPort(PrintWriter out) {
+        try {
+            return UncheckedSettings.load("").raft().port();
+        } catch (InvalidSettingException e) {
+            out.println("warning   Assuming flare.raft.port = " + DEFAULT_RAFT_PORT + ": " + e.getMessage());
+            return DEFAULT_RAFT_PORT;
+        }
+    }
+
     /** Skips validation, because the settings may be incomplete without the server's arguments or MinIO's variables. */
     private static Path dataDir() {
         return UncheckedSettings.load("").dataDir();
@@ -107,7 +120,7 @@ final class RecoverCommand implements Runnable {
                             + " their disks back, do that instead, and nothing is lost. To continue from the surviving"
                             + " peers, add --accept-data-loss. " + LOSS);
         }
-        StoppedDisks.Replaced replaced = recovery.run(Set.copyOf(lost), Instant.now());
+        StoppedDisks.Replaced replaced = recovery.run(Set.copyOf(lost), findRaftPort(out), Instant.now());
         replaced.warnings().stream().skip(warnings.size()).forEach(warning -> out.println("warning   " + warning));
         replaced.retired().forEach(directory -> out.println("retired   " + directory));
         out.println("Recovered the metadata up to log entry "
@@ -135,7 +148,8 @@ final class RecoverCommand implements Runnable {
     }
 
     private static void printNextSteps(PrintWriter out) {
-        out.println("next      Start the server as usual. 'flare fsck --disks' then lists the damaged objects.");
+        out.println("next      " + OTHER_MACHINES);
+        out.println("          Start the server as usual. 'flare fsck --disks' then lists the damaged objects.");
         out.println(
                 "          Then run 'flare repair resume --orphans'. Until then, nothing is deleted from the disks.");
     }

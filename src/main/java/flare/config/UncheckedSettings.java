@@ -3,6 +3,7 @@ package flare.config;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigFactory;
+import com.typesafe.config.ConfigValueFactory;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.List;
@@ -57,6 +58,25 @@ public final class UncheckedSettings {
         } catch (ConfigException e) {
             throw HoconErrors.explain(e);
         }
+    }
+
+    /** Returns a copy with the settings that a server derives from {@code flare.peers}, including this machine's name. */
+    public UncheckedSettings withPeerDefaults() {
+        return new UncheckedSettings(PeerDefaults.apply(config, new LocalHost.Actual()));
+    }
+
+    /** Validates only the section {@code flare.raft}. */
+    public RaftSettings raft() {
+        try {
+            return new RecordBinder("flare.raft").bind(config.getConfig("flare.raft"), RaftSettings.class);
+        } catch (ConfigException e) {
+            throw HoconErrors.explain(e);
+        }
+    }
+
+    /** Returns a copy in which one setting is overridden by a text or a list. */
+    public UncheckedSettings withValue(String key, Object value) {
+        return new UncheckedSettings(config.withValue(key, ConfigValueFactory.fromAnyRef(value)));
     }
 
     public Path dataDir() {

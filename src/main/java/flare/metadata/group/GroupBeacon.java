@@ -1,8 +1,10 @@
 package flare.metadata.group;
 
+import flare.metadata.files.RestoredGroup;
 import flare.metadata.group.RaftMembers.Member;
 import java.io.IOException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Set;
 import java.util.UUID;
@@ -10,6 +12,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.apache.ratis.grpc.GrpcUtil;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.exceptions.GroupMismatchException;
@@ -40,6 +43,7 @@ public final class GroupBeacon implements AutoCloseable {
     private final Set<Member> foreign = ConcurrentHashMap.newKeySet();
     private final RaftGroupId group;
     private final RaftTransport transport;
+    private final Consumer<String> onOutdated;
     private final ScheduledExecutorService timer = Executors.newScheduledThreadPool(THREADS, work -> {
         Thread thread = new Thread(work, "raft-beacon");
         thread.setDaemon(true);
@@ -47,7 +51,9 @@ public final class GroupBeacon implements AutoCloseable {
     });
     private @Nullable PeerRpc rpc;
 
-    public GroupBeacon(RaftMembers members, UUID group, RaftTransport transport) {
+    /** @param onOutdated receives a message if another machine runs metadata that a later restore has created */
+    public GroupBeacon(RaftMembers members, UUID group, RaftTransport transport, Consumer<String> onOutdated) {
+        this.onOutdated = onOutdated;
         this.targets = members.byName() ? members.others() : List.of();
         this.group = RaftGroupId.valueOf(group);
         this.transport = transport;
@@ -79,6 +85,27 @@ public final class GroupBeacon implements AutoCloseable {
                                 + " read \"Two clusters\" in docs/cluster.md.",
                         target.host());
             }
+            if (isGroupMismatch(e)) {
+                reportLaterRestore(opened, target);
+            }
+        }
+    }
+
+    /** Two groups of one cluster would both accept writes, and each would treat the other's chunks as orphans. */
+    private void reportLaterRestore(PeerRpc opened, Member target) {
+        try {
+            for (RaftGroupId other : opened.groups(target.toPeer())) {
+                long restoredMillis = RestoredGroup.restoredMillis(other.getUuid());
+                if (restoredMillis > RestoredGroup.restoredMillis(group.getUuid())) {
+                    onOutdated.accept(target.host() + " runs metadata that was restored at "
+                            + Instant.ofEpochMilli(restoredMillis)
+                            + ", but this machine still has the old metadata. To join the restored metadata, rename meta/"
+                            + " on all disks of this machine, as in \"Restore\" in docs/backup.md. To keep the old metadata,"
+                            + " stop that machine, and see \"Old and restored metadata\" in docs/disks.md.");
+                }
+            }
+        } catch (IOException | RuntimeException e) {
+            LOG.debug("Cannot list the groups of {}", target, e);
         }
     }
 

@@ -16,6 +16,7 @@ import java.util.Optional;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
@@ -43,6 +44,7 @@ final class LocalPeers implements Peers {
     private final double reserve;
     private final Consumer<Throwable> onFailure;
     private final AtomicLong appliedIndex = new AtomicLong(-1);
+    private final AtomicBoolean stopping = new AtomicBoolean();
     private final ScheduledExecutorService monitor = Executors.newSingleThreadScheduledExecutor(work -> {
         Thread thread = new Thread(work, "peer-monitor");
         thread.setDaemon(true);
@@ -64,8 +66,8 @@ final class LocalPeers implements Peers {
         this.reserve = reserve;
         this.onFailure = onFailure;
         this.manager = new PeerManager(this::choose, slots, startup, reserve, clock);
-        this.beacon =
-                new GroupBeacon(launcher.configured(), serving.node().members().group(), launcher.transport());
+        this.beacon = new GroupBeacon(
+                launcher.configured(), serving.node().members().group(), launcher.transport(), this::stop);
     }
 
     /**
@@ -102,11 +104,10 @@ final class LocalPeers implements Peers {
             if (restore.isPresent()) {
                 stop("The metadata in use was replaced by a restore at "
                         + restore.get().time() + ", as "
-                        + restore.get().file() + " shows. The server started before that disk was present. Restart the"
-                        + " server with all disks mounted to use the restored metadata. All writes that were"
-                        + " accepted without the restored disks are only in the old metadata, which is then kept in"
-                        + " meta.retired-TIME. To keep using the old metadata instead, see \"Old and restored metadata\" in"
-                        + " docs/disks.md before you restart. Do not wipe any disk.");
+                        + restore.get().file()
+                        + " shows. The server started before that disk was present. The writes that it has"
+                        + " accepted since then are only in the old metadata. Choose between the two versions, as"
+                        + " described under \"Old and restored metadata\" in docs/disks.md. Do not wipe any disk.");
                 return;
             }
             RatisNode node = choose().node();
@@ -131,7 +132,7 @@ final class LocalPeers implements Peers {
     }
 
     private void stop(String reason) {
-        if (!closed) {
+        if (!closed && stopping.compareAndSet(false, true)) {
             monitor.shutdown();
             onFailure.accept(new IllegalStateException(reason));
         }

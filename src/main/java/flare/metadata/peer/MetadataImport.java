@@ -3,6 +3,8 @@ package flare.metadata.peer;
 import flare.backup.BackupHeader;
 import flare.backup.BackupReader;
 import flare.backup.BackupReport;
+import flare.config.RaftSettings;
+import flare.config.UncheckedSettings;
 import flare.io.DurableFiles;
 import flare.metadata.FeatureLevel;
 import flare.metadata.FsckRepair;
@@ -18,6 +20,7 @@ import flare.metadata.files.SnapshotDigests;
 import flare.metadata.fsck.Fsck;
 import flare.metadata.fsck.FsckFindings;
 import flare.metadata.fsck.Restore;
+import flare.metadata.group.RaftMembers;
 import flare.metadata.group.RaftMembers.Member;
 import flare.metadata.rows.Store;
 import flare.metadata.rows.TableCheck;
@@ -115,6 +118,16 @@ public final class MetadataImport {
         this.peer = peer;
         this.repair = repair;
         this.now = now;
+    }
+
+    /** Returns the {@code id@host:port} under which a server with these settings runs its first peer. */
+    public static String configuredPeer(UncheckedSettings given) {
+        UncheckedSettings settings = given.withPeerDefaults();
+        RaftSettings raft = settings.raft();
+        String host = raft.peers().isEmpty()
+                ? "127.0.0.1"
+                : settings.text(settings.isSet("flare.advertise") ? "flare.advertise" : "flare.bind");
+        return RaftMembers.of(raft, host).own().toString();
     }
 
     /**

@@ -231,21 +231,32 @@ public final class MetadataRecovery {
         return PeerIds.processOf(peers.get(0).identity().peer());
     }
 
-    /** Replaces all peers on the disks with one peer that has the process's plain id. */
-    public StoppedDisks.Replaced run(Set<String> lost, Instant now) throws IOException {
+    /**
+     * Replaces all peers on the disks with one peer that has the process's plain id.
+     *
+     * @param raftPort the value of {@code flare.raft.port}, for the case that no member has that id any more
+     */
+    public StoppedDisks.Replaced run(Set<String> lost, int raftPort, Instant now) throws IOException {
         check(lost);
         Path target = disks.chooseTarget(Optional.of(peers.get(0).root()));
         Path work = disks.createWorkDirectory(target);
         RocksLibrary.load(work.resolve("native"));
         OfflineExport.Result export = exportFurthest(work, now);
         export.warnings().forEach(disks::warn);
-        String address = peers.stream()
-                .flatMap(peer -> peer.address().stream())
-                .findFirst()
-                .orElse(DEFAULT_ADDRESS);
+
         try (InputStream backup = export.backup().asStream()) {
-            return disks.restore(backup, target, process() + "@" + address, FsckRepair.NONE);
+            return disks.restore(backup, target, process() + "@" + findAddress(raftPort), FsckRepair.NONE);
         }
+    }
+
+    /** A peer with the plain id listens on the configured port, and not on that of the survivor. */
+    private String findAddress(int raftPort) {
+        return Optional.ofNullable(FoundPeer.in(peers.get(0).root()).members().get(process()))
+                .orElseGet(() -> peers.stream()
+                        .flatMap(peer -> peer.address().stream())
+                        .findFirst()
+                        .orElse(DEFAULT_ADDRESS)
+                        .replaceFirst("[0-9]+$", Integer.toString(raftPort)));
     }
 
     /**
