@@ -138,6 +138,21 @@ public record StoppedPeer(
         }
     }
 
+    /** Returns the data of the last log entry that has commands. */
+    public Optional<ByteBuffer> lastData() throws IOException {
+        List<Segment> segments = LogReader.segments(MetaDirectory.current(root, identity));
+        for (int index = segments.size() - 1; index >= 0; index--) {
+            Optional<ByteBuffer> data = LogReader.entries(segments.get(index)).stream()
+                    .filter(LogEntryProto::hasStateMachineLogEntry)
+                    .reduce((earlier, later) -> later)
+                    .map(entry -> entry.getStateMachineLogEntry().getLogData().asReadOnlyByteBuffer());
+            if (data.isPresent()) {
+                return data;
+            }
+        }
+        return Optional.empty();
+    }
+
     private static List<Path> snapshotDirectories(Path current) throws IOException {
         return Snapshots.newestFirst(current.resolveSibling("sm"));
     }

@@ -4,6 +4,7 @@ import flare.io.DurableFiles;
 import flare.metadata.files.MetaDirectory.Identity;
 import java.io.IOException;
 import java.io.StringReader;
+import java.nio.channels.AsynchronousFileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -60,6 +61,14 @@ public final class VoteFile {
         if (term > baseTerm + TERM_MARGIN) {
             DurableFiles.replace(baseFile, renderBase(term).getBytes(StandardCharsets.US_ASCII));
             baseTerm = term;
+        }
+    }
+
+    /** Makes the last vote and term durable. Ratis syncs the file, but not the directory in which it renames the file. */
+    public void sync() throws IOException {
+        // Ratis interrupts its threads when the role changes, which would close an ordinary file channel.
+        try (AsynchronousFileChannel directory = AsynchronousFileChannel.open(file.resolveSibling("."))) {
+            directory.force(true);
         }
     }
 

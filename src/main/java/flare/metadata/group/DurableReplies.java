@@ -2,6 +2,7 @@ package flare.metadata.group;
 
 import java.util.function.LongPredicate;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
+import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
 import org.apache.ratis.thirdparty.io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
 import org.apache.ratis.thirdparty.io.grpc.Metadata;
 import org.apache.ratis.thirdparty.io.grpc.ServerCall;
@@ -10,15 +11,18 @@ import org.apache.ratis.thirdparty.io.grpc.ServerInterceptor;
 
 /**
  * Drops a follower's acknowledgment of entries that are not durable. If the leader sends entries a second time, Ratis
- * finds them in its cache and acknowledges them at once, even if their sync has failed or has not finished.
+ * finds them in its cache and acknowledges them at once, even if their sync has failed or has not finished. Also makes a
+ * vote durable before it is granted.
  */
 final class DurableReplies implements ServerInterceptor {
 
     private final LongPredicate isDurable;
+    private final Runnable syncVote;
 
     /** @param isDurable tests whether the log is synced up to an index */
-    DurableReplies(LongPredicate isDurable) {
+    DurableReplies(LongPredicate isDurable, Runnable syncVote) {
         this.isDurable = isDurable;
+        this.syncVote = syncVote;
     }
 
     @Override
@@ -28,6 +32,10 @@ final class DurableReplies implements ServerInterceptor {
                 new SimpleForwardingServerCall<>(call) {
                     @Override
                     public void sendMessage(A message) {
+                        if (message instanceof RequestVoteReplyProto vote
+                                && vote.getServerReply().getSuccess()) {
+                            syncVote.run();
+                        }
                         if (!isPremature(message)) {
                             super.sendMessage(message);
                         }

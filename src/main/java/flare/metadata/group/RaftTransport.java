@@ -70,19 +70,21 @@ public final class RaftTransport {
 
     /**
      * @param isDurable tests whether the peer may acknowledge the log up to an index
+     * @param syncVote makes the last vote durable, or throws
      * @param abstains tests whether the peer must not respond to a request for its vote
      * @param adjustVote returns the vote request that Ratis is to decide on
      */
     public Parameters parameters(
             RaftPeerId own,
             LongPredicate isDurable,
+            Runnable syncVote,
             BooleanSupplier abstains,
             UnaryOperator<RequestVoteRequestProto> adjustVote) {
         Parameters parameters = parameters();
         GrpcConfigKeys.Server.setServicesCustomizer(
                 parameters,
                 (server, services) -> server.intercept(new PeerIdInterceptor(own))
-                        .intercept(new DurableReplies(isDurable))
+                        .intercept(new DurableReplies(isDurable, syncVote))
                         .intercept(new VoteInterceptor(abstains, adjustVote)));
         return parameters;
     }

@@ -49,11 +49,11 @@ final class PeerLauncher implements Closeable {
     private Optional<Seed> seed = Optional.empty();
 
     PeerLauncher(
-            RaftMetadata.Options options, RaftMetadata.Disks disks, RatisNode.Replicated replicated, String process) {
+            RaftMetadata.Options options, RaftMetadata.Disks disks, RatisNode.Replicated replicated, LocalGroup group) {
         this.settings = options.raft();
         this.bind = options.bind();
         this.configured = RaftMembers.of(settings, bind, disks.advertise());
-        this.process = process;
+        this.process = group.process();
         Set<Integer> reserved = new HashSet<>(disks.otherPorts());
         if (!isStandalone()) {
             reserved.add(configured.own().port());
@@ -64,7 +64,7 @@ final class PeerLauncher implements Closeable {
                 replicated.opener(),
                 replicated.clock(),
                 replicated.transport().withAddresses(peer -> ports.of(peer).map(this::address)),
-                Optional.of(new LocalGroup(process, replicated.clock())),
+                Optional.of(group),
                 replicated.changes());
     }
 

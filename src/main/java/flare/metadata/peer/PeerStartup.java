@@ -7,6 +7,7 @@ import flare.metadata.files.PeerRecord.Origin;
 import flare.metadata.files.RestoreRecord;
 import flare.metadata.group.GroupExistsException;
 import flare.metadata.group.RaftMembers;
+import flare.metadata.raft.LocalGroup;
 import flare.metadata.raft.RatisNode;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -89,7 +90,14 @@ final class PeerStartup {
         List<FoundPeer> own = used.stream()
                 .filter(found -> Ownership.of(found, origin) == Ownership.OWN)
                 .toList();
-        PeerLauncher launcher = new PeerLauncher(options, disks, replicated, process(own));
+        if (origin.isPresent() && !own.isEmpty()) {
+            DivergedMetadata.reject(used, origin.get());
+        }
+        PeerLauncher launcher = new PeerLauncher(
+                options,
+                disks,
+                replicated,
+                new LocalGroup(process(own), replicated.clock(), new FirstElection(slots)::hasBetterCandidate));
         launcher.restorePorts(own);
         boolean founds =
                 used.isEmpty() && disks.cluster().isEmpty() && !options.raft().join();
@@ -123,7 +131,9 @@ final class PeerStartup {
             if (process.isPresent()) {
                 if (!MetaDirectory.hasName(process.get(), name)) {
                     throw new IOException("The metadata directory " + found.directory() + " belongs to peer "
-                            + found.id().orElseThrow() + ", but this process is peer " + name);
+                            + found.id().orElseThrow() + ", but this process is peer " + name
+                            + ". Start the server with its original list of peers and name. If you have just imported"
+                            + " a backup, repeat the import with --replace and the server's --peers or settings.");
                 }
                 return process.get();
             }

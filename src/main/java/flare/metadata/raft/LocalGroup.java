@@ -1,8 +1,11 @@
 package flare.metadata.raft;
 
 import flare.metadata.PeerIds;
+import flare.metadata.state.ReplicatedState.Position;
 import java.time.Clock;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Predicate;
+import org.apache.ratis.proto.RaftProtos.TermIndexProto;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftConfiguration;
 import org.jspecify.annotations.Nullable;
@@ -20,12 +23,24 @@ public final class LocalGroup {
 
     private final String process;
     private final LogClock clock;
+    private final Predicate<Position> hasBetterCandidate;
     private final AtomicLong highestLeaderTerm = new AtomicLong();
     private volatile @Nullable Checked last;
 
-    public LocalGroup(String process, Clock clock) {
+    /** @param hasBetterCandidate tests the last log entry of a candidate in the first election after the start */
+    public LocalGroup(String process, Clock clock, Predicate<Position> hasBetterCandidate) {
+        this.hasBetterCandidate = hasBetterCandidate;
         this.process = process;
         this.clock = new LogClock(ProposerId.of(RaftPeerId.valueOf(process)), clock, System::nanoTime);
+    }
+
+    public String process() {
+        return process;
+    }
+
+    /** Returns true if the local peers should not vote yet for a candidate whose log ends with this entry. */
+    boolean withholdsVote(TermIndexProto last) {
+        return highestLeaderTerm.get() == 0 && hasBetterCandidate.test(new Position(last.getTerm(), last.getIndex()));
     }
 
     /** Returns the shared clock, so that a peer that starts after a clock jump does not accept the jump. */

@@ -14,6 +14,7 @@ import flare.metadata.group.PeerLocation;
 import flare.metadata.group.RaftMembers;
 import flare.metadata.group.RaftTransport;
 import flare.metadata.group.SeedPort;
+import flare.metadata.state.ReplicatedState.Position;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
@@ -128,8 +129,9 @@ public final class RatisNode implements CommandLog, AutoCloseable {
                                 .map(replicated.transport()::resolve)
                                 .toList()))
                 .setProperties(properties)
-                .setParameters(
-                        replicated.transport().parameters(own, this::isDurable, () -> !prepareVote(), this::adjustVote))
+                .setParameters(replicated
+                        .transport()
+                        .parameters(own, this::isDurable, this::syncVote, () -> !prepareVote(), this::adjustVote))
                 // RECOVER formats the directory only if it is new. The default option would always format it.
                 .setOption(RaftStorage.StartupOption.RECOVER)
                 .setStateMachine(stateMachine)
@@ -158,7 +160,7 @@ public final class RatisNode implements CommandLog, AutoCloseable {
                 .build());
         watches.start();
         if (local.isEmpty()) {
-            StartupNotes.log(division, directory, members);
+            StartupNotes.log(division, members);
         }
     }
 
@@ -178,12 +180,27 @@ public final class RatisNode implements CommandLog, AutoCloseable {
         if (!request.getPreVote()) {
             permitVote(request.getCandidateTerm());
         }
+        if (local.isPresent() && local.get().withholdsVote(request.getCandidateLastEntry())) {
+            // Ratis rejects a candidate with an empty log.
+            return request.toBuilder().clearCandidateLastEntry().build();
+        }
         return started ? InterruptedChange.favorRemainingVoter(division.get(), request) : request;
     }
 
     private void permitVote(long term) {
         try {
             votes.permit(term);
+        } catch (IOException e) {
+            failure.report(e);
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private void syncVote() {
+        try {
+            if (!directory.renamesDurable()) {
+                votes.sync();
+            }
         } catch (IOException e) {
             failure.report(e);
             throw new UncheckedIOException(e);
@@ -245,6 +262,15 @@ public final class RatisNode implements CommandLog, AutoCloseable {
 
     public boolean isSoleVoter() {
         return division.isSoleVoter();
+    }
+
+    /** Returns the end of the log if this peer is a voter and no membership change is in progress. */
+    public Optional<Position> lastEntryIfElectable() {
+        return division.find()
+                .filter(peer -> peer.getRaftConf().getPreviousPeers().isEmpty()
+                        && peer.getRaftConf().getPeer(peer.getId()) != null)
+                .map(peer -> peer.getRaftLog().getLastEntryTermIndex())
+                .map(last -> new Position(last.getTerm(), last.getIndex()));
     }
 
     public boolean isJoining() {
@@ -388,6 +414,10 @@ public final class RatisNode implements CommandLog, AutoCloseable {
         @Override
         public void leaderChanged(RaftPeerId leader) {
             permitVote(division.info().getCurrentTerm());
+            if (!division.isSoleVoter()) {
+                // A leader must not forget its own vote, and a follower must not forget the leader's term.
+                syncVote();
+            }
             local.ifPresent(group -> group.elected(division.info().getCurrentTerm()));
             leaderClient.leaderChanged(leader);
         }

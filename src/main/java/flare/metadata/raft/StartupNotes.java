@@ -1,6 +1,5 @@
 package flare.metadata.raft;
 
-import flare.metadata.files.MetaDirectory;
 import flare.metadata.group.RaftMembers;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -12,11 +11,8 @@ final class StartupNotes {
 
     private StartupNotes() {}
 
-    static void log(LocalDivision division, MetaDirectory directory, RaftMembers members) {
-        // Losing the vote stored on disk is harmless for a sole voter. 'flare doctor' warns if voters are added later.
-        if (!division.isSoleVoter()) {
-            directory.voteWarning().ifPresent(LOG::warn);
-        }
+    static void log(LocalDivision division, RaftMembers members) {
+
         boolean matchesSettings = members.joins()
                 || division.conf().getAllPeers().stream()
                         .allMatch(peer -> members.all().stream()

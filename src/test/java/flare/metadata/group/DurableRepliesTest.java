@@ -1,12 +1,15 @@
 package flare.metadata.group;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
-import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
 import org.apache.ratis.thirdparty.io.grpc.ForwardingServerCall;
 import org.apache.ratis.thirdparty.io.grpc.Metadata;
 import org.apache.ratis.thirdparty.io.grpc.ServerCall;
@@ -23,12 +26,33 @@ class DurableRepliesTest {
         AppendEntriesReplyProto rejection = reply(AppendResult.INCONSISTENCY, SYNCED + 1);
         RecordingCall leader = new RecordingCall();
 
-        new DurableReplies(index -> index <= SYNCED).interceptCall(leader, new Metadata(), (call, headers) -> {
-            List.of(durable, premature, rejection).forEach(call::sendMessage);
+        new DurableReplies(index -> index <= SYNCED, () -> {})
+                .interceptCall(leader, new Metadata(), (call, headers) -> {
+                    List.of(durable, premature, rejection).forEach(call::sendMessage);
+                    return new ServerCall.Listener<>() {};
+                });
+
+        assertThat(leader.sent).containsExactly(durable, rejection);
+    }
+
+    @Test
+    void grantsNoVoteThatCannotBeSynced() {
+        RequestVoteReplyProto denied = RequestVoteReplyProto.getDefaultInstance();
+        RequestVoteReplyProto granted = denied.toBuilder()
+                .setServerReply(denied.getServerReply().toBuilder().setSuccess(true))
+                .build();
+        RecordingCall candidate = new RecordingCall();
+        Runnable failingSync = () -> {
+            throw new UncheckedIOException(new IOException("Input/output error"));
+        };
+
+        new DurableReplies(index -> true, failingSync).interceptCall(candidate, new Metadata(), (call, headers) -> {
+            call.sendMessage(denied);
+            assertThatThrownBy(() -> call.sendMessage(granted)).isInstanceOf(UncheckedIOException.class);
             return new ServerCall.Listener<>() {};
         });
 
-        assertThat(leader.sent).containsExactly(durable, rejection);
+        assertThat(candidate.sent).containsExactly(denied);
     }
 
     private static AppendEntriesReplyProto reply(AppendResult result, long matchIndex) {
@@ -38,17 +62,16 @@ class DurableRepliesTest {
                 .build();
     }
 
-    private static final class RecordingCall
-            extends ForwardingServerCall<AppendEntriesRequestProto, AppendEntriesReplyProto> {
-        private final List<AppendEntriesReplyProto> sent = new ArrayList<>();
+    private static final class RecordingCall extends ForwardingServerCall<Object, Object> {
+        private final List<Object> sent = new ArrayList<>();
 
         @Override
-        public void sendMessage(AppendEntriesReplyProto reply) {
+        public void sendMessage(Object reply) {
             sent.add(reply);
         }
 
         @Override
-        protected ServerCall<AppendEntriesRequestProto, AppendEntriesReplyProto> delegate() {
+        protected ServerCall<Object, Object> delegate() {
             throw new AssertionError("Only sendMessage is expected");
         }
     }

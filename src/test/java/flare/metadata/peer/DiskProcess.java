@@ -38,6 +38,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -61,6 +62,7 @@ public final class DiskProcess implements AutoCloseable {
     private final ActorSystem<Void> system = ActorSystem.create(Behaviors.empty(), "disks");
     private final Path root;
     private final Map<Path, FaultyState> states = new ConcurrentHashMap<>();
+    private final Map<Path, Duration> startDelays = new ConcurrentHashMap<>();
     private final List<FaultyState> opened = new CopyOnWriteArrayList<>();
     private volatile Optional<RaftMetadata> metadata = Optional.empty();
     private volatile Optional<BucketId> bucket = Optional.empty();
@@ -87,8 +89,13 @@ public final class DiskProcess implements AutoCloseable {
         Store.SharedCache cache = new Store.SharedCache();
         Store.Memory memory = new Store.Memory(16 << 20, 1 << 20, Optional.of(cache));
         LiveState.Opener opener = directory -> {
+            Path disk = root.resolve(root.relativize(directory).getName(0));
+            new CompletableFuture<Boolean>()
+                    .completeOnTimeout(
+                            true, startDelays.getOrDefault(disk, Duration.ZERO).toMillis(), TimeUnit.MILLISECONDS)
+                    .join();
             FaultyState state = new FaultyState(RocksState.open(directory, memory));
-            states.put(root.resolve(root.relativize(directory).getName(0)), state);
+            states.put(disk, state);
             opened.add(state);
             return state;
         };
@@ -202,6 +209,10 @@ public final class DiskProcess implements AutoCloseable {
 
     public void delayPeer(int disk, Duration perEntry) {
         state(disk).delayEachEntry(perEntry);
+    }
+
+    void delayStart(int disk, Duration delay) {
+        startDelays.put(disks.directories().get(disk), delay);
     }
 
     public void failDisk(int disk) {

@@ -2,6 +2,7 @@ package flare.metadata.peer;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import flare.cli.FlareCommand;
 import flare.metadata.files.FoundPeer;
 import flare.metadata.files.StoppedPeer;
 import java.io.IOException;
@@ -59,6 +60,32 @@ class InterruptedChangeTest {
         assertCompletesTheChange();
     }
 
+    /** Only the leaving voter has stored the end of its removal here, which can prevent an election. */
+    @Test
+    void theRemainingVoterHasEveryWriteAfterAnInterruptedRemovalOfTheOther() throws Exception {
+        storeConfiguration(VOTER, List.of(peer(VOTER)));
+        assertCompletesTheChange();
+        process.stop();
+        List<RaftPeerProto> both = List.of(peer(VOTER), peer(LISTENER));
+        storeConfiguration(LISTENER, both.subList(0, 1), List.of());
+        storeConfiguration(VOTER, both.subList(0, 1), both);
+
+        String backup = root.resolve("backup.tar").toString();
+        assertThat(FlareCommand.create()
+                        .execute(
+                                "metadata",
+                                "export",
+                                "--dir",
+                                process.meta(VOTER).toString(),
+                                backup))
+                .isZero();
+        assertThat(FlareCommand.create().execute("metadata", "import", "--replace", backup, root + "/disk-{0...1}"))
+                .isZero();
+
+        process.start();
+        assertThat(process.read("later")).isEqualTo(2);
+    }
+
     private void assertCompletesTheChange() throws Exception {
         process.start();
         process.put("later", 2);
@@ -68,14 +95,16 @@ class InterruptedChangeTest {
 
     /** Stores a configuration in which both peers vote. It is a joint configuration unless {@code old} is empty. */
     private void storeConfiguration(int disk, List<RaftPeerProto> old) throws IOException {
+        storeConfiguration(disk, List.of(peer(VOTER), peer(LISTENER)), old);
+    }
+
+    private void storeConfiguration(int disk, List<RaftPeerProto> voters, List<RaftPeerProto> old) throws IOException {
         StoppedPeer leader = StoppedPeer.read(process.meta(VOTER)).orElseThrow();
         LogEntryProto entry = LogEntryProto.newBuilder()
                 .setTerm(leader.last().term())
                 .setIndex(leader.last().index())
-                .setConfigurationEntry(RaftConfigurationProto.newBuilder()
-                        .addPeers(peer(VOTER))
-                        .addPeers(peer(LISTENER))
-                        .addAllOldPeers(old))
+                .setConfigurationEntry(
+                        RaftConfigurationProto.newBuilder().addAllPeers(voters).addAllOldPeers(old))
                 .build();
         Path file = Path.of("raft", leader.identity().group().toString(), "current", "raft-meta.conf");
         Files.write(process.meta(disk).resolve(file), entry.toByteArray());

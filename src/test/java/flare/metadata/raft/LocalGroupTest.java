@@ -18,7 +18,7 @@ class LocalGroupTest {
     private static final List<RaftPeer> LOCAL = peers("a", PeerIds.local("a", 1), PeerIds.local("a", 2));
     private static final List<RaftPeer> MIXED = peers("a", PeerIds.local("a", 1), "b");
 
-    private final LocalGroup group = new LocalGroup("a", Clock.systemUTC());
+    private final LocalGroup group = new LocalGroup("a", Clock.systemUTC(), candidate -> false);
 
     @Test
     void onlyTheLatestLeaderConfirmsReadsAlone() {

@@ -50,9 +50,9 @@ class LostVotesTest {
     /** Counts votes, votes lost from the disk, and terms in which both candidates got the peer's vote. */
     private record Found(int votes, int forgotten, int twice) {}
 
-    /** On ext4 the peer makes renames durable itself. On xfs a mount option is needed. */
+    /** On ext4 the peer sets the D attribute. On xfs it syncs the directory. */
     @ParameterizedTest
-    @CsvSource({"ext4, defaults", "xfs, wsync"})
+    @CsvSource({"ext4, defaults", "xfs, defaults"})
     void votesOnceInATerm(String fileSystem, String mountOption) throws IOException {
         Found found = voteAndLosePower(fileSystem, mountOption, CYCLES / 2, true);
         assertThat(found).isEqualTo(new Found(CYCLES / 2, 0, 0));
@@ -60,7 +60,7 @@ class LostVotesTest {
 
     /** Negative control: shows that the test can detect a lost vote. */
     @ParameterizedTest
-    @CsvSource({"ext4, defaults", "xfs, defaults"})
+    @CsvSource("ext4, defaults")
     void votesTwiceIfRenamesAreNotDurable(String fileSystem, String mountOption) throws IOException {
         Found found = voteAndLosePower(fileSystem, mountOption, CONTROL_CYCLES, false);
         assertThat(found.forgotten).isPositive();
