@@ -1,6 +1,7 @@
 """Checks of the chart that need no pods."""
 
 import json
+from collections.abc import Callable
 
 from commands import expect, expect_failure, wait_for
 from control_plane import ControlPlane
@@ -40,7 +41,7 @@ BUILT_IN_KINDS = MINIMAL | {
         "b": {"keys": [{"access-key": "bbb", "secretKeyRef": {"name": "keys", "key": "b"}}]},
         "c": {"enabled": False},
     },
-    "hosts": {"s3": "s3.example.com", "console": "console.example.com", "bucketSubdomains": True},
+    "hosts": {"s3": "s3.example.com", "console": "console.example.com", "bucketSubdomains": True, "websites": "web.example.com"},
     "ingress": {"enabled": True, "className": "nginx", "tlsSecret": "certificate"},
     "oidc": {
         "providers": {
@@ -56,7 +57,11 @@ BUILT_IN_KINDS = MINIMAL | {
     },
     "trustedProxies": ["10.0.0.0/8"],
     "networkPolicy": {"adminFrom": [{"namespaceSelector": {"matchLabels": {"team": "ops"}}}]},
-    "service": {"type": "LoadBalancer", "annotations": {"a": "b"}},
+    "service": {"type": "LoadBalancer", "annotations": {"a": "b"}, "nodePort": 30900, "externalTrafficPolicy": "Local"},
+    "serviceAccount": {"create": True, "annotations": {"a": "b"}},
+    "envFrom": [{"secretRef": {"name": "audit-variables"}}],
+    "extraVolumes": [{"name": "corp", "configMap": {"name": "corp-authorities"}}],
+    "extraVolumeMounts": [{"name": "corp", "mountPath": "/etc/corp"}],
     "podAntiAffinity": "preferred",
     "podLabels": {"team": "storage"},
     "podAnnotations": {"a": "b"},
@@ -69,6 +74,9 @@ CUSTOM_KINDS = {
     "serviceMonitor": {"enabled": True, "labels": {"release": "prometheus"}},
     "prometheusRule": {"enabled": True},
 }
+KEY = {"access-key": "anna", "secretKeyRef": {"name": "keys", "key": "anna"}}
+PROVIDER = {"issuer": "https://sso.example.com", "client-id": "flare"}
+CONSOLE: dict[str, object] = {"hosts": {"s3": "s3.example.com", "console": "console.example.com"}, "ingress": {"enabled": True}}
 MISTAKES: list[tuple[str, dict[str, object]]] = [
     ("image.repository is not set", {"image": {}}),
     ("Credentials are missing", {"auth": {}}),
@@ -92,6 +100,36 @@ MISTAKES: list[tuple[str, dict[str, object]]] = [
     ("a..b", {"buckets": {"a..b": {}}}),
     ("backups", {"policies": {"backups": "backups.json"}}),
     ("anna smith", {"users": {"anna smith": {}}}),
+    ("stored in a ConfigMap", {"settings": {"audit.webhook.authorization": "Bearer secret"}}),
+    ("stored in a ConfigMap", {"settings": {"audit.webhook.url": "https://user:secret@logs.invalid"}}),
+    ("stored in a ConfigMap", {"settings": {"audit.webhook.url": "https://logs.invalid/in?a=b&api_key=secret"}}),
+    ("Use clientSecretRef", {"settings": {"flare": {"oidc": {"corp": {"client-secret": "secret"}}}}}),
+    ("unknown group opps", {"groups": {"ops": {}}, "users": {"anna": {"groups": ["opps"]}}}),
+    ("unknown limit reprots", {"users": {"anna": {"keys": [KEY | {"limit": "reprots"}]}}}),
+    ("nobody could log in", {"oidc": {"providers": {"corp": PROVIDER}}}),
+    ("or audience", {"oidc": {"providers": {"corp": {"issuer": "https://sso.example.com"}}}}),
+    ("needs trustedProxies", CONSOLE),
+    ("overlaps with hosts.s3", {"hosts": {"s3": "s3.example.com", "websites": "example.com"}}),
+    ("NodePort or LoadBalancer", {"service": {"nodePort": 30900}}),
+]
+# A text that the output must contain, and the values that produce it.
+ACCEPTED: list[tuple[str, dict[str, object]]] = [
+    ('"uploads"', {"buckets": {"uploads": None}}),
+    ('"ops"', {"groups": {"ops": None}, "users": {"anna": {"groups": ["ops"]}}}),
+    ('"limit": "reports"', {"policies": {"reports": {"Statement": []}}, "users": {"anna": {"keys": [KEY | {"limit": "reports"}]}}}),
+    ("client-secret-file", {"settings": {"oidc.corp.client-secret-file": "/sso/secret", "audit.webhook.authorization": ""}}),
+    ("ops=admins", {"oidc": {"providers": {"corp": PROVIDER}}, "settings": {"oidc.corp.groups": ["ops=admins"]}}),
+    ("/console/", CONSOLE | {"extraEnv": [{"name": "FLARE_TRUSTED_PROXIES", "value": "10.0.0.0/8"}]}),
+    ("-XX:MaxRAMPercentage=50 -XX:-UsePerfData -Xss1m", {"extraEnv": [{"name": "FLARE_JAVA_OPTS", "value": "-Xss1m"}]}),
+    ('serviceAccountName: "storage"', {"serviceAccount": {"name": "storage"}}),
+    ("kind: ServiceAccount", BUILT_IN_KINDS),
+    ("externalTrafficPolicy: Local", BUILT_IN_KINDS),
+    ("nodePort: 30900", BUILT_IN_KINDS),
+    ('host: "*.web.example.com"', BUILT_IN_KINDS),
+    ("FLARE_WEBSITE_DOMAIN", BUILT_IN_KINDS),
+    ("name: audit-variables", BUILT_IN_KINDS),
+    ("name: corp-authorities", BUILT_IN_KINDS),
+    ("mountPath: /etc/corp", BUILT_IN_KINDS),
 ]
 INVALID_BUCKET_SETTINGS: list[tuple[str, object]] = [
     ("public", "download"),
@@ -125,12 +163,19 @@ def check_rendering(api: ControlPlane) -> None:
         expect(text in output, f"the output lacks '{text}'")
     expect("/etc/flare/keys/keys/hook" in output and 'path: "keys/hook"' in output, "the Secret of a target is not mounted")
     api.kubectl("create", "--dry-run=server", "--validate=strict", "--warnings-as-errors", "--filename=-", stdin=render(BUILT_IN_KINDS))
+    check_values(render)
+    print(f"    {output.count('---')} resources rendered twice, {len(MISTAKES) + len(INVALID_BUCKET_SETTINGS)} mistakes rejected")
+    check_lower_replicas(api)
+
+
+def check_values(render: Callable[[object], str]) -> None:
+    """Needs only Helm."""
+    for text, values in ACCEPTED:
+        expect(text in render(MINIMAL | values), f"the output lacks '{text}'")
     for message, mistake in MISTAKES:
         expect_failure(message, lambda: render(MINIMAL | mistake))
     for key, value in INVALID_BUCKET_SETTINGS:
         expect_failure(key, lambda: render(MINIMAL | {"buckets": {"uploads": {key: value}}}))
-    print(f"    {output.count('---')} resources rendered twice, {len(MISTAKES) + len(INVALID_BUCKET_SETTINGS)} mistakes rejected")
-    check_lower_replicas(api)
 
 
 def check_lower_replicas(api: ControlPlane) -> None:

@@ -47,17 +47,29 @@ users: {}
 # Targets for notifications and replication. See the README for an example.
 targets: {}
 
-# Flare's settings without the prefix "flare.", such as {http.access-log: true}. They are stored in a ConfigMap, so do not
-# put secrets here. A change restarts the pods one at a time.
+# Flare's settings without the prefix "flare.", such as {http.access-log: true}. They are stored in a ConfigMap, so the
+# chart rejects secrets here. A change restarts the pods one at a time.
 settings: {}
-# Additional environment variables, such as FLARE_JAVA_OPTS.
+# Additional environment variables. A literal value of FLARE_JAVA_OPTS is added to the image's options. A value from
+# valueFrom or envFrom replaces them, so it must set the heap size.
 extraEnv: []
+# Secrets and ConfigMaps with more variables, such as [{secretRef: {name: flare-audit}}].
+envFrom: []
+# Additional volumes of the pods, and their mounts in Flare's container.
+extraVolumes: []
+extraVolumeMounts: []
+
+serviceAccount:
+  create: false
+  # The default is the name of the StatefulSet if create is true, and the namespace's default account if it is false.
+  name: ""
+  annotations: {}
 
 oidc:
   # OpenID Connect providers by name, each with the settings of flare.oidc. See the README for an example.
   providers: {}
   # Adds the provider k8s, which accepts the tokens of this cluster's service accounts. It mounts a token of the
-  # namespace's default service account into Flare's pods, because Kubernetes requires one for reading its signing keys.
+  # pods' own service account, because Kubernetes requires one for reading its signing keys.
   kubernetes:
     enabled: false
     # The issuer that 'kubectl get --raw /.well-known/openid-configuration' shows.
@@ -77,15 +89,21 @@ tls:
 service:
   type: ClusterIP
   port: 8000
+  # For NodePort and LoadBalancer. With 0, Kubernetes chooses the port.
+  nodePort: 0
+  # For NodePort and LoadBalancer. "Local" keeps the client's address, which aws:SourceIp and the audit log need.
+  externalTrafficPolicy: ""
   annotations: {}
 
 # The public host names, for an Ingress or HTTPRoutes.
 hosts:
   s3: ""
-  # If empty, the console is not published.
+  # If empty, the console is not published. It needs trustedProxies.
   console: ""
   # Set to true to also serve BUCKET.<hosts.s3> (virtual-hosted-style requests).
   bucketSubdomains: false
+  # A domain for static websites. Each is served at BUCKET.<hosts.websites>.
+  websites: ""
 # The URL in the console's share links. The default is https://<hosts.s3>, or http:// for an Ingress without tlsSecret.
 publicUrl: ""
 # The addresses or CIDR blocks of the ingress controller's pods. Flare accepts X-Forwarded-For and X-Forwarded-Proto only

@@ -34,13 +34,34 @@ helm.sh/chart: {{ printf "%s-%s" .Chart.Name .Chart.Version | replace "+" "_" }}
 {{- end -}}
 {{- end -}}
 
-{{/* The public host names of the S3 endpoint, as a JSON array. */}}
+{{/* The public host names of the S3 endpoint and its websites, as a JSON array. */}}
 {{- define "flare.s3Hosts" -}}
 {{- $hosts := list .Values.hosts.s3 -}}
 {{- if .Values.hosts.bucketSubdomains -}}
 {{- $hosts = append $hosts (printf "*.%s" .Values.hosts.s3) -}}
 {{- end -}}
+{{- with .Values.hosts.websites -}}
+{{- $hosts = append $hosts (printf "*.%s" .) -}}
+{{- end -}}
 {{- toJson $hosts -}}
+{{- end -}}
+
+{{/* The name of the pods' service account, or an empty string for the namespace's default. */}}
+{{- define "flare.serviceAccount" -}}
+{{- with .Values.serviceAccount -}}
+{{- if .name }}{{ .name }}{{ else if .create }}{{ include "flare.name" $ }}{{ end -}}
+{{- end -}}
+{{- end -}}
+
+{{/* The list extraEnv. FLARE_JAVA_OPTS would replace the image's options, so they are put in front of its value. */}}
+{{- define "flare.extraEnv" -}}
+{{- $variables := deepCopy .Values.extraEnv -}}
+{{- range $variables -}}
+{{- if and (eq .name "FLARE_JAVA_OPTS") (not .valueFrom) -}}
+{{- $_ := set . "value" (printf "-XX:MaxRAMPercentage=50 -XX:-UsePerfData %s" (.value | default "")) -}}
+{{- end -}}
+{{- end -}}
+{{- toYaml $variables -}}
 {{- end -}}
 
 {{/* One line "KEY = VALUE" for each setting, whether its key has dots or is nested, as with --set. */}}

@@ -11,12 +11,18 @@ metadata:
   {{- end }}
 spec:
   type: {{ .Values.service.type }}
+  {{- with .Values.service.externalTrafficPolicy }}
+  externalTrafficPolicy: {{ . }}
+  {{- end }}
   selector:
     {{- include "flare.selector" . | nindent 4 }}
   ports:
     - name: s3
       port: {{ int .Values.service.port }}
       targetPort: s3
+      {{- with .Values.service.nodePort }}
+      nodePort: {{ int . }}
+      {{- end }}
       appProtocol: {{ if .Values.tls.existingSecret }}https{{ else }}http{{ end }}
 ---
 apiVersion: v1

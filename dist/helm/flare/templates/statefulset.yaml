@@ -38,6 +38,9 @@ spec:
         {{- end }}
     spec:
       enableServiceLinks: false
+      {{- with include "flare.serviceAccount" . }}
+      serviceAccountName: {{ quote . }}
+      {{- end }}
       automountServiceAccountToken: false
       terminationGracePeriodSeconds: {{ int .Values.terminationGracePeriodSeconds }}
       securityContext:
@@ -107,13 +110,21 @@ spec:
             - name: FLARE_DOMAIN
               value: {{ quote .Values.hosts.s3 }}
             {{- end }}
+            {{- with .Values.hosts.websites }}
+            - name: FLARE_WEBSITE_DOMAIN
+              value: {{ quote . }}
+            {{- end }}
             {{- with .Values.trustedProxies }}
             - name: FLARE_TRUSTED_PROXIES
               value: {{ join "," . | quote }}
             {{- end }}
-            {{- with .Values.extraEnv }}
-            {{- toYaml . | nindent 12 }}
+            {{- if .Values.extraEnv }}
+            {{- include "flare.extraEnv" . | nindent 12 }}
             {{- end }}
+          {{- with .Values.envFrom }}
+          envFrom:
+            {{- toYaml . | nindent 12 }}
+          {{- end }}
           ports:
             - {name: s3, containerPort: 8000}
             - {name: admin, containerPort: 8001}
@@ -162,6 +173,9 @@ spec:
             {{- end }}
             {{- if include "flare.oidcSources" . }}
             - {name: oidc, mountPath: /etc/flare/oidc, readOnly: true}
+            {{- end }}
+            {{- with .Values.extraVolumeMounts }}
+            {{- toYaml . | nindent 12 }}
             {{- end }}
       # The mode 288 is 0440 in octal.
       volumes:
@@ -215,6 +229,9 @@ spec:
           projected:
             defaultMode: 288
             sources: {{ . }}
+        {{- end }}
+        {{- with .Values.extraVolumes }}
+        {{- toYaml . | nindent 8 }}
         {{- end }}
   volumeClaimTemplates:
     {{- range $disks }}

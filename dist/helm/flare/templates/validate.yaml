@@ -34,16 +34,46 @@
 {{- if and .Values.hosts.console (eq .Values.hosts.console .Values.hosts.s3) -}}
 {{- fail "hosts.console equals hosts.s3, so the console would hide a bucket named console. Use a separate host name." -}}
 {{- end -}}
+{{- with .Values.hosts.websites -}}
+{{- $s3 := $.Values.hosts.s3 -}}
+{{- if or (hasSuffix (printf ".%s" .) $s3) (and $.Values.hosts.bucketSubdomains (hasSuffix (printf ".%s" $s3) (printf ".%s" .))) -}}
+{{- fail "hosts.websites overlaps with hosts.s3. Use separate domains, such as web.example.com and s3.example.com." -}}
+{{- end -}}
+{{- end -}}
+{{- if and (eq .Values.service.type "ClusterIP") (or .Values.service.nodePort .Values.service.externalTrafficPolicy) -}}
+{{- fail "service.nodePort and service.externalTrafficPolicy need the service.type NodePort or LoadBalancer." -}}
+{{- end -}}
 {{- if and .Values.httpRoute.enabled (not .Values.httpRoute.parentRefs) -}}
 {{- fail "httpRoute.parentRefs is empty. Name your Gateway, as in [{name: public}]." -}}
 {{- end -}}
 
 {{- range $line := include "flare.settings" . | splitList "\n" -}}
-{{- $key := splitList " = " $line | first -}}
+{{- $key := splitList " = " $line | first | replace "\"" "" -}}
+{{- $isSecret := regexMatch "(?i)(secret|secret-key|token|password|authorization|credentials?)$" $key -}}
+{{- $hasSecretUrl := regexMatch "(?i)://([^/\"]*@|[^\"]*\\?[^\"]*(token|key|secret|password|sig|signature)=)" $line -}}
 {{- if regexMatch "^(peers|advertise|disks|data-dir|bind|(http|admin)\\.port|declare\\.file)$" $key -}}
 {{- fail (printf "settings.%s is not allowed, because the chart sets it. Remove it from settings." $key) -}}
 {{- else if regexMatch "^(s3\\.root-(access|secret)-key|admin\\.token|cluster-secret)(-file)?$" $key -}}
 {{- fail (printf "settings.%s is not allowed, because settings are stored in a ConfigMap. Use the values of auth." $key) -}}
+{{- else if or $hasSecretUrl (and $isSecret (not (regexMatch " = (null|\"\"|true|false)$" $line))) -}}
+{{- $remedy := ternary "Use clientSecretRef in oidc.providers" "Set its environment variable from a Secret with extraEnv or envFrom" (hasSuffix "client-secret" $key) -}}
+{{- fail (printf "settings.%s contains a secret, but settings are stored in a ConfigMap. %s." $key $remedy) -}}
+{{- end -}}
+{{- end -}}
+
+{{- /* A required value can also come from settings or extraEnv. */ -}}
+{{- $overrides := printf "%s\n%s" (include "flare.settings" .) (toJson .Values.extraEnv) -}}
+{{- $hasProxies := or .Values.trustedProxies (regexMatch "(?i)trusted.proxies" $overrides) -}}
+{{- if and .Values.hosts.console (or .Values.ingress.enabled .Values.httpRoute.enabled) (not $hasProxies) -}}
+{{- fail "hosts.console needs trustedProxies, or the console rejects every login. List the addresses of the proxy's pods, such as [10.244.0.0/16]." -}}
+{{- end -}}
+{{- range $providerName, $provider := .Values.oidc.providers -}}
+{{- if not (regexMatch (printf "(?i)oidc[._](%s[._])?(groups|policy.claim|client.id|audience)\\b" $providerName) $overrides) -}}
+{{- if not (or (get $provider "client-id") $provider.audience) -}}
+{{- fail (printf "oidc.providers.%s needs client-id for logins to the console, or audience for tokens of workloads." $providerName) -}}
+{{- else if and (get $provider "client-id") (not (or $provider.groups (get $provider "policy-claim"))) -}}
+{{- fail (printf "oidc.providers.%s needs groups, such as [storage-admins=admins], or policy-claim. Otherwise, nobody could log in." $providerName) -}}
+{{- end -}}
 {{- end -}}
 {{- end -}}
 
@@ -55,6 +85,7 @@
 {{- end -}}
 {{- end -}}
 {{- range $bucketName, $bucket := .Values.buckets -}}
+{{- $bucket = $bucket | default dict -}}
 {{- if and (get $bucket "object-lock") (has (get $bucket "versioning" | toString) (list "false" "off")) -}}
 {{- fail (printf "buckets.%s has object-lock, which needs versioning. Remove versioning or object-lock." $bucketName) -}}
 {{- end -}}
@@ -66,7 +97,7 @@
 
 {{- $attached := list -}}
 {{- range .Values.users }}{{ $attached = concat $attached (get . "attached-policies" | default list) }}{{ end -}}
-{{- range .Values.groups }}{{ $attached = concat $attached (get . "policies" | default list) }}{{ end -}}
+{{- range .Values.groups }}{{ $attached = concat $attached (get (. | default dict) "policies" | default list) }}{{ end -}}
 {{- range $policy := $attached -}}
 {{- if and (hasKey $.Values.policies $policy) (not (hasKey $.Values.namedPolicies $policy)) -}}
 {{- fail (printf "The policy %s is attached to a user or a group, so define it in namedPolicies instead of policies." $policy) -}}
@@ -78,6 +109,17 @@
 {{- range $policy := get $user "policies" | default list -}}
 {{- if not (has $policy $known) -}}
 {{- fail (printf "users.%s names the unknown policy %s. Use one of: %s." $userName $policy (sortAlpha $known | join ", ")) -}}
+{{- end -}}
+{{- end -}}
+{{- range $group := get $user "groups" | default list -}}
+{{- if not (hasKey ($.Values.groups | default dict) $group) -}}
+{{- fail (printf "users.%s names the unknown group %s. Correct the name, or add '%s: {}' to groups, which keeps the policies of an existing group." $userName $group $group) -}}
+{{- end -}}
+{{- end -}}
+{{- $limits := concat $known (keys ($.Values.namedPolicies | default dict)) (list "none") -}}
+{{- range $key := get $user "keys" | default list -}}
+{{- if and (kindIs "string" $key.limit) (not (hasPrefix "{" (trim $key.limit))) (not (has $key.limit $limits)) -}}
+{{- fail (printf "A key of users.%s has the unknown limit %s. Use a policy document, or one of: %s." $userName $key.limit (sortAlpha $limits | join ", ")) -}}
 {{- end -}}
 {{- end -}}
 {{- end -}}
