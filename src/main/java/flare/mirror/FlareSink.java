@@ -12,6 +12,7 @@ import flare.remote.RemoteException;
 import flare.remote.RemoteRequest;
 import flare.remote.RemoteResponse;
 import flare.remote.S3Client;
+import flare.remote.WriteProof;
 import flare.sigv4.Payload;
 import java.time.Instant;
 import java.util.HashMap;
@@ -92,7 +93,7 @@ public final class FlareSink implements Sink {
     @Override
     public void putMarker(Write write) {
         RemoteRequest request = RemoteRequest.object("DELETE", bucket, write.key());
-        ignoreExisting(() -> client.send(withReplica(request, replica(write.version(), write.orderMillis()))));
+        ignoreExisting(() -> sendWrite(withReplica(request, replica(write.version(), write.orderMillis()))));
     }
 
     @Override
@@ -100,7 +101,7 @@ public final class FlareSink implements Sink {
         RemoteRequest request = RemoteRequest.object("PUT", bucket, key)
                 .subresource("flare-replica")
                 .parameter("versionId", replica.id());
-        RemoteResponse response = client.send(withReplica(
+        RemoteResponse response = sendWrite(withReplica(
                 withTags(request, wanted),
                 replica(replica, replica.modifiedMillis()).withLock(wanted.lock())));
         if (KeyPlan.raisesMode(ObjectFields.of(response.headers()).lock(), wanted.lock())) {
@@ -112,7 +113,7 @@ public final class FlareSink implements Sink {
     private void raiseMode(String key, Version replica, Retention retention) {
         String fields = element("Mode", retention.mode().name())
                 + element("RetainUntilDate", retention.until().toString());
-        client.send(RemoteRequest.object("PUT", bucket, key)
+        sendWrite(RemoteRequest.object("PUT", bucket, key)
                 .subresource("retention")
                 .parameter("versionId", replica.id())
                 .header("x-amz-bypass-governance-retention", "true")
@@ -122,7 +123,15 @@ public final class FlareSink implements Sink {
     @Override
     public void remove(String key, Version replica) {
         RemoteRequest request = RemoteRequest.object("DELETE", bucket, key).parameter("versionId", replica.id());
-        client.send(withReplica(request, replica(replica, replica.modifiedMillis())));
+        sendWrite(withReplica(request, replica(replica, replica.modifiedMillis())));
+    }
+
+    private RemoteResponse sendWrite(RemoteRequest request) {
+        return client.retries().call(() -> confirm(client.sendOnce(request)));
+    }
+
+    private RemoteResponse confirm(RemoteResponse response) {
+        return new WriteProof(client, response).requireAcknowledgment();
     }
 
     private RemoteRequest create(String method, Write write, Content.Properties properties) {
@@ -174,11 +183,12 @@ public final class FlareSink implements Sink {
     /** The signed payload hash, a hash in the headers or a trailer protects the bytes on their way to Flare. */
     private RemoteResponse sendBody(RemoteRequest request, ByteStream bytes, long length, boolean hasChecksum) {
         if (length <= MAX_BUFFERED_BYTES) {
-            return client.requireSuccess(client.sendOnce(request.bytes(ByteStreams.readAll(bytes, length))));
+            return confirm(client.sendOnce(request.bytes(ByteStreams.readAll(bytes, length))));
         }
-        return hasChecksum
-                ? client.upload(request, Payload.UNSIGNED, bytes, length)
-                : ChecksumTrailer.upload(client, request, bytes, length);
+        return confirm(
+                hasChecksum
+                        ? client.upload(request, Payload.UNSIGNED, bytes, length)
+                        : ChecksumTrailer.upload(client, request, bytes, length));
     }
 
     /** Returns false if the replica already existed, for example because the response to an earlier attempt was lost. */

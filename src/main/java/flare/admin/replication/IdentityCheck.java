@@ -6,7 +6,6 @@ import flare.model.change.Purpose;
 import flare.model.change.Subscription;
 import flare.model.change.SubscriptionId;
 import flare.model.target.Target;
-import flare.model.target.TargetKind;
 import flare.model.target.TargetName;
 import flare.remote.RemoteException;
 import flare.replicator.transfer.DestinationCheck;
@@ -22,7 +21,7 @@ import java.util.Map;
 import java.util.stream.Collectors;
 
 /**
- * Checks on demand that each Flare destination is reachable and that its bucket has not been recreated. The leader
+ * Checks on demand that each destination is reachable, and that a Flare bucket has not been recreated. The leader
  * checks only periodically, so the saved state can be too old for a failover decision. This class is thread-safe.
  */
 final class IdentityCheck {
@@ -45,7 +44,6 @@ final class IdentityCheck {
     /** Returns the status. An unreachable destination has an error, and a recreated one has a pending scan. */
     ReplicationReport run(List<Subscription> subscriptions) {
         Map<TargetName, Target> targets = store.metadata().read(new ChangeQuery.ListTargets()).stream()
-                .filter(target -> target.kind() == TargetKind.FLARE)
                 .collect(Collectors.toMap(Target::name, target -> target));
         Map<TargetName, String> outages = new HashMap<>();
         return new ReplicationReports(store.metadata(), clock).of(subscriptions, (saved, entry) -> {
@@ -75,14 +73,14 @@ final class IdentityCheck {
         }
     }
 
-    /** Returns the identity of the destination bucket, or an empty string if no rule is enabled. */
+    /** Returns the identity of the destination bucket, or an empty string if it has none or no rule is enabled. */
     private String readIdentity(Subscription saved, Target target) {
         SubscriptionId id = saved.id();
         LocalBucket local = new LocalBucket(store, id.bucket(), saved.bucketName());
         TargetClient client = clients.get(target);
         return store.metadata()
                 .read(new ChangeQuery.GetRules(id.bucket(), Purpose.REPLICATION))
-                .map(rules -> DestinationCheck.identify(
+                .map(rules -> DestinationCheck.contact(
                         client.open(local, id.remoteBucket().orElseThrow(), bytes -> {}), Selection.of(rules, id)))
                 .orElse("");
     }

@@ -79,7 +79,7 @@ public final class ReplicationAdministration {
         return new ReplicationReports(metadata, clock).of(selector.find(store));
     }
 
-    /** Returns the status after an {@link IdentityCheck} of each Flare destination. The result is not saved. */
+    /** Returns the status after an {@link IdentityCheck} of each destination. The result is not saved. */
     public ReplicationReport check(Selector selector) {
         return identityCheck.run(selector.find(store));
     }

@@ -102,6 +102,14 @@ public final class DestinationCheck {
                 .orElse("");
     }
 
+    /** Like {@link #identify}, but also requires that another store is reachable and has versioning. */
+    public static String contact(DestinationBucket destination, Selection selection) {
+        if (!destination.keepsHistory() && findFirstPrefix(selection).isPresent()) {
+            destination.remote().requireVersioning();
+        }
+        return identify(destination, selection);
+    }
+
     private static Optional<String> findFirstPrefix(Selection selection) {
         return selection.rules().enabledFor(selection.destination()).stream()
                 .map(ReplicationRule::prefix)

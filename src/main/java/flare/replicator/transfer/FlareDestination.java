@@ -15,6 +15,8 @@ import flare.model.VersionLock;
 import flare.model.replica.Replica;
 import flare.model.replica.ReplicaHeader;
 import flare.remote.RemoteException;
+import flare.remote.RemoteResponse;
+import flare.remote.WriteProof;
 import flare.replication.rules.ReplicationRule;
 import java.time.Clock;
 import java.time.Instant;
@@ -105,10 +107,11 @@ record FlareDestination(LocalBucket local, RemoteBucket remote, Clock clock) imp
                 transfer.id().versionId(),
                 transfer.modified(),
                 transfer.modified().toEpochMilli());
-        remote.client()
+        RemoteResponse response = remote.client()
                 .send(remote.request("DELETE", transfer.key())
                         .parameter("versionId", replica.id().toString())
                         .header(ReplicaHeader.NAME, new ReplicaHeader(replica).encode()));
+        new WriteProof(remote.client(), response).requireAcknowledgment();
     }
 
     @Override

@@ -4,7 +4,6 @@ import flare.mirror.ByteStreams;
 import flare.mirror.FlareSink;
 import flare.mirror.ListingPage;
 import flare.mirror.ObjectFields;
-import flare.mirror.TagsAndLock;
 import flare.mirror.Version;
 import flare.model.ObjectInfo;
 import flare.model.ObjectKey;
@@ -12,6 +11,7 @@ import flare.model.VersionId;
 import flare.remote.RemoteException;
 import flare.remote.RemoteRequest;
 import flare.remote.RemoteResponse;
+import flare.remote.WriteProof;
 import flare.replication.rules.ReplicationRule;
 import flare.targets.StoreOptions;
 import java.time.Clock;
@@ -51,12 +51,7 @@ record S3Destination(LocalBucket local, RemoteBucket remote, StoreOptions option
                     write(version, current.map(S3Destination::ifMatch).orElse(IF_ABSENT));
                 }
             }
-            case AMEND -> {
-                Version copy = current.orElseThrow().toVersion();
-                TagsAndLock actual =
-                        remote.reader().readTagsAndLock(version.key().text(), copy);
-                writer(version).amend(copy.id(), actual);
-            }
+            case AMEND -> writer(version).amend(current.orElseThrow().toVersion());
             case CONFLICT -> throw new RemoteException(409, "ReplicationConflict", describeConflict(version));
         }
     }
@@ -148,8 +143,10 @@ record S3Destination(LocalBucket local, RemoteBucket remote, StoreOptions option
         RemoteResponse response =
                 remote.client().sendOnce(options.conditionalWrites() ? request.headers(ifMatch(current)) : request);
         // Some stores support conditions only for uploads.
-        remote.client()
-                .requireSuccess(response.status() == 501 ? remote.client().sendOnce(request) : response);
+        new WriteProof(
+                        remote.client(),
+                        response.status() == 501 ? remote.client().sendOnce(request) : response)
+                .requireAcknowledgmentOr(() -> head(key).isEmpty());
     }
 
     private static Map<String, String> ifMatch(StoreObject current) {
@@ -176,12 +173,19 @@ record S3Destination(LocalBucket local, RemoteBucket remote, StoreOptions option
 
     private Optional<StoreObject> head(RemoteRequest request) {
         RemoteResponse response = remote.client().query(request);
-        return response.status() == 404 ? Optional.empty() : Optional.of(describe(response));
+        if (response.status() != 404) {
+            return Optional.of(describe(response));
+        }
+        if (!WriteProof.hasStoreHeader(response)) {
+            // A proxy without a route to the store also returns 404, which must not complete a deletion.
+            remote.requireVersioning();
+        }
+        return Optional.empty();
     }
 
     private StoreObject describe(RemoteResponse head) {
-        return StoreObject.of(
-                ObjectFields.of(remote.client().requireSuccess(head).headers()));
+        new WriteProof(remote.client(), head).requireEtag();
+        return StoreObject.of(ObjectFields.of(head.headers()));
     }
 
     /** Does nothing, because the destination does not know the source's version ids. */

@@ -8,6 +8,7 @@ import flare.mirror.FlareSink;
 import flare.mirror.ObjectFields;
 import flare.mirror.PartLayout;
 import flare.mirror.TagsAndLock;
+import flare.mirror.Version;
 import flare.model.ObjectInfo;
 import flare.model.VersionLock;
 import flare.remote.ByteStream;
@@ -15,6 +16,7 @@ import flare.remote.Md5;
 import flare.remote.RemoteException;
 import flare.remote.RemoteRequest;
 import flare.remote.RemoteResponse;
+import flare.remote.WriteProof;
 import flare.sigv4.Payload;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
@@ -22,6 +24,7 @@ import java.util.Base64;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BooleanSupplier;
 import java.util.regex.Pattern;
 
 /** Writes one version with ordinary S3 requests. It protects data with Content-MD5, which every store supports. */
@@ -53,8 +56,9 @@ record S3Writer(RemoteBucket remote, ObjectInfo version, Instant now) {
     }
 
     /** Replaces the tags of the destination's copy, and strengthens its lock. */
-    void amend(String copyId, TagsAndLock actual) {
-        RemoteRequest put = request("PUT").parameter("versionId", copyId);
+    void amend(Version copy) {
+        TagsAndLock actual = readTagsAndLock(copy);
+        RemoteRequest put = request("PUT").parameter("versionId", copy.id());
         VersionLock lock = version.extras().lock();
         if (!version.extras().tags().equals(actual.tags())) {
             StringBuilder tags = new StringBuilder();
@@ -62,12 +66,14 @@ record S3Writer(RemoteBucket remote, ObjectInfo version, Instant now) {
                     .tags()
                     .forEach((name, value) ->
                             tags.append("<Tag>" + element("Key", name) + element("Value", value) + "</Tag>"));
-            remote.client()
-                    .send(put.subresource("tagging").document(document("Tagging", "<TagSet>" + tags + "</TagSet>")));
+            update(
+                    put.subresource("tagging").document(document("Tagging", "<TagSet>" + tags + "</TagSet>")),
+                    () -> readTagsAndLock(copy).tags().equals(version.extras().tags()));
         }
         if (lock.hasLegalHold() && !actual.lock().hasLegalHold()) {
-            remote.client()
-                    .send(put.subresource("legal-hold").document(document("LegalHold", element("Status", "ON"))));
+            update(
+                    put.subresource("legal-hold").document(document("LegalHold", element("Status", "ON"))),
+                    () -> readTagsAndLock(copy).lock().hasLegalHold());
         }
         Difference.findMissingRetention(lock, actual.lock(), now).ifPresent(retention -> {
             if (Difference.findMissingRetention(actual.lock(), lock, now).isPresent()) {
@@ -79,11 +85,22 @@ record S3Writer(RemoteBucket remote, ObjectInfo version, Instant now) {
                     .isPresent();
             String fields = element("Mode", retention.mode().name())
                     + element("RetainUntilDate", retention.until().toString());
-            remote.client()
-                    .send(put.subresource("retention")
+            update(
+                    put.subresource("retention")
                             .headers(raisesMode ? Map.of("x-amz-bypass-governance-retention", "true") : Map.of())
-                            .document(document("Retention", fields)));
+                            .document(document("Retention", fields)),
+                    () -> Difference.findMissingRetention(
+                                    lock, readTagsAndLock(copy).lock(), now)
+                            .isEmpty());
         });
+    }
+
+    private TagsAndLock readTagsAndLock(Version copy) {
+        return remote.reader().readTagsAndLock(version.key().text(), copy);
+    }
+
+    private void update(RemoteRequest request, BooleanSupplier isApplied) {
+        new WriteProof(remote.client(), remote.client().send(request)).requireAcknowledgmentOr(isApplied);
     }
 
     /**
@@ -112,7 +129,7 @@ record S3Writer(RemoteBucket remote, ObjectInfo version, Instant now) {
         RemoteResponse response = length <= FlareSink.MAX_BUFFERED_BYTES
                 ? remote.client().sendOnce(checked.bytes(ByteStreams.readAll(metered, length)))
                 : remote.client().upload(checked, Payload.UNSIGNED, metered, length);
-        return remote.client().requireSuccess(response).header("etag").orElse("");
+        return new WriteProof(remote.client(), response).requireEtag();
     }
 
     private void complete(RemoteRequest request, List<String> etags) {

@@ -1,0 +1,48 @@
+package flare.remote;
+
+import java.util.Locale;
+import java.util.function.BooleanSupplier;
+
+/**
+ * Requires evidence that the store has applied a write. A success status is no evidence, because a proxy can send one
+ * with a login or maintenance page. A missing proof is a transient {@link RemoteException}.
+ */
+public record WriteProof(S3Client client, RemoteResponse response) {
+    private static final int BAD_GATEWAY = 502;
+
+    /** Returns true if the response has a header that only S3 stores send. */
+    public static boolean hasStoreHeader(RemoteResponse response) {
+        return response.headers().map().keySet().stream()
+                .anyMatch(name -> name.toLowerCase(Locale.ROOT).startsWith("x-amz-"));
+    }
+
+    /** Returns the ETag of an object or part. A static page has an ETag too, so the body must be empty. */
+    public String requireEtag() {
+        return client.requireSuccess(response)
+                .header("etag")
+                .filter(etag -> !etag.isBlank() && response.text().isBlank())
+                .orElseThrow(this::unconfirmed);
+    }
+
+    /** Checks a write without a result, at a store that is known to send its own headers. */
+    public RemoteResponse requireAcknowledgment() {
+        requireAcknowledgmentOr(() -> false);
+        return response;
+    }
+
+    /** @param isApplied reads the result back from the store. It runs only if the response proves nothing. */
+    public void requireAcknowledgmentOr(BooleanSupplier isApplied) {
+        client.requireSuccess(response);
+        if (!(hasStoreHeader(response) && response.text().isBlank()) && !isApplied.getAsBoolean()) {
+            throw unconfirmed();
+        }
+    }
+
+    private RemoteException unconfirmed() {
+        return new RemoteException(
+                BAD_GATEWAY,
+                "",
+                client.endpoint() + " returned status " + response.status()
+                        + " without a valid S3 response. Check the proxies in front of the store");
+    }
+}
