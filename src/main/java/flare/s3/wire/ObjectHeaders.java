@@ -8,6 +8,7 @@ import flare.model.FlareException;
 import flare.model.ObjectAttributes;
 import flare.model.ObjectInfo;
 import flare.model.VersionId;
+import flare.model.text.EncodedWords;
 import flare.s3.route.HeaderList;
 import flare.s3.route.StorageClass;
 import java.nio.charset.StandardCharsets;

@@ -1,4 +1,4 @@
-package flare.s3.wire;
+package flare.model.text;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,4 +1,4 @@
-package flare.s3.wire;
+package flare.model.text;
 
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
@@ -22,7 +22,7 @@ import java.util.regex.Pattern;
  * @see <a href="https://docs.aws.amazon.com/AmazonS3/latest/userguide/UsingMetadata.html#UserMetadata">User-defined
  *     metadata</a>
  */
-final class EncodedWords {
+public final class EncodedWords {
 
     /** RFC 2047 section 2 limits an encoded word to 75 characters, of which the charset and delimiters take 12. */
     private static final int MAX_TEXT = 63;
@@ -30,6 +30,7 @@ final class EncodedWords {
     private static final Pattern WORD = Pattern.compile(
             "(?<![^ \\t])=\\?(?<charset>[^?*\\s]+)(\\*[^?\\s]*)?\\?(?<kind>[BbQq])\\?(?<text>[^?\\s]*)\\?=(?![^ \\t])");
 
+    private static final Pattern CONTROL_CHARACTER = Pattern.compile("[\\p{Cntrl}&&[^\\t]]");
     private static final Map<String, Charset> CHARSETS = Map.of(
             "utf-8", StandardCharsets.UTF_8,
             "us-ascii", StandardCharsets.US_ASCII,
@@ -38,13 +39,13 @@ final class EncodedWords {
     private EncodedWords() {}
 
     /** @param stored the stored value as the client sent it, without control characters */
-    static String encode(String stored) {
+    public static String encode(String stored) {
         String text = decode(stored);
         return isAscii(text) ? text : encodeWords(text, isMostlyAscii(text));
     }
 
     /** Decodes the encoded words. Returns the value unchanged if a word is invalid or contains control characters. */
-    private static String decode(String stored) {
+    public static String decode(String stored) {
         Matcher words = WORD.matcher(stored);
         StringBuilder text = new StringBuilder();
         int end = 0;
@@ -55,7 +56,7 @@ final class EncodedWords {
                 text.append(between);
             }
             Optional<String> word = decodeWord(words);
-            if (word.isEmpty() || ObjectHeaders.hasControlCharacters(word.get())) {
+            if (word.isEmpty() || CONTROL_CHARACTER.matcher(word.get()).find()) {
                 return stored;
             }
             text.append(word.get());
