@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import flare.events.record.EventFilter;
 import flare.model.BucketInfo.Document;
+import flare.model.FlareException;
 import flare.model.change.BucketChange;
 import flare.model.change.Destination;
 import flare.model.target.TargetName;
@@ -51,6 +52,15 @@ public record NotificationRules(List<NotificationRule> rules) {
                 .map(Destination::target)
                 .filter(target -> !EventFilter.covers(filtersOf(target), old.filtersOf(target)))
                 .toList();
+    }
+
+    /** Compares with stored rules. If they are damaged, all targets count as narrowed, so that the rules can be replaced. */
+    public List<TargetName> findNarrowed(Document old) {
+        try {
+            return findNarrowed(decode(old));
+        } catch (UncheckedIOException | IllegalArgumentException | FlareException damaged) {
+            return destinations().stream().map(Destination::target).toList();
+        }
     }
 
     private List<EventFilter> filtersOf(TargetName target) {

@@ -116,8 +116,7 @@ public final class MetadataBucketService implements BucketService {
 
     static Narrowing findNarrowing(Optional<ChangeQuery.StoredRules> stored, Document replacement) {
         NotificationRules rules = NotificationRules.decode(replacement);
-        return stored.map(old ->
-                        new Narrowing(old.revision(), rules.findNarrowed(NotificationRules.decode(old.document()))))
+        return stored.map(old -> new Narrowing(old.revision(), rules.findNarrowed(old.document())))
                 .orElse(new Narrowing(0, List.of()));
     }
 

@@ -11,6 +11,7 @@ import flare.metadata.ChangeQuery;
 import flare.metadata.Command;
 import flare.metadata.state.StoredMetadata;
 import flare.model.BucketId;
+import flare.model.BucketInfo.Document;
 import flare.model.BucketName;
 import flare.model.ObjectAttributes;
 import flare.model.ObjectKey;
@@ -83,6 +84,17 @@ class NarrowedRulesTest {
         assertThat(metadata.state.query(new ChangeQuery.CountDiscarded())).isZero();
         metadata.execute(outdated);
         assertThat(metadata.state.query(new ChangeQuery.CountDiscarded())).isEqualTo(2 * BACKLOG);
+    }
+
+    @Test
+    void replacesRulesThatCannotBeDecoded() {
+        NotificationRules rules = new NotificationRules(List.of(rule("one", "")));
+        metadata.execute(new ChangeCommand.SetRules(
+                bucket, Purpose.NOTIFICATION, new Document(new byte[] {'{'}), rules.destinations()));
+        metadata.execute(prepare(rule("one", "")));
+        assertThat(metadata.state.query(new ChangeQuery.GetRules(bucket, Purpose.NOTIFICATION)))
+                .map(ChangeQuery.StoredRules::document)
+                .contains(rules.encode());
     }
 
     private Command<?> prepare(NotificationRule... list) {
