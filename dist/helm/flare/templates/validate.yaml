@@ -79,7 +79,7 @@
 
 {{- range $targetName, $target := .Values.targets -}}
 {{- range $option, $value := $target -}}
-{{- if or (has $option (list "auth-token" "password" "secret-key")) (hasSuffix "-file" $option) (regexMatch "://[^/]*@" (toString $value)) -}}
+{{- if or (has $option (list "auth-token" "password" "secret-key" "session-token")) (hasSuffix "-file" $option) (regexMatch "://[^/]*@" (toString $value)) -}}
 {{- fail (printf "targets.%s.%s must come from a Secret. Use secretRefs: {%s: {name: SECRET, key: KEY}}." $targetName $option (trimSuffix "-file" $option)) -}}
 {{- end -}}
 {{- end -}}

@@ -39,6 +39,10 @@ public record DeclaredTarget(
         }
     }
 
+    boolean isFromMinio() {
+        return fallbackName.isPresent();
+    }
+
     String subject() {
         return definition.kind().label() + " target " + name;
     }

@@ -133,6 +133,12 @@ final class TargetPlanner {
             // An unreadable file on one node must not remove a certificate authority for the whole cluster.
             TargetOptions.of(stored).find(TargetOption.CA).ifPresent(pem -> options.put(TargetOption.CA.key(), pem));
         }
+        if (entry.isFromMinio()) {
+            // MinIO has no variables for these options, so the operator sets them with a command.
+            for (TargetOption limit : List.of(TargetOption.TIMEOUT, TargetOption.CONCURRENCY)) {
+                TargetOptions.of(stored).find(limit).ifPresent(value -> options.put(limit.key(), value));
+            }
+        }
         return new Target(wanted.name(), wanted.kind(), options, wanted.secrets(), stored.buckets(), wanted.pairs());
     }
 

@@ -39,6 +39,7 @@ final class TargetChannel {
     private final Queue<Delivery> deliveries = new ArrayDeque<>();
     private Target target;
     private @Nullable Sender sender;
+    private int maxInFlight;
     private int inFlight;
     private int retriesInFlight;
     private int failedEvents;
@@ -48,6 +49,7 @@ final class TargetChannel {
 
     TargetChannel(Target target, Function<Target, Sender> senders) {
         this.target = target;
+        this.maxInFlight = Senders.maxInFlight(target);
         this.senders = senders;
     }
 
@@ -55,6 +57,7 @@ final class TargetChannel {
     void update(Target latest) {
         if (!latest.equals(target)) {
             target = latest;
+            maxInFlight = Senders.maxInFlight(latest);
             close();
             markUp();
             deliveries.forEach(Delivery::retryNow);
@@ -159,9 +162,7 @@ final class TargetChannel {
             // A probe uses a new event if possible, in case the target works and only refuses the failed events.
             return Delivery.Retries.LAST;
         }
-        return retriesInFlight < Senders.maxInFlight(target.kind()) / 2
-                ? Delivery.Retries.IN_ORDER
-                : Delivery.Retries.NONE;
+        return retriesInFlight < Math.max(1, maxInFlight / 2) ? Delivery.Retries.IN_ORDER : Delivery.Retries.NONE;
     }
 
     private boolean isDown() {
@@ -169,7 +170,7 @@ final class TargetChannel {
     }
 
     private boolean hasFreeSlot() {
-        return inFlight < (isDown() ? 1 : Senders.maxInFlight(target.kind()));
+        return inFlight < (isDown() ? 1 : maxInFlight);
     }
 
     private boolean isBackingOff(long nowNanos) {

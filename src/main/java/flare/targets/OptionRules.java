@@ -12,12 +12,15 @@ import static flare.targets.TargetOption.PASSWORD;
 import static flare.targets.TargetOption.ROUTING_KEY;
 import static flare.targets.TargetOption.SASL;
 import static flare.targets.TargetOption.SECRET_KEY;
+import static flare.targets.TargetOption.SESSION_TOKEN;
 import static flare.targets.TargetOption.SUBJECT;
 import static flare.targets.TargetOption.TOPIC;
 import static flare.targets.TargetOption.URL;
 import static flare.targets.TargetOption.USER;
+import static flare.targets.TargetOption.VIRTUAL_HOSTS;
 
 import com.rabbitmq.client.AMQP;
+import flare.remote.Endpoint;
 import java.util.List;
 import java.util.Map;
 
@@ -33,7 +36,8 @@ final class OptionRules {
             Map.entry(DURABLE, EXCHANGE_TYPE),
             Map.entry(AUTO_DELETE, EXCHANGE_TYPE),
             Map.entry(ACCESS_KEY, SECRET_KEY),
-            Map.entry(SECRET_KEY, ACCESS_KEY));
+            Map.entry(SECRET_KEY, ACCESS_KEY),
+            Map.entry(SESSION_TOKEN, ACCESS_KEY));
 
     private OptionRules() {}
 
@@ -74,6 +78,9 @@ final class OptionRules {
         require(
                 url.isTls() || url.isLoopback() || options.isOn(INSECURE),
                 "Objects would be sent to " + url + " without encryption. Use https://, or set the option insecure");
+        require(
+                !options.isOn(VIRTUAL_HOSTS) || Endpoint.parse(options.get(URL)).allowsVirtualHosts(),
+                "The option virtual-hosts requires a host name in the URL, not an IP address");
     }
 
     private static void require(boolean isValid, String message) {

@@ -7,9 +7,11 @@ import flare.sigv4.AccessKeyId;
 import flare.sigv4.SecretKey;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import javax.net.ssl.SSLContext;
@@ -20,6 +22,10 @@ final class OptionValues {
     private static final int MAX_TEXT_BYTES = 8 * 1024;
     private static final int MAX_PEM_BYTES = 32 * 1024;
     private static final int MAX_AMQP_NAME_BYTES = 255;
+    private static final int MAX_CONCURRENCY = 256;
+    private static final Duration MAX_TIMEOUT = Duration.ofMinutes(15);
+    private static final Pattern TIME =
+            Pattern.compile("(?i)([1-9][0-9]{0,8}) ?(?:s|secs?|seconds?|(m|mins?|minutes?))?");
     private static final Pattern CERTIFICATE =
             Pattern.compile("-----BEGIN CERTIFICATE-----[A-Za-z0-9+/=\\s]+-----END CERTIFICATE-----");
 
@@ -45,6 +51,17 @@ final class OptionValues {
     private static void checkText(TargetOption option, String value) {
         switch (option) {
             case AUTH_TOKEN -> require(option, value.matches("[ -~]+"), "ASCII text");
+            case SESSION_TOKEN -> require(option, value.matches("[!-~]+"), "ASCII text without spaces");
+            case TIMEOUT ->
+                require(
+                        option,
+                        parseTimeout(value).compareTo(MAX_TIMEOUT) <= 0,
+                        "at most " + MAX_TIMEOUT.toMinutes() + "m");
+            case CONCURRENCY ->
+                require(
+                        option,
+                        value.matches("[1-9][0-9]{0,8}") && Integer.parseInt(value) <= MAX_CONCURRENCY,
+                        "a number from 1 to " + MAX_CONCURRENCY);
             case TOPIC ->
                 require(
                         option,
@@ -74,6 +91,14 @@ final class OptionValues {
                         "at least " + RateLimit.MIN_BYTES_PER_SECOND / 1024 + "KiB");
             default -> {}
         }
+    }
+
+    /** A number without a unit means seconds. */
+    static Duration parseTimeout(String text) {
+        Matcher time = TIME.matcher(text);
+        require(TargetOption.TIMEOUT, time.matches(), "whole seconds or minutes, such as 90s or 5m");
+        long number = Long.parseLong(time.group(1));
+        return time.group(2) == null ? Duration.ofSeconds(number) : Duration.ofMinutes(number);
     }
 
     /** Returns bytes per second. */

@@ -2,8 +2,10 @@ package flare.targets;
 
 import flare.model.target.Target;
 import flare.remote.Endpoint;
+import flare.remote.Proxies;
 import flare.remote.RetryPolicy;
 import flare.remote.S3Client;
+import flare.remote.SessionToken;
 import flare.sigv4.AccessKeyId;
 import flare.sigv4.SecretKey;
 import java.time.Clock;
@@ -30,9 +32,16 @@ public record StoreOptions(
         TargetOptions options = TargetOptions.of(target);
         Optional<S3Client.Credentials> credentials = options.find(TargetOption.ACCESS_KEY)
                 .map(key -> new S3Client.Credentials(
-                        new AccessKeyId(key), SecretKey.of(options.get(TargetOption.SECRET_KEY))));
+                        new AccessKeyId(key),
+                        SecretKey.of(options.get(TargetOption.SECRET_KEY)),
+                        options.find(TargetOption.SESSION_TOKEN).map(SessionToken::of)));
         return new StoreOptions(
-                new S3Client.Connection(Endpoint.parse(options.get(TargetOption.URL)), credentials, options.trust()),
+                new S3Client.Connection(
+                        Endpoint.parse(options.get(TargetOption.URL)),
+                        credentials,
+                        options.trust(),
+                        options.isOn(TargetOption.VIRTUAL_HOSTS),
+                        Proxies.fromEnvironment()),
                 options.find(TargetOption.REGION),
                 options.find(TargetOption.RATE).map(OptionValues::parseRate).orElse(Long.MAX_VALUE),
                 options.isOn(TargetOption.CONDITIONAL_WRITES),

@@ -45,9 +45,12 @@ class TargetPlannerTest {
     }
 
     @Test
-    void restoresTheOptionsButKeepsTheAllowedBuckets() {
+    void restoresTheOptionsButKeepsTheAllowedBucketsAndLimits() {
         Target limited = new TargetDefinition(
-                        TargetKind.KAFKA, Map.of(), Optional.of(List.of("photos")), Optional.empty())
+                        TargetKind.KAFKA,
+                        Map.of("timeout", "2m", "concurrency", "1"),
+                        Optional.of(List.of("photos")),
+                        Optional.empty())
                 .applyTo(stored(KAFKA, "A"));
         assertThat(plan(List.of(limited), KAFKA)).isEmpty();
 

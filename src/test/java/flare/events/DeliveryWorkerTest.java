@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import flare.events.DeliverySimulation.Attempt;
 import flare.events.record.EventFormat;
-import flare.events.send.Senders;
 import flare.metadata.ChangeCommand;
 import flare.metadata.ChangeQuery;
 import flare.metadata.Command;
@@ -13,6 +12,8 @@ import flare.model.ObjectKey;
 import flare.model.WriteCondition;
 import flare.model.change.SubscriptionId;
 import flare.model.target.TargetKind;
+import flare.targets.SendLimits;
+import flare.targets.TargetDefinition;
 import flare.testing.Rounds;
 import flare.testing.Seed;
 import java.time.Duration;
@@ -138,7 +139,7 @@ class DeliveryWorkerTest extends DeliveryFixture {
         SubscriptionId notes = cluster.subscribe("notes", "other");
         cluster.putMany(photos, "k", 500);
         cluster.runRefusing(MINUTES);
-        assertThat(cluster.attempts).isLessThan(Senders.maxInFlight(TargetKind.WEBHOOK) + 50);
+        assertThat(cluster.attempts).isLessThan(SendLimits.WEBHOOK.maxInFlight() + 50);
         assertThat(cluster.saves).isEqualTo(1);
 
         cluster.putMany(notes, "k", 100);
@@ -150,12 +151,26 @@ class DeliveryWorkerTest extends DeliveryFixture {
     }
 
     @Test
+    void sendsAndRetriesOneEventAtATimeIfTheTargetAsksForIt() {
+        Map<String, String> options = Map.of("url", "http://127.0.0.1", "concurrency", "1");
+        cluster.execute(new ChangeCommand.SetTarget(
+                new TargetDefinition(TargetKind.WEBHOOK, options).toTarget(photos.target()), true));
+        cluster.run(MOMENT);
+        cluster.putMany(photos, "k", 5);
+        cluster.run(MOMENT);
+        assertThat(cluster.inFlight).hasSize(1);
+        cluster.runRefusing(MOMENT);
+        cluster.runAccepting(MINUTES);
+        assertThat(cluster.accepted).hasSize(5);
+    }
+
+    @Test
     void sharesATargetBetweenBuckets() {
         cluster.putMany(photos, "k", 200);
         cluster.put(cluster.subscribe("videos", "hook"), "late", "e");
         cluster.run(MOMENT);
         assertThat(cluster.inFlight)
-                .hasSize(Senders.maxInFlight(TargetKind.WEBHOOK))
+                .hasSize(SendLimits.WEBHOOK.maxInFlight())
                 .anyMatch(attempt -> attempt.message().key().equals("videos/late"));
     }
 

@@ -71,6 +71,11 @@ class TargetDefinitionTest {
             FLARE | url=https://far/bucket | no path
             S3 | url=https://key:SECRET@far | no credentials
             S3 | url=https://far; rate=5 | at least 64KiB
+            S3 | url=https://far; session-token=SECRET | requires the option access-key
+            S3 | url=https://192.0.2.1; virtual-hosts=on | not an IP address
+            WEBHOOK | url=https://app; timeout=500ms | such as 90s
+            WEBHOOK | url=https://app; timeout=16 min | at most 15m
+            WEBHOOK | url=https://app; concurrency=0 | from 1 to 256
             """)
     void explainsMistakesWithoutRepeatingSecrets(TargetKind kind, String options, String message) {
         assertThatThrownBy(() -> define(kind, options).toTarget(NAME))
@@ -130,6 +135,22 @@ class TargetDefinitionTest {
         assertThat(StoreOptions.of(target).conditionalWrites()).isFalse();
         assertThatThrownBy(() -> new TargetDefinition(S3, target.options()).toTarget(NAME))
                 .hasMessageContaining("--pair");
+    }
+
+    @Test
+    void passesCloudOptionsToTheClient() {
+        Target target = define(
+                        S3, "url=https://far; virtual-hosts=on; access-key=abc; secret-key=12345678; session-token=t")
+                .toTarget(NAME);
+
+        assertThat(target.secrets()).containsKey("session-token");
+        assertThat(StoreOptions.of(target).connection().virtualHosts()).isTrue();
+        assertThat(StoreOptions.of(target)
+                        .connection()
+                        .credentials()
+                        .orElseThrow()
+                        .token())
+                .isPresent();
     }
 
     private static TargetDefinition define(TargetKind kind, String assignments) {

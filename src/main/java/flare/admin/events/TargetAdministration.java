@@ -121,7 +121,7 @@ public final class TargetAdministration {
     private static TargetDefinition parse(TargetRequest request, String defaultKind) {
         Map<String, String> options = new HashMap<>();
         Optional.ofNullable(request.options()).orElse(Map.of()).forEach((key, value) -> {
-            if (!(value == null || value instanceof String || value instanceof Boolean)) {
+            if (!(value == null || value instanceof String || value instanceof Boolean || isCount(key, value))) {
                 throw new IllegalArgumentException("The option " + key + " must be a string, a boolean or null");
             }
             options.put(key, Objects.toString(value, ""));
@@ -131,6 +131,10 @@ public final class TargetAdministration {
                 options,
                 parseNames(request.buckets()),
                 parseNames(request.pairs()));
+    }
+
+    private static boolean isCount(String key, Object value) {
+        return key.equals(TargetOption.CONCURRENCY.key()) && value instanceof Integer;
     }
 
     private static Optional<List<String>> parseNames(@Nullable List<String> names) {

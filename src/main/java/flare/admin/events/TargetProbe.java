@@ -17,12 +17,14 @@ import flare.remote.S3Client;
 import flare.replicator.transfer.DestinationCheck;
 import flare.replicator.transfer.LocalBucket;
 import flare.replicator.transfer.RemoteBucket;
+import flare.targets.SendLimits;
 import flare.targets.StoreOptions;
 import flare.targets.TargetOptions;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -35,7 +37,10 @@ import java.util.function.UnaryOperator;
 /** Tests a target's address and credentials. It sends a test event, or checks the remote buckets. */
 record TargetProbe(Clock clock, Function<BucketName, Optional<LocalBucket>> sources) {
 
-    private static final RetryPolicy NO_RETRIES = new RetryPolicy(1, Duration.ofSeconds(1), Senders.DEFAULT_TIMEOUT);
+    private static final RetryPolicy NO_RETRIES = new RetryPolicy(1, Duration.ofSeconds(1), Duration.ofSeconds(10));
+
+    /** The limit for the test event, so that the result arrives before the admin request times out. */
+    private static final Duration MAX_SEND_TIME = Duration.ofSeconds(25);
 
     /** Blocks until the target has responded or timed out. */
     TargetTestResult run(Target target) {
@@ -56,7 +61,8 @@ record TargetProbe(Clock clock, Function<BucketName, Optional<LocalBucket>> sour
                 clock.instant().truncatedTo(ChronoUnit.MILLIS).toString(),
                 "Records",
                 List.of())));
-        try (Sender sender = Senders.open(target)) {
+        Duration timeout = Collections.min(List.of(SendLimits.of(target).timeout(), MAX_SEND_TIME));
+        try (Sender sender = Senders.open(target, timeout)) {
             sender.send(new EventMessage("test-" + UUID.randomUUID(), "flare-test", body))
                     .toCompletableFuture()
                     .join();

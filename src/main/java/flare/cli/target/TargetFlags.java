@@ -30,7 +30,7 @@ final class TargetFlags implements IModelTransformer {
         String name = "--" + option.key();
         String description = describe(option);
         return switch (option.type()) {
-            case TEXT -> List.of(text(name, option == TargetOption.RATE ? "SIZE" : "NAME", description));
+            case TEXT -> List.of(text(name, label(option), description));
             case FLAG ->
                 List.of(OptionSpec.builder(name)
                         .type(Boolean.class)
@@ -44,6 +44,15 @@ final class TargetFlags implements IModelTransformer {
                         // This hidden option exists only to be rejected with an explanation. Picocli's error for an
                         // unknown option would print the secret.
                         text(name, "SECRET", "").hidden(true));
+        };
+    }
+
+    private static String label(TargetOption option) {
+        return switch (option) {
+            case RATE -> "SIZE";
+            case TIMEOUT -> "TIME";
+            case CONCURRENCY -> "N";
+            default -> "NAME";
         };
     }
 
@@ -70,6 +79,9 @@ final class TargetFlags implements IModelTransformer {
             case USER -> "Notifications: the user name.";
             case PASSWORD -> "Notifications: read the password from FILE.";
             case AUTH_TOKEN -> "Webhook, NATS: read the token from FILE.";
+            case TIMEOUT ->
+                "Notifications: retry a send after this time (default: 60s for a webhook, 10s for a broker).";
+            case CONCURRENCY -> "Notifications: maximum sends at a time (default: 16 for a webhook, 256 for a broker).";
             case TOPIC -> "Kafka: the topic.";
             case SASL -> "Kafka: plain (default), scram-sha-256 or scram-sha-512.";
             case EXCHANGE -> "AMQP: the exchange.";
@@ -81,9 +93,11 @@ final class TargetFlags implements IModelTransformer {
             case JETSTREAM -> "NATS: wait until a stream has stored each event (default: on).";
             case ACCESS_KEY -> "Replication: the access key.";
             case SECRET_KEY -> "Replication: read the secret key from FILE.";
+            case SESSION_TOKEN -> "Replication: read the token of temporary credentials from FILE.";
             case REGION -> "Replication: the region of the remote store.";
             case RATE -> "Replication: maximum data per second, such as 50MB.";
             case INSECURE -> "Replication: allow plain HTTP to another machine.";
+            case VIRTUAL_HOSTS -> "Replication with --s3: put the bucket in the host name instead of the path.";
             case CONDITIONAL_WRITES -> "Replication with --s3: write with If-Match and If-None-Match (default: on).";
             case OVERWRITE -> "Replication with --s3: replace objects at the destination even if they are newer.";
         };

@@ -1,11 +1,15 @@
 package flare.events.send;
 
 import flare.model.FlareException;
+import flare.model.target.TargetKind;
 import flare.model.text.Durations;
+import flare.remote.Proxies;
+import flare.targets.SendLimits;
 import flare.targets.TargetOptions;
 import java.io.EOFException;
 import java.net.ConnectException;
 import java.net.SocketTimeoutException;
+import java.net.URI;
 import java.net.UnknownHostException;
 import java.nio.channels.UnresolvedAddressException;
 import java.security.cert.CertPathBuilderException;
@@ -20,7 +24,7 @@ import java.util.stream.Stream;
 import javax.net.ssl.SSLException;
 
 /** Describes the failure of a send in one line without secrets. */
-record FailureText(TargetOptions options, Duration timeout) {
+record FailureText(TargetOptions options, Duration timeout, Proxies proxies) {
 
     private static final int MAX_LENGTH = 400;
     private static final int MAX_CAUSES = 16;
@@ -28,8 +32,14 @@ record FailureText(TargetOptions options, Duration timeout) {
 
     String describe(Throwable failure) {
         String reason = findReason(FlareException.unwrap(failure)).replaceAll("\\p{Cntrl}+", " ");
-        return "Cannot send to " + options.url().origin() + ": "
+        return "Cannot send to " + options.url().origin() + describeProxy() + ": "
                 + reason.substring(0, Math.min(reason.length(), MAX_LENGTH));
+    }
+
+    private String describeProxy() {
+        return options.kind() == TargetKind.WEBHOOK && WebhookPublisher.mayUseProxy(options.url())
+                ? proxies.describe(URI.create(options.url().origin()))
+                : "";
     }
 
     private String findReason(Throwable failure) {
@@ -45,7 +55,10 @@ record FailureText(TargetOptions options, Duration timeout) {
             return "cannot connect. Check that the server is running and reachable";
         }
         if (has.test(TimeoutException.class) || has.test(SocketTimeoutException.class)) {
-            return "no acknowledgment within " + Durations.format(timeout);
+            return "no acknowledgment within " + Durations.format(timeout)
+                    + (timeout.equals(SendLimits.of(options).timeout())
+                            ? ". If the target is only slow, raise its --timeout or lower its --concurrency"
+                            : "");
         }
         if (has.test(CertPathBuilderException.class)) {
             return "the server's certificate is not trusted. Add its certificate authority with --ca-file";

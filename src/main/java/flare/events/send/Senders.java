@@ -3,6 +3,8 @@ package flare.events.send;
 import com.rabbitmq.client.AMQP;
 import flare.model.target.Target;
 import flare.model.target.TargetKind;
+import flare.remote.Proxies;
+import flare.targets.SendLimits;
 import flare.targets.TargetOptions;
 import java.time.Duration;
 import java.util.Map;
@@ -10,11 +12,6 @@ import java.util.Optional;
 
 /** Creates senders. A broker's client library is loaded at the first send, and is optional for embedding applications. */
 public final class Senders {
-
-    public static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(10);
-
-    private static final int MAX_WEBHOOK_REQUESTS = 16;
-    private static final int MAX_BROKER_MESSAGES = 256;
 
     private record Library(String artifact, String classFile) {}
 
@@ -27,21 +24,26 @@ public final class Senders {
     private Senders() {}
 
     public static Sender open(Target target) {
-        return open(target, DEFAULT_TIMEOUT);
+        return open(target, SendLimits.of(target).timeout());
     }
 
     /** Creates a sender without blocking or throwing. If the target cannot be used, each send fails with the reason. */
     public static Sender open(Target target, Duration timeout) {
+        return open(target, timeout, Proxies.fromEnvironment());
+    }
+
+    static Sender open(Target target, Duration timeout, Proxies proxies) {
         TargetOptions options = TargetOptions.of(target);
         // The library should time out first, because its error is more specific.
         Duration libraryTimeout = timeout.multipliedBy(3).dividedBy(4);
         return new QueuedSender(
-                () -> connect(options, libraryTimeout), timeout, new FailureText(options, timeout)::describe);
+                () -> connect(options, libraryTimeout, proxies),
+                timeout,
+                new FailureText(options, timeout, proxies)::describe);
     }
 
-    /** Returns the number of concurrent sends that suits the kind. Brokers batch many sends on one connection. */
-    public static int maxInFlight(TargetKind kind) {
-        return kind == TargetKind.WEBHOOK ? MAX_WEBHOOK_REQUESTS : MAX_BROKER_MESSAGES;
+    public static int maxInFlight(Target target) {
+        return SendLimits.of(target).maxInFlight();
     }
 
     /** Returns an explanation if the client library for the kind is not on the class path. */
@@ -52,13 +54,13 @@ public final class Senders {
                         + " to the application that embeds Flare (docs/embedding.md)");
     }
 
-    private static Publisher connect(TargetOptions options, Duration timeout) throws Exception {
+    private static Publisher connect(TargetOptions options, Duration timeout, Proxies proxies) throws Exception {
         Optional<String> missing = findMissingLibrary(options.kind());
         if (missing.isPresent()) {
             throw new SendException(missing.get());
         }
         return switch (options.kind()) {
-            case WEBHOOK -> new WebhookPublisher(options, timeout);
+            case WEBHOOK -> new WebhookPublisher(options, timeout, proxies);
             case KAFKA -> KafkaPublisher.connect(options, timeout);
             case AMQP -> AmqpPublisher.connect(options, timeout);
             case NATS -> NatsPublisher.connect(options, timeout);

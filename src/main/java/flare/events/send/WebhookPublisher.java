@@ -3,6 +3,7 @@ package flare.events.send;
 import flare.io.RenewingHttpClient;
 import flare.model.FlareException;
 import flare.remote.HttpClients;
+import flare.remote.Proxies;
 import flare.targets.TargetOption;
 import flare.targets.TargetOptions;
 import flare.targets.TargetUrl;
@@ -14,26 +15,38 @@ import java.net.http.HttpRequest;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Base64;
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /** Posts each event in its own request. A 2xx status acknowledges the event. Redirects are never followed. */
 final class WebhookPublisher implements Publisher {
 
+    private static final Duration MAX_CONNECT_TIME = Duration.ofSeconds(10);
+
     private final TargetUrl url;
+    private final Proxies proxies;
     private final Optional<String> authorization;
     private final RenewingHttpClient client;
 
-    WebhookPublisher(TargetOptions options, Duration timeout) {
+    WebhookPublisher(TargetOptions options, Duration timeout, Proxies configured) {
         url = options.url();
+        proxies = mayUseProxy(url) ? configured : new Proxies(Map.of());
         authorization = buildAuthorization(options);
         HttpClient.Builder builder = HttpClients.builderFor(url.origin())
                 .version(HttpClient.Version.HTTP_1_1)
                 .followRedirects(HttpClient.Redirect.NEVER)
-                .connectTimeout(timeout);
+                .proxy(proxies)
+                .connectTimeout(Collections.min(List.of(timeout, MAX_CONNECT_TIME)));
         options.trust().ifPresent(builder::sslContext);
         client = new RenewingHttpClient(builder::build, System::nanoTime);
+    }
+
+    /** A name with an underscore is resolved locally, so NO_PROXY could not exclude it. */
+    static boolean mayUseProxy(TargetUrl url) {
+        return !url.authority().contains("_");
     }
 
     /**
@@ -58,7 +71,7 @@ final class WebhookPublisher implements Publisher {
     }
 
     private void post(URI uri, PendingSend send) {
-        HttpRequest.Builder request = HttpRequest.newBuilder(uri)
+        HttpRequest.Builder request = proxies.newRequest(uri)
                 .header("Content-Type", "application/json")
                 .header("User-Agent", "Flare")
                 .header(EventMessage.ID_HEADER, send.message().id())

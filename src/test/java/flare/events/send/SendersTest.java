@@ -11,7 +11,9 @@ import flare.http.tls.TlsFiles;
 import flare.model.target.Target;
 import flare.model.target.TargetKind;
 import flare.model.target.TargetName;
+import flare.remote.Proxies;
 import flare.targets.JvmAuthorities;
+import flare.targets.SendLimits;
 import flare.targets.TargetDefinition;
 import flare.targets.TargetOptions;
 import java.io.DataInputStream;
@@ -36,6 +38,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -134,7 +137,7 @@ class SendersTest {
                 if (closes) {
                     socket.shutdownOutput();
                 }
-                assertThat(sent).succeedsWithin(Senders.DEFAULT_TIMEOUT);
+                assertThat(sent).succeedsWithin(SendLimits.BROKER.timeout());
             }
         }
     }
@@ -148,7 +151,7 @@ class SendersTest {
                         target(
                                 TargetKind.AMQP,
                                 Map.of("url", "amqp://127.0.0.1:" + server.getLocalPort(), "exchange", "x")),
-                        Senders.DEFAULT_TIMEOUT)) {
+                        SendLimits.BROKER.timeout())) {
             CompletionStage<Void> sent = sender.send(new EventMessage("large", "photos/a", largerThanSocketBuffers));
             try (Socket frozen = server.accept()) {
                 openAmqpChannel(frozen);
@@ -287,7 +290,7 @@ class SendersTest {
     void simplifiesTheMessagesOfLibraries(String message, String expected) {
         TargetOptions options = TargetOptions.of(target(TargetKind.WEBHOOK, Map.of("url", "http://app")));
 
-        assertThat(new FailureText(options, SHORT).describe(new IOException(message)))
+        assertThat(new FailureText(options, SHORT, new Proxies(Map.of())).describe(new IOException(message)))
                 .endsWith(":80: " + expected);
     }
 
@@ -400,7 +403,7 @@ class SendersTest {
     void removesSecretsFromTheMessagesOfLibraries() {
         Target target = target(TargetKind.WEBHOOK, Map.of("url", "http://u:pass@app/path"));
 
-        assertThat(new FailureText(TargetOptions.of(target), SHORT)
+        assertThat(new FailureText(TargetOptions.of(target), SHORT, new Proxies(Map.of()))
                         .describe(new IOException("password\n'pass' at app/path")))
                 .isEqualTo("Cannot send to http://app:80: password 'REDACTED' at appREDACTED");
     }
@@ -417,6 +420,46 @@ class SendersTest {
 
             assertThat(missing.toString()).contains(artifact);
             assertThat(Senders.findMissingLibrary(TargetKind.valueOf(kind))).isEmpty();
+        }
+    }
+
+    @Test
+    @Tag("slow")
+    void waitsForAWebhookThatWorksBeforeItResponds() throws IOException {
+        try (RecordingWebhook webhook = new RecordingWebhook()) {
+            webhook.responder = exchange -> {
+                new CompletableFuture<Boolean>()
+                        .completeOnTimeout(true, 11, TimeUnit.SECONDS)
+                        .join();
+                exchange.sendResponseHeaders(200, -1);
+                exchange.close();
+            };
+            send(Map.of("url", "http://" + webhook.authority()));
+            assertThat(webhook.requests).hasSize(1);
+        }
+    }
+
+    @Test
+    void usesTheTimeoutOfTheTarget() throws IOException {
+        try (ServerSocket silent = listen()) {
+            Map<String, String> options = Map.of("url", "http://127.0.0.1:" + silent.getLocalPort(), "timeout", "2s");
+            assertThatThrownBy(() -> send(options)).hasMessageFindingMatch("within 2 s.*--timeout|cannot connect");
+        }
+    }
+
+    @Test
+    void postsThroughTheProxyOfTheEnvironment() throws IOException {
+        Target target = target(TargetKind.WEBHOOK, Map.of("url", "http://hook.invalid:81/events", "auth-token", "abc"));
+        try (RecordingWebhook proxy = new RecordingWebhook();
+                Sender sender = Senders.open(
+                        target,
+                        SendLimits.WEBHOOK.timeout(),
+                        new Proxies(Map.of("HTTP_PROXY", "http://u:p@" + proxy.authority())))) {
+            sender.send(EVENT).toCompletableFuture().join();
+            RecordingWebhook.Request request = proxy.requests.get(0);
+            assertThat(request.uri()).isEqualTo("http://hook.invalid:81/events");
+            assertThat(request.headers().getFirst("Authorization")).isEqualTo("Bearer abc");
+            assertThat(request.headers().getFirst("Proxy-Authorization")).isEqualTo("Basic dTpw");
         }
     }
 
