@@ -50,6 +50,11 @@ public final class ReplicationHealth {
         } else if (!subscription.lastError().isEmpty() && subscription.backlog().changes() == 0) {
             // A failed check, a blocked scan or a blocked open item does not increase the lag.
             return Optional.of(subscription.lastError());
+        } else if (subscription.paused()
+                && (subscription.scan().isPresent() || subscription.items().pending() > 0)) {
+            // This work is not in the log, so the lag would never reveal it.
+            return Optional.of("a pause blocks " + (subscription.scan().isPresent() ? "a scan" : "large versions")
+                    + ", so the copy may be incomplete");
         }
         return Optional.empty();
     }

@@ -2,6 +2,7 @@ package flare.replicator;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.StringWriter;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;
@@ -80,6 +81,33 @@ class ReplicationCommandsTest extends TwoSitesFixture {
         east.restart();
         gateway.repair();
         assertThat(wait).succeedsWithin(Duration.ofMinutes(1));
+    }
+
+    @Test
+    void pausedScanFailsTheStatusAndTheComparison() {
+        east.put(path("key"), "text");
+        replicate("--s3 " + west.url, "--no-existing");
+        run(0, "pause", "");
+        run(0, "status", "");
+        run(0, "resync", "");
+        assertThat(run(1, "verify", "--ignore-extra")).contains("Not sent yet: 1", "is paused");
+        assertThat(run(1, "status", "")).contains("a pause blocks a scan");
+    }
+
+    @Test
+    void waitSucceedsWhenADeletedBucketFinishesItsBacklog() {
+        replicate("--flare " + gateway.url(), "--no-existing --version-deletes");
+        gateway.intercept(request -> true, request -> FaultyGateway.error(503, "SlowDown"));
+        east.send("DELETE", east.put(path("key"), "text"), "");
+        east.send("DELETE", "/" + bucket, "");
+        StringWriter output = new StringWriter();
+        CompletableFuture<String> wait = CompletableFuture.supplyAsync(
+                () -> east.run(0, "replication wait " + bucket + " --timeout 1m", output),
+                task -> new Thread(task).start());
+        eventually(() -> assertThat(output.toString()).contains("Still waiting"));
+        gateway.repair();
+        assertThat(wait).succeedsWithin(Duration.ofMinutes(2));
+        east.createBucket(bucket);
     }
 
     @Test

@@ -165,7 +165,10 @@ final class Site implements AutoCloseable {
 
     /** Runs {@code flare} with the words of the line, checks its exit status, and returns its output. */
     String run(int status, String line) {
-        StringWriter output = new StringWriter();
+        return run(status, line, new StringWriter());
+    }
+
+    String run(int status, String line, StringWriter output) {
         PrintWriter writer = new PrintWriter(output, true);
         int actual = FlareCommand.create()
                 .setOut(writer)

@@ -11,6 +11,7 @@ public record ReplicationReport(List<Entry> destinations) {
      * One bucket and destination.
      *
      * @param bucketId distinguishes a deleted bucket that has a backlog from a new bucket with the same name
+     * @param bucketDeleted true if the entry disappears once its backlog has been sent
      * @param state {@code paused}, {@code unavailable}, {@code scanning}, {@code sending}, {@code failed},
      *     {@code incomplete} or {@code synced}
      * @param cursor the sequence number of the oldest unsent change. The log ends at {@code cursor + backlogChanges}.
@@ -23,6 +24,7 @@ public record ReplicationReport(List<Entry> destinations) {
     public record Entry(
             String bucket,
             long bucketId,
+            boolean bucketDeleted,
             String target,
             String destination,
             String state,
@@ -56,6 +58,7 @@ public record ReplicationReport(List<Entry> destinations) {
             return new Entry(
                     bucket,
                     bucketId,
+                    bucketDeleted,
                     target,
                     destination,
                     state.equals("paused") ? state : stateUnlessPaused,

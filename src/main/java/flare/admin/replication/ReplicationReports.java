@@ -42,6 +42,7 @@ record ReplicationReports(BlockingMetadata metadata, Clock clock) {
         return new ReplicationReport.Entry(
                 saved.bucketName().value(),
                 saved.id().bucket().value(),
+                saved.bucketDeleted(),
                 saved.id().target().value(),
                 saved.id().remoteBucket().orElseThrow().value(),
                 state(saved),

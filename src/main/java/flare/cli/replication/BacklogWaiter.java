@@ -9,6 +9,7 @@ import flare.cli.common.Text;
 import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
@@ -66,7 +67,13 @@ final class BacklogWaiter {
                 condition.update(report, measureElapsed());
             }
         } finally {
-            server.show(report, (last, out) -> StatusPrinter.print(last, false, out));
+            server.show(report, BacklogWaiter::print);
+        }
+    }
+
+    private static void print(ReplicationReport last, PrintWriter out) {
+        if (!last.destinations().isEmpty()) {
+            StatusPrinter.print(last, false, out);
         }
     }
 
@@ -92,16 +99,30 @@ final class BacklogWaiter {
             report = server.fetch(path, ReplicationReport.class);
             respondedNanos = System.nanoTime();
         } catch (CommandFailedException e) {
-            if (!e.isTemporary() || hasPassed(MAX_OUTAGE, respondedNanos)) {
+            if (!e.isTemporary() && hasFinishedDeletedBucket()) {
+                report = new ReplicationReport(List.of());
+            } else if (!e.isTemporary() || hasPassed(MAX_OUTAGE, respondedNanos)) {
                 throw e;
             }
         }
     }
 
+    /** Returns true if only a deleted bucket was left, and its backlog is gone. The server then rejects the bucket's name. */
+    private boolean hasFinishedDeletedBucket() {
+        if (!report.destinations().stream().allMatch(ReplicationReport.Entry::bucketDeleted)) {
+            return false;
+        }
+        List<String> awaited = report.destinations().stream()
+                .map(ReplicationReport.Entry::describe)
+                .toList();
+        return server.fetch(ReplicationPath.of("", null, null).text(), ReplicationReport.class).destinations().stream()
+                .noneMatch(entry -> awaited.contains(entry.describe()));
+    }
+
     /** Replaces the report with a checked one, or throws. Retries while the server is restarting or busy. */
     private void check(Optional<Duration> timeout) {
         long firstAttemptNanos = System.nanoTime();
-        while (true) {
+        while (!report.destinations().isEmpty()) {
             try {
                 report =
                         server.read(server.postAndWait(checkPath, AdminConnection.Body.EMPTY), ReplicationReport.class);

@@ -26,17 +26,29 @@ record ComparisonRunner(AdminConnection server, PrintWriter terminal, boolean co
         // The report can list a deleted bucket and a new one under the same name.
         Map<String, ReplicationReport.Entry> byName = new LinkedHashMap<>();
         selected.destinations().forEach(entry -> byName.put(entry.describe(), entry));
+        boolean hasPassed = true;
         for (ReplicationReport.Entry entry : byName.values()) {
             ReplicationComparison result = compare(entry);
             results.add(result);
+            hasPassed &= result.error() == null && result.differences().isEmpty() && !isBlocked(entry, result);
             server.printText(out -> print(entry, result, out));
         }
         server.show(Map.of("destinations", results), (all, out) -> {});
-        return results.stream()
-                        .allMatch(result ->
-                                result.error() == null && result.differences().isEmpty())
-                ? 0
-                : ExitCode.FAILURE;
+        return hasPassed ? 0 : ExitCode.FAILURE;
+    }
+
+    /** Returns true if versions are unsent, and waiting will not send them. */
+    private static boolean isBlocked(ReplicationReport.Entry entry, ReplicationComparison result) {
+        return result.queued() > 0 && (entry.state().equals("paused") || entry.error() != null);
+    }
+
+    private static String adviseForUnsent(ReplicationReport.Entry entry) {
+        if (entry.state().equals("paused")) {
+            return "The replication is paused. Run 'flare replication resume " + entry.bucket() + "'";
+        }
+        return entry.error() == null
+                ? "Run 'flare replication wait'"
+                : "Fix the error that 'flare replication status' shows";
     }
 
     private ReplicationComparison compare(ReplicationReport.Entry entry) {
@@ -67,7 +79,7 @@ record ComparisonRunner(AdminConnection server, PrintWriter terminal, boolean co
 
     private static void print(ReplicationReport.Entry entry, ReplicationComparison result, PrintWriter out) {
         String outcome = result.differences().isEmpty()
-                ? "no differences"
+                ? (isBlocked(entry, result) ? "incomplete" : "no differences")
                 : result.missing() + " missing, " + result.different() + " different, " + result.extra() + " extra";
         out.println(entry.describe() + ": " + Text.count(result.checked(), "version") + " compared, "
                 + (result.error() == null ? outcome : "then the comparison failed: " + Text.printable(result.error())));
@@ -76,8 +88,8 @@ record ComparisonRunner(AdminConnection server, PrintWriter terminal, boolean co
                         + (result.allVersions() ? " (version " + each.versionId() + ")" : "") + ": "
                         + each.message())));
         if (result.queued() > 0) {
-            out.println("  Not sent yet: " + Text.count(result.queued(), "version")
-                    + ". Run 'flare replication wait', and verify again.");
+            out.println("  Not sent yet: " + Text.count(result.queued(), "version") + ". " + adviseForUnsent(entry)
+                    + ", and verify again.");
         }
         if (result.excluded() > 0) {
             out.println("  Not selected by the rules: " + Text.count(result.excluded(), "version")

@@ -210,7 +210,8 @@ public final class ReplicationCommand extends CommandGroup {
             mixinStandardHelpOptions = true,
             description = {
                 "Compare buckets with their destinations.",
-                "Leaves out versions that are waiting to be sent. Exits with status 1 if anything differs."
+                "Leaves out versions that are waiting to be sent. Exits with status 1 if anything differs,"
+                        + " or if a pause or an error blocks those versions."
             })
     int verify(
             @Mixin AdminConnection server,

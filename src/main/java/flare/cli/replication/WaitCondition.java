@@ -5,8 +5,10 @@ import flare.cli.common.Text;
 import flare.model.text.Durations;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -29,6 +31,7 @@ final class WaitCondition {
     private final boolean ignoresFailed;
     private final Map<Log, Long> logEnds = new HashMap<>();
 
+    private final Set<Log> ofDeletedBuckets = new HashSet<>();
     private ReplicationReport report;
     private Duration elapsed = Duration.ZERO;
     private Duration lastProgress = Duration.ZERO;
@@ -44,6 +47,10 @@ final class WaitCondition {
     void update(ReplicationReport latest, Duration sinceStart) {
         long failedBefore = countFailed();
         report = latest;
+        latest.destinations().stream()
+                .filter(ReplicationReport.Entry::bucketDeleted)
+                .map(Log::new)
+                .forEach(ofDeletedBuckets::add);
         elapsed = sinceStart;
         if (countFailed() < failedBefore
                 || findBehind().anyMatch(entry -> !entry.state().equals("failed"))) {
@@ -94,7 +101,10 @@ final class WaitCondition {
         return !report.destinations().stream()
                 .map(ReplicationReport.Entry::describe)
                 .collect(Collectors.toSet())
-                .containsAll(logEnds.keySet().stream().map(Log::description).toList());
+                .containsAll(logEnds.keySet().stream()
+                        .filter(log -> !ofDeletedBuckets.contains(log))
+                        .map(Log::description)
+                        .toList());
     }
 
     private static boolean isPaused(ReplicationReport.Entry entry) {

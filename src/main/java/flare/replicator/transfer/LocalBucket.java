@@ -121,10 +121,11 @@ public final class LocalBucket {
     }
 
     boolean hasUpload(ObjectKey key) {
-        return !store.metadata()
-                .read(new Query.ListUploads(id, key.bytes(), NONE, Query.UploadsMarker.START, 1))
-                .uploads()
-                .isEmpty();
+        return readSettings().isPresent()
+                && !store.metadata()
+                        .read(new Query.ListUploads(id, key.bytes(), NONE, Query.UploadsMarker.START, 1))
+                        .uploads()
+                        .isEmpty();
     }
 
     LocalContent open(ObjectInfo version) {

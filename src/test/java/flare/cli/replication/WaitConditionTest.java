@@ -77,7 +77,7 @@ class WaitConditionTest {
     private static ReplicationReport.Entry entry(long bucketId, String state, long cursor, long changes, long failed) {
         String error = state.equals("unavailable") ? "down" : null;
         return new ReplicationReport.Entry(
-                "photos", bucketId, "west", "photos", state, 0, cursor, changes, 0, 0, failed, 0, null, false, error,
-                null, List.of(), List.of());
+                "photos", bucketId, false, "west", "photos", state, 0, cursor, changes, 0, 0, failed, 0, null, false,
+                error, null, List.of(), List.of());
     }
 }
