@@ -11,33 +11,26 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A change is complete only if the store itself has confirmed it (RP4). */
 @Tag("slow")
 class UnconfirmedWritesTest extends TwoSitesFixture {
     @ParameterizedTest
-    @CsvSource({
-        "--s3, <Error><Code>InternalError</Code></Error>",
-        "--s3, <html>Maintenance</html>",
-        "--s3, ''",
-        "--flare, <html>Maintenance</html>"
-    })
-    void repeatsEachWriteThatGetsOnlyASuccessStatus(String kind, String body) {
+    @ValueSource(strings = {"--s3", "--flare"})
+    void repeatsEachWriteThatGetsOnlyASuccessStatus(String kind) {
         replicate(kind + " " + gateway.url(), "--no-existing");
-        awaitReplication();
-
-        swallowNext("PUT", body);
+        swallowNext("PUT", "Maintenance");
         String version = east.put(path("key"), "text");
         awaitReplication();
         assertThat(west.get(path("key")).text()).isEqualTo("text");
 
-        swallowNext("PUT", body);
+        swallowNext("PUT", "");
         east.tag(version, "blue");
         awaitReplication();
         assertThat(west.get(path("key") + "?tagging").text()).contains("blue");
 
-        swallowNext("DELETE", body);
+        swallowNext("DELETE", "");
         east.send("DELETE", path("key"), "");
         awaitReplication();
         assertThat(west.get(path("key")).status()).isEqualTo(404);

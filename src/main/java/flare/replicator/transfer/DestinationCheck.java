@@ -9,6 +9,7 @@ import flare.remote.RemoteException;
 import flare.remote.RemoteRequest;
 import flare.replication.rules.ReplicationRule;
 import java.nio.charset.StandardCharsets;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -18,13 +19,15 @@ import java.util.UUID;
 public final class DestinationCheck {
 
     private static final String PROBE_NAME = "flare-check-";
+    private static final String ENCRYPTION = "x-amz-server-side-encryption";
     private static final String SAME_BUCKET = "SameBucket";
 
     private DestinationCheck() {}
 
     /** Runs the check. On failure, throws {@link FlareException} with the problem and its remedy. */
     public static void run(LocalBucket local, DestinationBucket destination, ReplicationRule rule) {
-        Optional<RemoteException> abortFailure = checkAccess(local, destination, List.of(rule));
+        Optional<RemoteException> abortFailure =
+                checkAccess(local, destination, List.of(rule), encryptionHeaders(local));
         if (abortFailure.isPresent()) {
             throw failure("abort an upload in", destination.remote(), abortFailure.get());
         }
@@ -39,8 +42,16 @@ public final class DestinationCheck {
         if (!rules.isEmpty() && local.readSettings().isPresent()) {
             rules.forEach(
                     rule -> rule.requireSupportedBy(destination.keepsHistory() ? TargetKind.FLARE : TargetKind.S3));
-            checkAccess(local, destination, rules);
+            checkAccess(local, destination, rules, Map.of());
         }
+    }
+
+    /** Returns the header for SSE-S3 if the bucket encrypts all new objects, because each write will then have it. */
+    private static Map<String, String> encryptionHeaders(LocalBucket local) {
+        return local.readSettings()
+                .flatMap(bucket -> bucket.document(BucketInfo.DocumentKind.ENCRYPTION))
+                .map(any -> Map.of(ENCRYPTION, "AES256"))
+                .orElse(Map.of());
     }
 
     /** Deletes a version that does not exist, which needs the permission but changes nothing. */
@@ -52,7 +63,10 @@ public final class DestinationCheck {
 
     /** Runs all checks, and returns any failure to abort the test upload. The upload comes last, so a failed check leaves none. */
     private static Optional<RemoteException> checkAccess(
-            LocalBucket local, DestinationBucket destination, List<ReplicationRule> rules) {
+            LocalBucket local,
+            DestinationBucket destination,
+            List<ReplicationRule> rules,
+            Map<String, String> moreHeaders) {
         String prefix = rules.get(0).prefix();
         RemoteBucket remote = destination.remote();
         boolean hasObjectLock = local.readSettings().flatMap(BucketInfo::lock).isPresent();
@@ -72,10 +86,12 @@ public final class DestinationCheck {
                 .filter(ReplicationRule::versionDeletes)
                 .findFirst()
                 .ifPresent(rule -> checkVersionDeletes(remote, rule));
+        Map<String, String> headers = new HashMap<>(destination.probeHeaders(hasObjectLock));
+        headers.putAll(moreHeaders);
         try {
-            return probe(local, remote, prefix, destination.probeHeaders(hasObjectLock));
+            return probe(local, remote, prefix, headers);
         } catch (RemoteException e) {
-            throw failure("write to", remote, e);
+            throw failure(moreHeaders.containsKey(ENCRYPTION) ? "write encrypted objects to" : "write to", remote, e);
         }
     }
 
@@ -172,6 +188,8 @@ public final class DestinationCheck {
                 "Enable object lock on the destination bucket, because the source bucket has it";
             case "InvalidAccessKeyId", "SignatureDoesNotMatch" ->
                 "Correct the target's access key and secret key, or enable them at the destination";
+            case "ExpiredToken", "InvalidToken", "InvalidTokenId" ->
+                "Give the target current credentials. Temporary credentials also need --session-token-file";
             case "AccessDenied" -> "Give the target's user the permissions that docs/replication.md lists";
             case "RequestTimeTooSkewed" -> "Synchronize the clocks of the two sites";
             case "" -> explainWithoutCode(failure);

@@ -5,6 +5,7 @@ import flare.model.ObjectInfo;
 import flare.model.VersionLock;
 import flare.remote.RemoteException;
 import java.time.Instant;
+import java.util.Map;
 import java.util.Optional;
 
 /** A way in which the destination differs from the source. */
@@ -26,6 +27,12 @@ public record Difference(Kind kind, String key, String versionId, String message
     static Difference different(ObjectInfo version, String message) {
         return new Difference(
                 Kind.DIFFERENT, version.key().text(), version.versionId().toString(), message);
+    }
+
+    static Optional<Difference> ofHeaders(ObjectInfo version, Map<String, String> actual) {
+        return Optional.of(HeaderValues.findChanged(LocalContent.headers(version), actual))
+                .filter(names -> !names.isEmpty())
+                .map(names -> different(version, "These headers differ: " + String.join(", ", names)));
     }
 
     /** Compares tags and locks. A stronger lock at the destination is expected, because replication never weakens one. */

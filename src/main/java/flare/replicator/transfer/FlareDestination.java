@@ -190,7 +190,8 @@ record FlareDestination(LocalBucket local, RemoteBucket remote, Clock clock) imp
             return Optional.of(Difference.different(version, "The data differs"));
         }
         return Difference.ofTagsAndLock(
-                version, remote.reader().readTagsAndLock(version.key().text(), found), clock.instant());
+                        version, remote.reader().readTagsAndLock(version.key().text(), found), clock.instant())
+                .or(() -> Difference.ofHeaders(version, remote.readHeaders(version.key(), found)));
     }
 
     private boolean isHidden(ObjectInfo latest) {

@@ -68,13 +68,17 @@ final class LocalContent implements Content {
         return new TagsAndLock(info.extras().tags(), info.extras().lock());
     }
 
-    @Override
-    public Content.Properties properties() {
+    static Map<String, String> headers(ObjectInfo info) {
         Map<String, String> headers = new HashMap<>(info.attributes().headers());
         info.attributes().contentType().ifPresent(type -> headers.put("content-type", type));
         info.attributes().userMetadata().forEach((name, value) -> headers.put("x-amz-meta-" + name, value));
+        return headers;
+    }
+
+    @Override
+    public Content.Properties properties() {
         return new Content.Properties(
-                headers,
+                headers(info),
                 tagsAndLock(info),
                 info.extras().encryption().map(key -> "AES256"),
                 info.extras().checksum());

@@ -97,6 +97,15 @@ public record RemoteBucket(S3Client client, String name, UnaryOperator<ByteStrea
         return ListingPage.parse(client.send(request).xml(root));
     }
 
+    /** Returns a version's stored headers and user metadata. */
+    Map<String, String> readHeaders(ObjectKey key, Version version) {
+        return client.retries().call(() -> {
+            try (Content content = reader().inspect(key.text(), version)) {
+                return content.properties().headers();
+            }
+        });
+    }
+
     /** Returns the MD5 hash of a version's data. */
     String hash(ObjectKey key, Version version) {
         return client.retries().call(() -> {

@@ -19,13 +19,17 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
 
 /**
  * A bucket in a store that assigns its own version ids. {@link S3Decision} chooses the writes. Each write is conditional on
  * the object that was examined, which makes a former leader's late write fail (RP6).
+ *
+ * @param quotesEtags false after the store has rejected a correct ETag in quotes, as some releases of Ceph do
  */
-record S3Destination(LocalBucket local, RemoteBucket remote, StoreOptions options, Clock clock)
+record S3Destination(
+        LocalBucket local, RemoteBucket remote, StoreOptions options, Clock clock, AtomicBoolean quotesEtags)
         implements DestinationBucket, S3Decision.Histories {
 
     private static final Map<String, String> IF_ABSENT = Map.of("if-none-match", "*");
@@ -44,24 +48,33 @@ record S3Destination(LocalBucket local, RemoteBucket remote, StoreOptions option
                 .orElseGet(() -> decision.decideIfAbsent(rule.deleteMarkers()));
         switch (action) {
             case SKIP -> {}
-            case WRITE -> {
-                if (version.mark().deleteMarker()) {
-                    delete(version.key(), current.orElseThrow());
-                } else {
-                    write(version, current.map(S3Destination::ifMatch).orElse(IF_ABSENT));
-                }
-            }
+            case WRITE -> replace(version, current);
             case AMEND -> writer(version).amend(current.orElseThrow().toVersion());
-            case CONFLICT -> throw new RemoteException(409, "ReplicationConflict", describeConflict(version));
+            case CONFLICT -> throw WriteErrors.conflict(version, current.orElseThrow());
         }
     }
 
-    private static String describeConflict(ObjectInfo version) {
-        String remedy = version.mark().deleteMarker()
-                ? "Delete it at the destination, or upload it to the source to keep it"
-                : "Upload the correct object to the source";
-        return "Flare kept the destination's object, which may be newer. " + remedy
-                + ". To let the source win in all buckets of the target, run 'flare target update TARGET --overwrite'";
+    /** Writes the version or deletes the object, if the destination still has the object that was examined. */
+    private void replace(ObjectInfo version, Optional<StoreObject> current) {
+        boolean isQuoted = quotesEtags.get();
+        Map<String, String> condition =
+                current.map(object -> ifMatch(object, isQuoted)).orElse(IF_ABSENT);
+        try {
+            if (version.mark().deleteMarker()) {
+                delete(version.key(), condition);
+            } else {
+                write(version, condition);
+            }
+        } catch (RemoteException e) {
+            if (e.status() != 412
+                    || !options.conditionalWrites()
+                    || !head(version.key()).equals(current)) {
+                throw e;
+            }
+            // The object has not changed, so the retry uses the other spelling of its ETag.
+            current.ifPresent(any -> quotesEtags.set(!isQuoted));
+            throw WriteErrors.conditionRejected(e);
+        }
     }
 
     /** Sends a small object with a single request. Returns false if the destination has to be examined first. */
@@ -123,14 +136,7 @@ record S3Destination(LocalBucket local, RemoteBucket remote, StoreOptions option
         try {
             writer(version).write(local.open(version), options.conditionalWrites() ? condition : Map.of());
         } catch (RemoteException e) {
-            if (!e.code().equals("MetadataTooLarge")) {
-                throw e;
-            }
-            throw new RemoteException(
-                    e.status(),
-                    e.code(),
-                    e.getMessage().replaceFirst("\\.$", "") + ". Replication adds " + SourceStamp.HEADER
-                            + " to the metadata. Store the object with less metadata, and delete this version");
+            throw WriteErrors.explain(e, version, options.conditionalWrites());
         }
     }
 
@@ -138,10 +144,10 @@ record S3Destination(LocalBucket local, RemoteBucket remote, StoreOptions option
         return new S3Writer(remote, version, clock.instant());
     }
 
-    private void delete(ObjectKey key, StoreObject current) {
+    private void delete(ObjectKey key, Map<String, String> condition) {
         RemoteRequest request = remote.request("DELETE", key);
         RemoteResponse response =
-                remote.client().sendOnce(options.conditionalWrites() ? request.headers(ifMatch(current)) : request);
+                remote.client().sendOnce(options.conditionalWrites() ? request.headers(condition) : request);
         // Some stores support conditions only for uploads.
         new WriteProof(
                         remote.client(),
@@ -149,8 +155,8 @@ record S3Destination(LocalBucket local, RemoteBucket remote, StoreOptions option
                 .requireAcknowledgmentOr(() -> head(key).isEmpty());
     }
 
-    private static Map<String, String> ifMatch(StoreObject current) {
-        return Map.of("if-match", "\"" + current.etag() + "\"");
+    private static Map<String, String> ifMatch(StoreObject current, boolean isQuoted) {
+        return Map.of("if-match", isQuoted ? "\"" + current.etag() + "\"" : current.etag());
     }
 
     private Optional<StoreObject> head(ObjectKey key) {
@@ -173,19 +179,16 @@ record S3Destination(LocalBucket local, RemoteBucket remote, StoreOptions option
 
     private Optional<StoreObject> head(RemoteRequest request) {
         RemoteResponse response = remote.client().query(request);
-        if (response.status() != 404) {
-            return Optional.of(describe(response));
-        }
         if (!WriteProof.hasStoreHeader(response)) {
-            // A proxy without a route to the store also returns 404, which must not complete a deletion.
+            // The response may be a proxy's. Its 404 or its own page must not cause a change to be skipped.
             remote.requireVersioning();
         }
-        return Optional.empty();
+        return response.status() == 404 ? Optional.empty() : Optional.of(describe(response));
     }
 
     private StoreObject describe(RemoteResponse head) {
-        new WriteProof(remote.client(), head).requireEtag();
-        return StoreObject.of(ObjectFields.of(head.headers()));
+        return StoreObject.of(
+                ObjectFields.of(remote.client().requireSuccess(head).headers()));
     }
 
     /** Does nothing, because the destination does not know the source's version ids. */
@@ -244,7 +247,8 @@ record S3Destination(LocalBucket local, RemoteBucket remote, StoreOptions option
             return Optional.of(Difference.different(version, "The data differs"));
         }
         return Difference.ofTagsAndLock(
-                version, remote.reader().readTagsAndLock(version.key().text(), copy), clock.instant());
+                        version, remote.reader().readTagsAndLock(version.key().text(), copy), clock.instant())
+                .or(() -> Difference.ofHeaders(version, remote.readHeaders(version.key(), copy)));
     }
 
     @Override

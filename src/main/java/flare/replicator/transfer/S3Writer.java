@@ -18,9 +18,7 @@ import flare.remote.RemoteRequest;
 import flare.remote.RemoteResponse;
 import flare.remote.WriteProof;
 import flare.sigv4.Payload;
-import java.nio.charset.StandardCharsets;
 import java.time.Instant;
-import java.util.Base64;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -150,7 +148,7 @@ record S3Writer(RemoteBucket remote, ObjectInfo version, Instant now) {
         Map<String, String> headers = new HashMap<>(properties.headers());
         // Stores support different classes, so the destination uses its default.
         headers.remove("x-amz-storage-class");
-        headers.replaceAll((name, value) -> toAscii(value));
+        headers.replaceAll(HeaderValues::toAscii);
         headers.put(SourceStamp.HEADER, SourceStamp.of(version).encode());
         properties.encryption().ifPresent(name -> headers.put("x-amz-server-side-encryption", name));
         if (!version.extras().tags().isEmpty()) {
@@ -168,13 +166,6 @@ record S3Writer(RemoteBucket remote, ObjectInfo version, Instant now) {
             headers.put("x-amz-object-lock-legal-hold", "ON");
         }
         return headers;
-    }
-
-    /** Encodes a header value that is not ASCII with RFC 2047, as S3 does. The HTTP client can send only ASCII. */
-    private static String toAscii(String value) {
-        return value.chars().allMatch(c -> c >= ' ' && c < 0x7F)
-                ? value
-                : "=?UTF-8?B?" + Base64.getEncoder().encodeToString(value.getBytes(StandardCharsets.UTF_8)) + "?=";
     }
 
     private RemoteRequest request(String method) {

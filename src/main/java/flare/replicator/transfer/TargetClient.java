@@ -11,6 +11,7 @@ import flare.targets.StoreOptions;
 import java.nio.ByteBuffer;
 import java.time.Clock;
 import java.time.Duration;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -61,7 +62,7 @@ public final class TargetClient {
         RemoteBucket remote = new RemoteBucket(client, name.value(), bytes -> meter(bytes, onBytes));
         return kind == TargetKind.FLARE
                 ? new FlareDestination(local, remote, clock)
-                : new S3Destination(local, remote, options, clock);
+                : new S3Destination(local, remote, options, clock, new AtomicBoolean(true));
     }
 
     private ByteStream meter(ByteStream bytes, LongConsumer onBytes) {
