@@ -93,10 +93,7 @@ final class ValueReader {
         if (!splits || block.getValue(key).valueType() != ConfigValueType.STRING) {
             return block.getStringList(key);
         }
-        return Arrays.stream(block.getString(key).split(","))
-                .map(String::strip)
-                .filter(text -> !text.isEmpty())
-                .toList();
+        return CommaList.split(block.getString(key));
     }
 
     private static Object parse(String text, Class<?> type) {

@@ -4,10 +4,12 @@ import static flare.oidc.ProviderFixture.settings;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.typesafe.config.ConfigUtil;
 import flare.config.InvalidSettingException;
 import flare.config.oidc.OidcSettings;
 import flare.config.oidc.ProviderSettings;
 import java.util.Objects;
+import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -38,6 +40,25 @@ class ProviderSettingsTest {
         assertThat(k8s.clientId()).isEmpty();
         assertThat(k8s.groupsByClaimValue()).containsOnlyKeys("cn=a,dc=b");
         assertThat(oidc.toString()).doesNotContain("hidden");
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "cn=storage,ou=groups,dc=corp=admins | {cn=storage,ou=groups,dc=corp=[admins]}",
+                "ops=a, CN=Doe\\, Jo, DC=corp=b,cn=x,o=y=c,z=d | {CN=Doe\\, Jo, DC=corp=[b], cn=x,o=y=[c], ops=[a], z=[d]}",
+                "cn=china,de=germany | {cn=[china], de=[germany]}",
+                "[\"sales, north=sales\", \"ops=a\"] | {ops=[a], sales, north=[sales]}"
+            })
+    void keepsGroupNamesWithCommasWhole(String variable, String mapping) {
+        OidcSettings oidc = settings("flare.oidc.a { issuer = \"https://a.example.com\", audience = s3, groups = "
+                        + ConfigUtil.quoteString(variable) + " }")
+                .oidc();
+
+        assertThat(new TreeMap<>(
+                        Objects.requireNonNull(oidc.providers().get("a")).groupsByClaimValue()))
+                .hasToString(mapping);
     }
 
     @ParameterizedTest

@@ -110,8 +110,9 @@ public record ProviderSettings(
             int sign = entry.lastIndexOf('=');
             String start = "groups has the invalid entry \"" + entry + "\". ";
             if (sign < 0 || entry.substring(0, sign).isBlank()) {
-                throw new IllegalArgumentException(start
-                        + "Write the provider's group, '=' and Flare's group, such as \"storage-admins=admins\".");
+                throw new IllegalArgumentException(
+                        start + "Write the provider's group, '=' and Flare's group, such as \"storage-admins=admins\"."
+                                + " If a name has a comma, write a list, such as [\"sales, north=sales\"].");
             }
             try {
                 parsed.computeIfAbsent(entry.substring(0, sign).strip(), value -> new TreeSet<>())
