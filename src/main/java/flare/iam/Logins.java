@@ -3,6 +3,7 @@ package flare.iam;
 import flare.model.CanonicalId;
 import flare.model.user.SessionSecret;
 import flare.model.user.UserInfo;
+import flare.model.user.UserKey;
 import flare.sigv4.AccessKeyId;
 import flare.sigv4.SecretKey;
 import flare.telemetry.audit.AuditEntry;
@@ -164,6 +165,14 @@ public final class Logins {
         // Ending the user's sessions raises the generation, which invalidates all earlier tokens.
         long generation = login.user().map(UserInfo::sessionGeneration).orElse(0L);
         String signed = generation == 0 ? claim : claim + "." + generation;
+        // The serial number keeps the token invalid if its key or user is removed and added again.
+        long serial = login.user()
+                .flatMap(user -> user.key(credentials.accessKey().text()))
+                .map(UserKey::serial)
+                .orElse(0L);
+        if (serial != 0) {
+            signed += "/" + serial;
+        }
         return "v1." + claim + "." + encode(credentials.secret().sign(LABEL, signed));
     }
 

@@ -19,7 +19,7 @@ import java.util.stream.Collectors;
  * {@link Command.DeclareUserKey}. Level 9 adds the {@link IdentityCommand}s, 100 keys per user, and {@code jwt:}
  * condition keys in policies. Level 10 adds replica writes, version ids of any form, the import mark of a bucket, and
  * the action {@code flare:Replicate}. Level 11 adds change logs, targets, notifications and replication.
- * Level 12 adds the order of logins at an identity provider, and reserves the names of their removed users.
+ * Level 12 adds the source of a login, the records of withdrawn grants and removed users, and key serial numbers.
  */
 public final class FeatureLevel {
 
@@ -52,6 +52,9 @@ public final class FeatureLevel {
 
     /** The level that change logs require, and therefore targets, notifications, listeners and replication. */
     public static final int CHANGES = 11;
+
+    /** The level from which withdrawn grants, removed users and the serial numbers of access keys are recorded. */
+    public static final int REVOCATIONS = 12;
 
     /** The remedy for a level that is too low. It names the highest level, so that one command enables every feature. */
     public static final String HOW_TO_RAISE =

@@ -66,7 +66,8 @@ public sealed interface IdentityCommand extends Command.Identity {
     /**
      * Creates or updates the user of an account at an identity provider. The login's policies and groups replace those
      * of the previous login, and those that an administrator attached remain. Fails with LIMIT_EXCEEDED. For a new
-     * user, it also fails with USER_ALREADY_EXISTS, or with ACCESS_DENIED if none of the policies and groups exist.
+     * user, it also fails with USER_ALREADY_EXISTS, or with ACCESS_DENIED if none of the policies and groups exist,
+     * or with PRECONDITION_FAILED if the account's user was removed after the token was issued.
      *
      * @param secret the session secret for a new user
      */

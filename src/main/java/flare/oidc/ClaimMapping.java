@@ -38,9 +38,21 @@ final class ClaimMapping {
     private final ProviderSettings settings;
     private final Claims claims;
     private final Optional<UserInfo> earlier;
+    private final ExternalLogin.Source source;
+
+    static ClaimMapping ofBrowserLogin(Providers.Verified token) {
+        return new ClaimMapping(token, Optional.empty(), ExternalLogin.Source.BROWSER);
+    }
 
     /** @param earlier the user whose display name, address and stored claims are kept if the token omits them */
-    ClaimMapping(Providers.Verified token, Optional<UserInfo> earlier) {
+    static ClaimMapping ofToken(Providers.Verified token, Optional<UserInfo> earlier) {
+        boolean isDated = token.claims().has(ExternalIdentity.ISSUED_AT);
+        return new ClaimMapping(
+                token, earlier, isDated ? ExternalLogin.Source.TOKEN : ExternalLogin.Source.UNDATED_TOKEN);
+    }
+
+    private ClaimMapping(Providers.Verified token, Optional<UserInfo> earlier, ExternalLogin.Source source) {
+        this.source = source;
         this.earlier = earlier;
         this.provider = token.provider().name();
         this.settings = token.provider().settings();
@@ -52,13 +64,17 @@ final class ClaimMapping {
      * @param withSuffix true to add a part of the id to the name, because another user has the plain name
      */
     ExternalLogin toLogin(CanonicalId id, boolean withSuffix) {
+        return toLogin(
+                id, userName(withSuffix ? "-" + id.value().substring(0, SUFFIX_DIGITS) : ""), policies(), groups());
+    }
+
+    private ExternalLogin toLogin(CanonicalId id, UserName name, Set<PolicyName> policies, Set<GroupName> groups) {
         Map<String, String> stored = new HashMap<>();
         earlier.flatMap(UserInfo::origin).ifPresent(origin -> stored.putAll(origin.claims()));
         Optional<UserProfile> profile = earlier.map(UserInfo::profile);
-        for (String name : List.of("preferred_username", "email")) {
-            plainText(name).ifPresent(value -> stored.put(name, value));
+        for (String claim : List.of("preferred_username", "email", ExternalIdentity.ISSUED_AT)) {
+            plainText(claim).ifPresent(value -> stored.put(claim, value));
         }
-        UserName name = userName(withSuffix ? "-" + id.value().substring(0, SUFFIX_DIGITS) : "");
         try {
             return new ExternalLogin(
                     new UserProfile(
@@ -67,20 +83,48 @@ final class ClaimMapping {
                             plainText("name").or(() -> profile.flatMap(UserProfile::displayName)),
                             plainText("email").or(() -> profile.flatMap(UserProfile::email))),
                     new ExternalIdentity(provider, claims.subject(), stored),
-                    policies(),
-                    groups());
+                    policies,
+                    groups,
+                    source);
         } catch (IllegalArgumentException e) {
             throw OidcException.invalid("Cannot use the claims of the token: " + e.getMessage());
         }
     }
 
-    /** Returns a claim that the token lacks, although the user has groups or policies from that claim. */
-    Optional<String> omittedClaim(ProviderGrants grants) {
-        boolean needsGroups = !grants.groups().isEmpty() && !settings.groups().isEmpty();
-        if (needsGroups && !claims.has(settings.groupsClaim())) {
-            return Optional.of(settings.groupsClaim());
+    /** Returns a login that only removes the policies and groups that the claims no longer grant. */
+    ExternalLogin toWithdrawal(CanonicalId id, ProviderGrants grants) {
+        return toLogin(
+                id,
+                userName(""),
+                policies().stream().filter(grants.policies()::contains).collect(Collectors.toSet()),
+                groups().stream().filter(grants.groups()::contains).collect(Collectors.toSet()));
+    }
+
+    boolean mayBeOutdated() {
+        return source.mayBeOutdated();
+    }
+
+    /** Returns the claims that the token lacks, although the user has groups or policies from them. */
+    List<String> omittedClaims(ProviderGrants grants) {
+        List<String> needed = new ArrayList<>();
+        if (!grants.groups().isEmpty() && !settings.groups().isEmpty()) {
+            needed.add(settings.groupsClaim());
         }
-        return settings.policyClaim().filter(claim -> !grants.policies().isEmpty() && !claims.has(claim));
+        settings.policyClaim().filter(claim -> !grants.policies().isEmpty()).ifPresent(needed::add);
+        return needed.stream().filter(claim -> !claims.has(claim)).toList();
+    }
+
+    /** Returns the reason why a claim is missing, if the other claims show it. */
+    Optional<String> explainOmission(String claim) {
+        if (claims.isOnlyReferenced(claim)) {
+            return Optional.of("The provider sent a reference instead of the claim '" + claim
+                    + "', as Entra ID does for a person with too many groups. An administrator must configure the"
+                    + " provider to send only the groups that are assigned to this application.");
+        }
+        return claims.isUnverified(claim)
+                ? Optional.of("The claim '" + claim + "' is ignored, because the provider marks the address as"
+                        + " unverified (email_verified is false).")
+                : Optional.empty();
     }
 
     /** Describes the claims that could grant permissions, so that an administrator can correct the mapping. */
@@ -98,9 +142,9 @@ final class ClaimMapping {
     }
 
     private String describe(String claim) {
-        List<String> values = claims.all(claim);
+        List<String> values = claims.names(claim);
         if (values.isEmpty()) {
-            return "The provider sent no claim '" + claim + "'.";
+            return explainOmission(claim).orElse("The provider sent no claim '" + claim + "'.");
         }
         String shown = values.stream()
                 .limit(MAX_SHOWN_VALUES)
@@ -112,7 +156,7 @@ final class ClaimMapping {
 
     private Set<GroupName> groups() {
         Map<String, Set<GroupName>> mapping = settings.groupsByClaimValue();
-        return claims.allSplit(settings.groupsClaim()).stream()
+        return claims.names(settings.groupsClaim()).stream()
                 .flatMap(value -> mapping.getOrDefault(value, Set.of()).stream())
                 .collect(Collectors.toSet());
     }
@@ -124,7 +168,7 @@ final class ClaimMapping {
     }
 
     private List<String> policyValues() {
-        return settings.policyClaim().map(claims::allSplit).orElse(List.of());
+        return settings.policyClaim().map(claims::policyNames).orElse(List.of());
     }
 
     /** Returns empty for text that cannot name a policy. The claim may also list names for other applications. */

@@ -1,5 +1,6 @@
 package flare.oidc;
 
+import flare.model.user.ExternalIdentity;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
@@ -19,7 +20,7 @@ public final class Claims {
     Claims(Map<String, Object> values) {
         this.values = new HashMap<>(values);
         // People can enter any address at many providers, so an unverified address must not grant access.
-        if (text(EMAIL_VERIFIED).filter("false"::equalsIgnoreCase).isPresent()) {
+        if (isUnverified(EMAIL)) {
             this.values.remove(EMAIL);
         }
     }
@@ -32,6 +33,16 @@ public final class Claims {
         return find(values, name) != null;
     }
 
+    boolean isUnverified(String name) {
+        return name.equals(EMAIL)
+                && text(EMAIL_VERIFIED).filter("false"::equalsIgnoreCase).isPresent();
+    }
+
+    /** Returns true if the provider has sent only a reference to the claim, as Entra ID does for too many groups. */
+    boolean isOnlyReferenced(String name) {
+        return !has(name) && (has("_claim_names." + name) || text("has" + name).equals(Optional.of("true")));
+    }
+
     /** Returns a claim that is a single value. */
     public Optional<String> text(String name) {
         return scalar(find(values, name));
@@ -39,13 +50,19 @@ public final class Claims {
 
     /** Returns the elements of a list, or the single value. A dot in the name selects a field of a nested object. */
     public List<String> all(String name) {
-        Object value = find(values, name);
-        Stream<?> elements = value instanceof Collection<?> list ? list.stream() : Stream.ofNullable(value);
-        return elements.flatMap(element -> scalar(element).stream()).toList();
+        return elements(name).flatMap(element -> scalar(element).stream()).toList();
     }
 
-    /** Like {@link #all}, but also splits a single value at commas. Use it only for lists of groups or policies. */
-    List<String> allSplit(String name) {
+    /** Like {@link #all}, but also reads an object that has an object for each role, as Zitadel sends it. */
+    List<String> names(String name) {
+        return elements(name)
+                .flatMap(
+                        element -> element instanceof Map<?, ?> roles ? keysOfObjects(roles) : scalar(element).stream())
+                .toList();
+    }
+
+    /** Like {@link #names}, but splits a single value at commas, as MinIO does. Group names may contain commas. */
+    List<String> policyNames(String name) {
         return text(name)
                 .filter(text -> !name.equals(EMAIL) && !name.equals("sub"))
                 .map(text -> Stream.concat(Stream.of(text), Stream.of(text.split(",", -1)))
@@ -53,14 +70,26 @@ public final class Claims {
                         .filter(part -> !part.isEmpty())
                         .distinct()
                         .toList())
-                .orElseGet(() -> all(name));
+                .orElseGet(() -> names(name));
     }
 
-    /** Adds the claims that are missing here. */
+    /** Adds the claims that are missing here, except for the issue time, which only a token can state. */
     Claims withFallback(Claims other) {
         Map<String, Object> merged = new HashMap<>(other.values);
+        merged.remove(ExternalIdentity.ISSUED_AT);
         merged.putAll(values);
         return new Claims(merged);
+    }
+
+    private Stream<?> elements(String name) {
+        Object value = find(values, name);
+        return value instanceof Collection<?> list ? list.stream() : Stream.ofNullable(value);
+    }
+
+    private static Stream<String> keysOfObjects(Map<?, ?> object) {
+        return object.entrySet().stream()
+                .filter(field -> field.getValue() instanceof Map)
+                .map(field -> String.valueOf(field.getKey()));
     }
 
     /** Tries each dot as a separator, because names such as {@code kubernetes.io} contain dots themselves. */

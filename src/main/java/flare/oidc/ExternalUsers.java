@@ -10,6 +10,7 @@ import java.security.SecureRandom;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Predicate;
 
 /** Creates and updates the users of people from a provider. A user is found only by provider and subject. */
 final class ExternalUsers {
@@ -25,7 +26,12 @@ final class ExternalUsers {
      * and policies of these claims. Fails with DENIED if the user has no permissions.
      */
     CompletionStage<UserInfo> logIn(Providers.Verified token) {
-        return find(token).thenCompose(existing -> store(new ClaimMapping(token, Optional.empty()), existing));
+        return find(token).thenCompose(existing -> {
+            ClaimMapping mapping = ClaimMapping.ofBrowserLogin(token);
+            // A reference does not show that the person has lost a group, so the user's access keys keep working.
+            existing.ifPresent(user -> rejectOmissions(mapping, user, token.claims()::isOnlyReferenced));
+            return store(mapping, existing);
+        });
     }
 
     /**
@@ -35,16 +41,8 @@ final class ExternalUsers {
      */
     CompletionStage<UserInfo> logInWithToken(Providers.Verified token) {
         return find(token).thenCompose(existing -> {
-            ClaimMapping mapping = new ClaimMapping(token, existing);
-            Optional<String> omitted = existing.map(UserInfo::providerGrants).flatMap(mapping::omittedClaim);
-            if (omitted.isPresent()) {
-                throw new OidcException(
-                        OidcException.Kind.DENIED,
-                        "The token lacks the claim '" + omitted.get() + "', from which user "
-                                + existing.orElseThrow().name() + " has permissions. Request a token with that claim."
-                                + " If the provider has withdrawn these permissions, log in to the console once, or"
-                                + " ask an administrator to remove them in Flare");
-            }
+            ClaimMapping mapping = ClaimMapping.ofToken(token, existing);
+            existing.ifPresent(user -> rejectOmissions(mapping, user, claim -> true));
             return store(mapping, existing);
         });
     }
@@ -53,23 +51,24 @@ final class ExternalUsers {
         return users.findByOrigin(token.provider().name(), token.claims().subject());
     }
 
-    private CompletionStage<UserInfo> store(ClaimMapping mapping, Optional<UserInfo> existing) {
-        CanonicalId id = CanonicalId.random(new SecureRandom());
-        ExternalLogin login = mapping.toLogin(id, false);
-        // Anyone may have an account at a public provider, and must not be able to write to the Raft log.
-        if (existing.isEmpty() && login.groups().isEmpty() && login.policies().isEmpty()) {
-            throw noPermissions(mapping);
+    private static void rejectOmissions(ClaimMapping mapping, UserInfo user, Predicate<String> isRequired) {
+        for (String claim : mapping.omittedClaims(user.providerGrants())) {
+            if (isRequired.test(claim)) {
+                String advice = mapping.explainOmission(claim)
+                        .orElse("Request a token with that claim. If the provider has withdrawn these permissions,"
+                                + " log in to the console once, or ask an administrator to remove them in Flare");
+                throw denied("The token lacks the claim '" + claim + "', from which user " + user.name()
+                        + " has permissions. " + advice);
+            }
         }
-        return users.logInExternal(login)
-                .exceptionallyCompose(failure -> hasFault(failure, Fault.USER_ALREADY_EXISTS)
-                        ? users.logInExternal(mapping.toLogin(id, true))
-                        : CompletableFuture.failedFuture(failure))
-                .exceptionallyCompose(failure -> CompletableFuture.failedFuture(
-                        hasFault(failure, Fault.ACCESS_DENIED) ? noPermissions(mapping) : failure))
+    }
+
+    private CompletionStage<UserInfo> store(ClaimMapping mapping, Optional<UserInfo> existing) {
+        return existing.map(user -> update(mapping, user))
+                .orElseGet(() -> create(mapping))
+                .exceptionallyCompose(failure -> CompletableFuture.failedFuture(translate(failure, mapping)))
                 .thenApply(user -> {
-                    if (!user.enabled()) {
-                        throw new OidcException(OidcException.Kind.DENIED, "User " + user.name() + " is disabled");
-                    }
+                    requireEnabled(user);
                     if (!user.hasPermissions()) {
                         throw noPermissions(mapping);
                     }
@@ -77,15 +76,76 @@ final class ExternalUsers {
                 });
     }
 
+    private CompletionStage<UserInfo> create(ClaimMapping mapping) {
+        CanonicalId id = newId();
+        ExternalLogin login = mapping.toLogin(id, false);
+        // Anyone may have an account at a public provider, and must not be able to write to the Raft log.
+        if (login.groups().isEmpty() && login.policies().isEmpty()) {
+            throw noPermissions(mapping);
+        }
+        return users.logInExternal(login).exceptionallyCompose(failure -> {
+            if (!hasFault(failure, Fault.USER_ALREADY_EXISTS)) {
+                return CompletableFuture.failedFuture(failure);
+            }
+            return users.find(login.profile().name()).thenCompose(holder -> {
+                // Declaring a person as disabled before the first login creates a local user with that name.
+                holder.filter(user -> user.origin().isEmpty()).ifPresent(ExternalUsers::requireEnabled);
+                return users.logInExternal(mapping.toLogin(id, true));
+            });
+        });
+    }
+
+    /** A login that grants too many policies or groups fails, but still removes those that it no longer grants. */
+    private CompletionStage<UserInfo> update(ClaimMapping mapping, UserInfo user) {
+        // The id is new, because the login creates another user if this one is removed in the meantime.
+        CanonicalId id = newId();
+        ExternalLogin withdrawal = mapping.toWithdrawal(id, user.providerGrants());
+        // The state machine repeats this check for concurrent logins, but only from feature level 12.
+        if (withdrawal.isSupersededBy(user.origin().orElseThrow())) {
+            return CompletableFuture.completedFuture(user);
+        }
+        return CompletableFuture.completedFuture(mapping)
+                .thenCompose(claims -> users.logInExternal(claims.toLogin(id, false)))
+                .exceptionallyCompose(failure -> isOverLimit(failure)
+                        ? users.logInExternal(withdrawal).thenCompose(done -> CompletableFuture.failedFuture(failure))
+                        : CompletableFuture.failedFuture(failure));
+    }
+
+    /** The mapping rejects more names than fit into a command, and the state machine more than a user may have. */
+    private static boolean isOverLimit(Throwable failure) {
+        return FlareException.unwrap(failure) instanceof OidcException || hasFault(failure, Fault.LIMIT_EXCEEDED);
+    }
+
+    private static CanonicalId newId() {
+        return CanonicalId.random(new SecureRandom());
+    }
+
+    private static void requireEnabled(UserInfo user) {
+        if (!user.enabled()) {
+            throw denied("User " + user.name() + " is disabled");
+        }
+    }
+
+    private static Throwable translate(Throwable failure, ClaimMapping mapping) {
+        if (hasFault(failure, Fault.PRECONDITION_FAILED)) {
+            return denied("Your user was removed, and the token's claim iat does not show a later time. Request a new"
+                    + " token, or log in to the console");
+        }
+        return hasFault(failure, Fault.ACCESS_DENIED) ? noPermissions(mapping) : failure;
+    }
+
     private static boolean hasFault(Throwable failure, Fault fault) {
         return FlareException.unwrap(failure) instanceof FlareException known && known.fault() == fault;
     }
 
     private static OidcException noPermissions(ClaimMapping mapping) {
-        return new OidcException(
-                OidcException.Kind.DENIED,
-                "Your account has no permissions on this server. " + mapping.describePermissionClaims()
-                        + " Ask an administrator to map one of your groups to a group that exists in Flare, or to"
-                        + " give you a policy.");
+        return denied("Your account has no permissions on this server. " + mapping.describePermissionClaims()
+                + " Ask an administrator to map one of your groups to a group that exists in Flare, or to"
+                + " give you a policy."
+                + (mapping.mayBeOutdated() ? " If permissions were withdrawn, only a newer token restores them." : ""));
+    }
+
+    private static OidcException denied(String message) {
+        return new OidcException(OidcException.Kind.DENIED, message);
     }
 }

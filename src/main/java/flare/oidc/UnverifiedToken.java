@@ -3,6 +3,7 @@ package flare.oidc;
 import com.nimbusds.jose.JOSEException;
 import com.nimbusds.jose.JOSEObjectType;
 import com.nimbusds.jose.JWSAlgorithm;
+import com.nimbusds.jose.JWSHeader;
 import com.nimbusds.jose.jwk.JWKMatcher;
 import com.nimbusds.jose.jwk.source.ImmutableJWKSet;
 import com.nimbusds.jose.proc.BadJOSEException;
@@ -16,11 +17,14 @@ import com.nimbusds.jwt.proc.BadJWTException;
 import com.nimbusds.jwt.proc.DefaultJWTClaimsVerifier;
 import com.nimbusds.jwt.proc.DefaultJWTProcessor;
 import com.nimbusds.jwt.proc.ExpiredJWTException;
+import flare.model.user.ExternalIdentity;
 import java.text.ParseException;
 import java.time.Instant;
 import java.util.Date;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Predicate;
@@ -84,8 +88,18 @@ final class UnverifiedToken {
 
     /** Returns a test for the key that the token's header names. The test does not refer to the parsed token. */
     Predicate<SigningKeys> keyTest() {
-        JWKMatcher matcher = JWKMatcher.forJWSHeader(jwt.getHeader());
+        JWKMatcher matcher = JWKMatcher.forJWSHeader(keyFields());
         return keys -> keys.has(matcher);
+    }
+
+    /** Returns the header fields that select the key. A published key need not have the certificate's thumbprint. */
+    private JWSHeader keyFields() {
+        JWSHeader header = jwt.getHeader();
+        return header.getKeyID() == null
+                ? header
+                : new JWSHeader.Builder(header.getAlgorithm())
+                        .keyID(header.getKeyID())
+                        .build();
     }
 
     /** Checks the signature, the type, the issuer, the audience and the period of validity. */
@@ -94,9 +108,15 @@ final class UnverifiedToken {
             throw OidcException.invalid("The token is signed with a key that the provider does not publish");
         }
         DefaultJWTProcessor<SecurityContext> processor = new DefaultJWTProcessor<>();
-        processor.setJWSKeySelector(new JWSVerificationKeySelector<>(ALGORITHMS, new ImmutableJWKSet<>(keys.set())));
-        processor.setJWSTypeVerifier(
-                new DefaultJOSEObjectTypeVerifier<>(JOSEObjectType.JWT, new JOSEObjectType("at+jwt"), null));
+        JWSVerificationKeySelector<SecurityContext> selector =
+                new JWSVerificationKeySelector<>(ALGORITHMS, new ImmutableJWKSet<>(keys.set()));
+        processor.setJWSKeySelector((header, context) -> selector.selectJWSKeys(keyFields(), context));
+        processor.setJWSTypeVerifier(new DefaultJOSEObjectTypeVerifier<>(
+                JOSEObjectType.JWT,
+                new JOSEObjectType("application/jwt"),
+                new JOSEObjectType("at+jwt"),
+                new JOSEObjectType("application/at+jwt"),
+                null));
         processor.setJWTClaimsSetVerifier(claimsVerifier(issuer, audiences, now));
         try {
             processor.process(jwt, null);
@@ -113,7 +133,13 @@ final class UnverifiedToken {
         if (subject == null || subject.isBlank() || subject.length() > MAX_SUBJECT_LENGTH) {
             throw OidcException.invalid("The token's claim sub must have 1 to " + MAX_SUBJECT_LENGTH + " characters");
         }
-        return new Claims(claims.toJSONObject());
+        Map<String, Object> values = new HashMap<>(claims.toJSONObject());
+        // An issue time in the future would make all later tokens look outdated.
+        if (values.get(ExternalIdentity.ISSUED_AT) instanceof Long issued
+                && (issued <= 0 || issued > now.getEpochSecond() + MAX_CLOCK_SKEW_SECONDS)) {
+            values.remove(ExternalIdentity.ISSUED_AT);
+        }
+        return new Claims(values);
     }
 
     /** The sets are mutable copies, because the library asks them whether they contain null. */

@@ -2,12 +2,19 @@ package flare.iam;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import flare.metadata.InMemoryMetadata;
+import flare.model.CanonicalId;
+import flare.model.user.AccessCredentials;
+import flare.model.user.UserName;
+import flare.model.user.UserProfile;
+import flare.object.service.MetadataUserService;
 import flare.sigv4.AccessKeyId;
 import flare.sigv4.SecretKey;
 import flare.testing.SetClock;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.Test;
 
 class LoginsTest {
@@ -102,5 +109,34 @@ class LoginsTest {
                 .isEmpty();
         assertThat(logins.logIn("root", SECRET).toCompletableFuture().join()).isEmpty();
         assertThat(logins.logIn("", "").toCompletableFuture().join()).isEmpty();
+    }
+
+    @Test
+    void loginStaysEndedIfItsUserOrKeyIsAddedAgain() {
+        UserService users = new MetadataUserService(new InMemoryMetadata(), Duration.ofSeconds(5));
+        Logins ofUsers = new Logins(new RootAccount(new AccessKeyId("root"), SecretKey.of(SECRET)), users, clock);
+        UserProfile anna = new UserProfile(
+                new CanonicalId("a".repeat(CanonicalId.LENGTH)),
+                new UserName("anna"),
+                Optional.empty(),
+                Optional.empty());
+        AccessCredentials key = new AccessCredentials("ANNA", SECRET);
+        await(users.create(anna, Optional.of(key)));
+        String first = ofUsers.token(await(ofUsers.logIn("ANNA", SECRET)).orElseThrow());
+
+        await(users.endSessions(anna.id()));
+        await(users.remove(anna.id()));
+        await(users.create(anna, Optional.of(key)));
+        assertThat(read(ofUsers, first)).isEmpty();
+
+        String second = ofUsers.token(await(ofUsers.logIn("ANNA", SECRET)).orElseThrow());
+        assertThat(read(ofUsers, second)).isPresent();
+        await(users.removeKey(anna.id(), "ANNA"));
+        await(users.addKey(anna.id(), key));
+        assertThat(read(ofUsers, second)).isEmpty();
+    }
+
+    private static <T> T await(CompletionStage<T> stage) {
+        return stage.toCompletableFuture().join();
     }
 }

@@ -158,6 +158,39 @@ class TokenVerificationTest extends ProviderFixture {
     }
 
     @Test
+    void acceptsFullMediaTypes() throws Exception {
+        for (String type : List.of("application/at+jwt", "application/at+JWT", "application/jwt")) {
+            JWSHeader header = new JWSHeader.Builder(JWSAlgorithm.ES256)
+                    .type(new JOSEObjectType(type))
+                    .build();
+            assertAccepted(MockProvider.sign(header, new ECDSASigner(mock.key()), mock.claims(Map.of())));
+        }
+    }
+
+    @Test
+    void selectsAKeyByIdIfItIsPublishedWithoutAThumbprint() throws Exception {
+        JWSHeader header = new JWSHeader.Builder(JWSAlgorithm.ES256)
+                .keyID(mock.key().getKeyID())
+                .x509CertSHA256Thumbprint(Base64URL.encode(new byte[32]))
+                .build();
+
+        assertAccepted(MockProvider.sign(header, new ECDSASigner(mock.key()), mock.claims(Map.of())));
+        assertInvalid(
+                MockProvider.sign(header, new ECDSASigner(MockProvider.newKey()), mock.claims(Map.of())),
+                "signature is invalid");
+    }
+
+    @Test
+    void skipsUnreadableKeys() {
+        String keys = """
+                {"keys": [{"kty": "EC", "use": "enc", "crv": "BP-256", "x": "AA", "y": "AA"}, null, {}, %s]}
+                """.formatted(mock.key().toPublicJWK());
+        mock.replace("/keys", exchange -> MockProvider.respond(exchange, 200, keys));
+
+        assertAccepted(mock.token(Map.of()));
+    }
+
+    @Test
     void loadsANewKeyAndDropsTheOldOne() {
         String old = mock.token(Map.of());
         assertAccepted(old);
@@ -207,7 +240,7 @@ class TokenVerificationTest extends ProviderFixture {
 
         assertThat(claims.all("kubernetes.io.pod.name")).containsExactly("db-0");
         assertThat(claims.all("groups")).containsExactly("a, b");
-        assertThat(claims.allSplit("groups")).containsExactly("a, b", "a", "b");
+        assertThat(claims.policyNames("groups")).containsExactly("a, b", "a", "b");
         assertThat(claims.all("email")).isEmpty();
     }
 }

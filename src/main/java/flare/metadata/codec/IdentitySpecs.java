@@ -129,10 +129,14 @@ final class IdentitySpecs {
                                     from.getSetSessionSecret().getSecret().toByteArray()),
                             from.getSetSessionSecret().getReplace())),
             spec(
-                    IdentityCommand.LogInExternal.class,
-                    CommandCase.LOG_IN_EXTERNAL,
-                    IdentitySpecs::write,
-                    from -> read(from.getLogInExternal())));
+                            IdentityCommand.LogInExternal.class,
+                            CommandCase.LOG_IN_EXTERNAL,
+                            IdentitySpecs::write,
+                            from -> read(from.getLogInExternal()))
+                    .since(logIn -> logIn.login().source() == ExternalLogin.Source.UNKNOWN
+                            ? FeatureLevel.IDENTITY
+                            : FeatureLevel.REVOCATIONS)
+                    .withFallback(IdentitySpecs::withoutSource));
 
     private IdentitySpecs() {}
 
@@ -146,6 +150,12 @@ final class IdentitySpecs {
         return put.mode() == KeyMode.ADD && put.options().equals(KeyOptions.NONE)
                 ? new Command.AddUserKey(put.user(), put.key())
                 : put;
+    }
+
+    private static Command<Command.Done> withoutSource(IdentityCommand.LogInExternal logIn) {
+        ExternalLogin login = logIn.login();
+        return new IdentityCommand.LogInExternal(
+                new ExternalLogin(login.profile(), login.identity(), login.policies(), login.groups()), logIn.secret());
     }
 
     private static void check(IdentityCommand.PutPolicy put) {
@@ -236,6 +246,10 @@ final class IdentitySpecs {
                 .setIdentity(IdentityCodec.encode(login.identity()))
                 .addAllPolicies(IdentityCodec.encodeNames(login.policies()))
                 .addAllGroups(IdentityCodec.encodeNames(login.groups()))
+                .setSource(
+                        login.source() == ExternalLogin.Source.UNKNOWN
+                                ? ""
+                                : login.source().name())
                 .setSessionSecret(ByteString.copyFrom(logIn.secret().bytes()));
     }
 
@@ -244,7 +258,10 @@ final class IdentitySpecs {
                 UserCodec.decode(logIn.getProfile()),
                 IdentityCodec.decode(logIn.getIdentity()),
                 IdentityCodec.decodeAll(logIn.getPoliciesList(), PolicyName::new),
-                IdentityCodec.decodeAll(logIn.getGroupsList(), GroupName::new));
+                IdentityCodec.decodeAll(logIn.getGroupsList(), GroupName::new),
+                logIn.getSource().isEmpty()
+                        ? ExternalLogin.Source.UNKNOWN
+                        : ExternalLogin.Source.valueOf(logIn.getSource()));
         return new IdentityCommand.LogInExternal(
                 login, new SessionSecret(logIn.getSessionSecret().toByteArray()));
     }

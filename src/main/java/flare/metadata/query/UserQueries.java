@@ -264,7 +264,8 @@ final class UserQueries {
                             key.hasExpiresMillis()
                                     ? Optional.of(Instant.ofEpochMilli(key.getExpiresMillis()))
                                     : Optional.empty(),
-                            key.getLimited()));
+                            key.getLimited(),
+                            key.getSerial()));
         }
         Map<PolicyName, Document> policies = new HashMap<>();
         for (UserPolicyRow policy : row.getPoliciesList()) {

@@ -29,6 +29,8 @@ import java.util.function.BiConsumer;
  * index/user/POLICY/USER            the user's id
  * index/group/POLICY/GROUP          empty
  * index/origin/PROVIDER/SUBJECT     the user's id
+ * removed/name/USER                 the key of the user's row below, or empty for a local user
+ * removed/origin/PROVIDER/SUBJECT   OriginRow with only the time of the removal
  * </pre>
  */
 public final class IdentityRows {
@@ -64,6 +66,14 @@ public final class IdentityRows {
 
     public static String origin(String provider, String subject) {
         return INDEXES + "origin/" + provider + "/" + subject;
+    }
+
+    public static byte[] removedName(String user) {
+        return Keys.name("removed/name/" + user);
+    }
+
+    public static byte[] removedOrigin(String provider, String subject) {
+        return Keys.name("removed/origin/" + provider + "/" + subject);
     }
 
     /** Returns the keys of all index rows that a user must have. */

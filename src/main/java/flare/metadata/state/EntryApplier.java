@@ -34,6 +34,7 @@ final class EntryApplier {
             .onAll(TimeCommands.HANDLERS, applier -> applier.time)
             .onAll(MultipartCommands.HANDLERS, applier -> applier.uploads)
             .onAll(UserCommands.HANDLERS, applier -> applier.users)
+            .onAll(LoginCommands.HANDLERS, applier -> new LoginCommands(applier.entry, applier.users))
             .onAll(PolicyCommands.HANDLERS, applier -> new PolicyCommands(applier.entry, applier.users))
             .onAll(TargetCommands.HANDLERS, applier -> new TargetCommands(applier.entry))
             .onAll(ChangeLogCommands.HANDLERS, applier -> new ChangeLogCommands(applier.entry, applier.buckets))

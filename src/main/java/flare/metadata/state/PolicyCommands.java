@@ -5,7 +5,6 @@ import flare.metadata.Command;
 import flare.metadata.HandlerTable;
 import flare.metadata.IdentityCommand;
 import flare.metadata.codec.IdentityCodec;
-import flare.metadata.codec.UserCodec;
 import flare.metadata.rows.EntryBatch;
 import flare.metadata.rows.Family;
 import flare.metadata.rows.IdentityRows;
@@ -15,21 +14,16 @@ import flare.metadata.wire.GroupRow;
 import flare.metadata.wire.OriginRow;
 import flare.metadata.wire.PolicyRow;
 import flare.metadata.wire.UserRow;
-import flare.model.CanonicalId;
 import flare.model.Fault;
 import flare.model.FlareException;
 import flare.model.user.Change;
-import flare.model.user.ExternalIdentity;
-import flare.model.user.ExternalLogin;
 import flare.model.user.GroupInfo;
 import flare.model.user.GroupName;
 import flare.model.user.NamedPolicy;
 import flare.model.user.PolicyName;
 import flare.model.user.UserInfo;
-import java.nio.charset.StandardCharsets;
 import java.util.Collection;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Function;
@@ -42,8 +36,7 @@ final class PolicyCommands {
             .on(IdentityCommand.RemovePolicy.class, PolicyCommands::removePolicy)
             .on(IdentityCommand.ChangeGroup.class, PolicyCommands::changeGroup)
             .on(IdentityCommand.RemoveGroup.class, PolicyCommands::removeGroup)
-            .on(IdentityCommand.ChangeUser.class, PolicyCommands::changeUser)
-            .on(IdentityCommand.LogInExternal.class, PolicyCommands::logIn);
+            .on(IdentityCommand.ChangeUser.class, PolicyCommands::changeUser);
 
     private final ApplyContext entry;
     private final EntryBatch batch;
@@ -142,55 +135,13 @@ final class PolicyCommands {
                     .clearGroups()
                     .addAllGroups(untouched(origin.getGroupsList(), change.groups()));
         }
+        if (!change.policies().remove().isEmpty() || !change.groups().remove().isEmpty()) {
+            users.recordWithdrawal(user);
+        }
         return users.save(user);
     }
 
-    Command.Done logIn(IdentityCommand.LogInExternal logIn) {
-        ExternalLogin login = logIn.login();
-        ExternalIdentity identity = login.identity();
-        List<String> policies = IdentityCodec.encodeNames(login.policies().stream()
-                .filter(name -> !name.equals(PolicyName.OWN_KEYS) && IdentityRows.hasPolicy(batch, name))
-                .toList());
-        List<String> groups = IdentityCodec.encodeNames(login.groups().stream()
-                .filter(name -> IdentityRows.hasGroup(batch, name))
-                .toList());
-        byte[] id = batch.get(Family.IDENTITY, Keys.name(IdentityRows.origin(identity.provider(), identity.subject())));
-        if (id != null) {
-            UserRow.Builder user = users.get(new CanonicalId(new String(id, StandardCharsets.UTF_8)));
-            user.setProfile(UserCodec.encode(login.profile()).toBuilder()
-                    .setId(user.getProfile().getId())
-                    .setName(user.getProfile().getName()));
-            replaceGrants(user, identity, policies, groups);
-            return users.save(user);
-        }
-        ApplyContext.require(
-                !policies.isEmpty() || !groups.isEmpty(),
-                Fault.ACCESS_DENIED,
-                () -> "Provider " + identity.provider() + " grants "
-                        + login.profile().name() + " no policy or group that exists");
-        UserRow.Builder user = UserRow.newBuilder()
-                .setProfile(UserCodec.encode(login.profile()))
-                .addAttachedPolicies(PolicyName.OWN_KEYS.value())
-                .setSessionSecret(ByteString.copyFrom(logIn.secret().bytes()));
-        // Registering the user writes rows, so it must follow all other checks.
-        replaceGrants(user, identity, policies, groups);
-        return users.save(users.register(login.profile(), Optional.empty()).mergeFrom(user.build()));
-    }
-
-    /** Replaces the policies and groups of the previous login, and keeps those that an administrator attached. */
-    private static void replaceGrants(
-            UserRow.Builder user, ExternalIdentity identity, List<String> policies, List<String> groups) {
-        Set<String> keptPolicies =
-                without(user.getAttachedPoliciesList(), user.getOrigin().getPoliciesList());
-        Set<String> keptGroups = without(user.getGroupsList(), user.getOrigin().getGroupsList());
-        assign(user, changed(keptPolicies, Change.adding(policies)), changed(keptGroups, Change.adding(groups)));
-        user.setOrigin(OriginRow.newBuilder()
-                .setIdentity(IdentityCodec.encode(identity))
-                .addAllPolicies(without(policies, keptPolicies))
-                .addAllGroups(without(groups, keptGroups)));
-    }
-
-    private static void assign(UserRow.Builder user, Set<String> policies, Set<String> groups) {
+    static void assign(UserRow.Builder user, Set<String> policies, Set<String> groups) {
         String subject = "User " + user.getProfile().getName();
         requireAtMost(subject, policies, UserInfo.MAX_ATTACHED_POLICIES, "attached policies");
         requireAtMost(subject, groups, UserInfo.MAX_GROUPS, "groups");
@@ -200,7 +151,7 @@ final class PolicyCommands {
                 .addAllGroups(groups);
     }
 
-    private static Set<String> changed(Collection<String> names, Change<?> change) {
+    static Set<String> changed(Collection<String> names, Change<?> change) {
         Set<String> changed = without(names, change.remove());
         changed.addAll(IdentityCodec.encodeNames(change.add()));
         return changed;
@@ -210,7 +161,7 @@ final class PolicyCommands {
         return without(without(names, change.add()), change.remove());
     }
 
-    private static Set<String> without(Collection<String> names, Collection<?> removed) {
+    static Set<String> without(Collection<String> names, Collection<?> removed) {
         Set<String> remaining = new TreeSet<>(names);
         IdentityCodec.encodeNames(removed).forEach(remaining::remove);
         return remaining;

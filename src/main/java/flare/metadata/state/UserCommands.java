@@ -12,6 +12,8 @@ import flare.metadata.rows.EntryBatch;
 import flare.metadata.rows.Family;
 import flare.metadata.rows.IdentityRows;
 import flare.metadata.rows.Keys;
+import flare.metadata.wire.ExternalIdentityValue;
+import flare.metadata.wire.OriginRow;
 import flare.metadata.wire.UserKeyRow;
 import flare.metadata.wire.UserPolicyRow;
 import flare.metadata.wire.UserRow;
@@ -104,7 +106,42 @@ final class UserCommands {
         batch.delete(Family.USER_NAME, Keys.name(user.getProfile().getName()));
         batch.delete(Family.USER, Keys.name(remove.user().value()));
         batch.counters().setUsers(batch.counters().getUsers() - 1);
+        if (hasLevel(FeatureLevel.REVOCATIONS)) {
+            recordRemoval(user);
+        }
         return new Command.Done();
+    }
+
+    /** Reserves a name that a login at a provider could claim, because bucket policies may still grant access to it. */
+    private void recordRemoval(UserRow.Builder user) {
+        String name = user.getProfile().getName();
+        if (user.hasOrigin()) {
+            recordWithdrawal(user);
+            ExternalIdentityValue identity = user.getOrigin().getIdentity();
+            byte[] account = IdentityRows.removedOrigin(identity.getProvider(), identity.getSubject());
+            OriginRow removal = OriginRow.newBuilder()
+                    .setWithdrawnMillis(user.getOrigin().getWithdrawnMillis())
+                    .build();
+            batch.put(Family.IDENTITY, account, removal);
+            batch.put(Family.IDENTITY, IdentityRows.removedName(name), account);
+        } else if (name.contains("@")) {
+            batch.put(Family.IDENTITY, IdentityRows.removedName(name), Keys.FIRST);
+        }
+    }
+
+    /** Keeps the tokens that the user's provider has issued so far from restoring what an administrator withdraws. */
+    void recordWithdrawal(UserRow.Builder user) {
+        if (user.hasOrigin() && hasLevel(FeatureLevel.REVOCATIONS)) {
+            // The provider's clock may be ahead.
+            long issuedMillis =
+                    IdentityCodec.decode(user.getOrigin().getIdentity()).issuedMillis();
+            user.getOriginBuilder().setWithdrawnMillis(Math.max(entry.nowMillis(), issuedMillis));
+        }
+    }
+
+    private boolean hasLevel(int level) {
+        ClusterState state = cluster.cluster();
+        return state != null && state.featureLevel() >= level;
     }
 
     Command.Done enable(Command.EnableUser enable) {
@@ -171,9 +208,7 @@ final class UserCommands {
     private void addWithinLimit(UserRow.Builder user, AccessCredentials key) {
         requireUnused(key);
         // Peers that run an older version must reach the same result, so the higher limit depends on the level.
-        ClusterState state = cluster.cluster();
-        boolean raised = state != null && state.featureLevel() >= FeatureLevel.IDENTITY;
-        int limit = raised ? UserInfo.MAX_KEYS : UserInfo.LEGACY_MAX_KEYS;
+        int limit = hasLevel(FeatureLevel.IDENTITY) ? UserInfo.MAX_KEYS : UserInfo.LEGACY_MAX_KEYS;
         ApplyContext.require(
                 user.getKeysCount() < limit,
                 Fault.LIMIT_EXCEEDED,
@@ -245,6 +280,7 @@ final class UserCommands {
         UserRow.Builder user = get(set.user());
         if (set.replace()) {
             user.setSessionGeneration(user.getSessionGeneration() + 1);
+            recordWithdrawal(user);
         } else if (!user.getSessionSecret().isEmpty()) {
             return new Command.Done();
         }
@@ -267,6 +303,7 @@ final class UserCommands {
         keys.add(UserKeyRow.newBuilder()
                 .setPair(UserCodec.encode(key))
                 .setCreatedMillis(entry.nowMillis())
+                .setSerial(hasLevel(FeatureLevel.REVOCATIONS) ? entry.version() : 0)
                 .build());
         keys.sort(Comparator.comparing(row -> row.getPair().getAccessKey()));
         user.clearKeys().addAllKeys(keys);

@@ -1,6 +1,7 @@
 package flare.model.user;
 
 import java.util.Map;
+import java.util.regex.Pattern;
 
 /**
  * The account at an identity provider that a user was created for.
@@ -14,9 +15,20 @@ public record ExternalIdentity(String provider, String subject, Map<String, Stri
     public static final int MAX_SUBJECT_LENGTH = 255;
     public static final int MAX_CLAIM_LENGTH = Claims.MAX_VALUE_LENGTH;
 
+    /** The claim with the issue time of the last login's token, in seconds since the epoch. */
+    public static final String ISSUED_AT = "iat";
+
+    private static final Pattern SECONDS = Pattern.compile("[0-9]{1,12}");
+
     public ExternalIdentity {
         Claims.checkProvider(provider);
         NameText.requirePlain("subject", subject, MAX_SUBJECT_LENGTH);
         claims = Claims.copyOf(claims);
+    }
+
+    /** Returns the issue time of the token that the claims are from, or 0 if it is unknown. */
+    public long issuedMillis() {
+        String seconds = claims.getOrDefault(ISSUED_AT, "");
+        return SECONDS.matcher(seconds).matches() ? Long.parseLong(seconds) * 1000 : 0;
     }
 }

@@ -12,7 +12,27 @@ import java.util.TreeSet;
  * @param groups the groups that the provider grants. Names that do not exist are ignored.
  */
 public record ExternalLogin(
-        UserProfile profile, ExternalIdentity identity, Set<PolicyName> policies, Set<GroupName> groups) {
+        UserProfile profile,
+        ExternalIdentity identity,
+        Set<PolicyName> policies,
+        Set<GroupName> groups,
+        Source source) {
+
+    /** The way in which the claims arrived, which determines if they can be outdated. The names are stored. */
+    public enum Source {
+        /** The source of every login below feature level 12. */
+        UNKNOWN,
+        /** The server has just received the claims from the provider. */
+        BROWSER,
+        /** A client has presented a token with an issue time. */
+        TOKEN,
+        /** A client has presented a token without an issue time. The identity has that of the previous login. */
+        UNDATED_TOKEN;
+
+        public boolean mayBeOutdated() {
+            return this == TOKEN || this == UNDATED_TOKEN;
+        }
+    }
 
     public static final int MAX_NAMES = 1_000;
 
@@ -23,5 +43,16 @@ public record ExternalLogin(
         }
         policies = Collections.unmodifiableSet(new TreeSet<>(policies));
         groups = Collections.unmodifiableSet(new TreeSet<>(groups));
+    }
+
+    /** Creates a login whose source is unknown. */
+    public ExternalLogin(
+            UserProfile profile, ExternalIdentity identity, Set<PolicyName> policies, Set<GroupName> groups) {
+        this(profile, identity, policies, groups, Source.UNKNOWN);
+    }
+
+    /** Returns true if the stored identity is from a newer token, so that this login must not change the user. */
+    public boolean isSupersededBy(ExternalIdentity stored) {
+        return source.mayBeOutdated() && identity.issuedMillis() < stored.issuedMillis();
     }
 }

@@ -9,6 +9,8 @@ import java.util.Optional;
  *
  * @param declared true if a declaration has listed the key. A later declaration may remove only such keys.
  * @param limited true if the key has a limit (see {@link KeyOptions}). The limit is read only when this key is used.
+ * @param serial distinguishes the key from a removed key with the same credentials. It is 0 for a key that was added
+ *     below feature level 12.
  */
 public record UserKey(
         AccessCredentials credentials,
@@ -17,7 +19,8 @@ public record UserKey(
         boolean declared,
         Optional<String> name,
         Optional<Instant> expires,
-        boolean limited) {
+        boolean limited,
+        long serial) {
 
     public UserKey {
         Objects.requireNonNull(credentials);
@@ -26,7 +29,7 @@ public record UserKey(
 
     /** Creates a key without a name, an expiry or a limit. */
     public UserKey(AccessCredentials credentials, Instant created, boolean enabled, boolean declared) {
-        this(credentials, created, enabled, declared, Optional.empty(), Optional.empty(), false);
+        this(credentials, created, enabled, declared, Optional.empty(), Optional.empty(), false, 0);
     }
 
     public boolean isExpiredAt(Instant now) {

@@ -50,7 +50,8 @@ enum Golden {
     REPLICAS("level-10-replicas", GoldenReplicaWrites::rejected),
     IMPORTED("level-10-imported", GoldenReplicaWrites::accepted),
     CHANGES("level-11-changes", GoldenChanges::entry),
-    REPLICATION("level-11-replication", GoldenReplication::entry);
+    REPLICATION("level-11-replication", GoldenReplication::entry),
+    REVOCATIONS("level-12-revocations", GoldenRevocations::entry);
 
     /** The log position of every entry except the first. */
     static final Position SECOND = new Position(3, 2);

@@ -39,6 +39,7 @@ final class ModelUser {
     Optional<ExternalIdentity> origin = Optional.empty();
     Optional<SessionSecret> sessionSecret = Optional.empty();
     long sessionGeneration;
+    long withdrawnMillis;
 
     ModelUser(UserProfile profile, Instant created) {
         this.profile = profile;
@@ -58,7 +59,12 @@ final class ModelUser {
         copy.origin = origin;
         copy.sessionSecret = sessionSecret;
         copy.sessionGeneration = sessionGeneration;
+        copy.withdrawnMillis = withdrawnMillis;
         return copy;
+    }
+
+    long issuedMillis() {
+        return origin.map(ExternalIdentity::issuedMillis).orElse(0L);
     }
 
     boolean comesFrom(String provider, String subject) {

@@ -9,6 +9,7 @@ import flare.model.Fault;
 import flare.model.FlareException;
 import flare.model.user.AccessCredentials;
 import flare.model.user.Change;
+import flare.model.user.ExternalIdentity;
 import flare.model.user.ExternalLogin;
 import flare.model.user.GroupName;
 import flare.model.user.KeyMode;
@@ -16,8 +17,10 @@ import flare.model.user.KeyOptions;
 import flare.model.user.PolicyName;
 import flare.model.user.UserInfo;
 import flare.model.user.UserKey;
+import flare.model.user.UserName;
 import flare.model.user.UserProfile;
 import java.time.Instant;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -32,11 +35,24 @@ final class ModelUsers {
     private final TreeMap<CanonicalId, ModelUser> all = new TreeMap<>();
     private final ModelPolicies shared = new ModelPolicies(all.values());
 
+    private final Map<UserName, ModelUser> removedByName = new HashMap<>();
+    private final Map<List<String>, Long> removalMillisByAccount = new HashMap<>();
+
+    /** The serial number for keys that the current command adds. It is 0 below feature level 12. */
+    private long serial;
+
     Command.Done execute(Command<?> command, long version, Instant now, int level) {
+        serial = level >= 12 ? version : 0;
         if (command instanceof Command.RemoveUser remove) {
-            get(remove.user());
+            ModelUser user = get(remove.user());
             all.remove(remove.user());
-        } else if (!shared.execute(command, now) && !keepsSecret(command)) {
+            if (level >= 12
+                    && (user.origin.isPresent() || user.profile.name().value().contains("@"))) {
+                removedByName.put(user.profile.name(), user);
+                user.origin.ifPresent(origin ->
+                        removalMillisByAccount.put(account(origin), Math.max(now.toEpochMilli(), user.issuedMillis())));
+            }
+        } else if (!shared.execute(command, now) && !keepsSecret(command) && !isOlderToken(command)) {
             ModelUser user =
                     command instanceof IdentityCommand identity ? changeIdentity(identity, now) : change(command, now);
             ModelEntry.require(
@@ -51,10 +67,34 @@ final class ModelUsers {
                             && user.trustRules.size() <= UserInfo.MAX_TRUST_RULES,
                     Fault.LIMIT_EXCEEDED,
                     "user");
+            if (level >= 12 && withdraws(command)) {
+                user.withdrawnMillis = Math.max(now.toEpochMilli(), user.issuedMillis());
+            }
             user.revision = version;
             all.put(user.profile.id(), user);
         }
         return new Command.Done();
+    }
+
+    private static List<String> account(ExternalIdentity identity) {
+        return List.of(identity.provider(), identity.subject());
+    }
+
+    private static boolean withdraws(Command<?> command) {
+        return command instanceof IdentityCommand.ChangeUser change
+                ? change.policies().remove().size() + change.groups().remove().size() > 0
+                : command instanceof IdentityCommand.SetSessionSecret set && set.replace();
+    }
+
+    private boolean isOlderToken(Command<?> command) {
+        if (!(command instanceof IdentityCommand.LogInExternal logIn)
+                || !logIn.login().source().mayBeOutdated()) {
+            return false;
+        }
+        ExternalIdentity identity = logIn.login().identity();
+        return findUser(user -> user.comesFrom(identity.provider(), identity.subject())
+                        && user.issuedMillis() > identity.issuedMillis())
+                .isPresent();
     }
 
     private boolean keepsSecret(Command<?> command) {
@@ -97,7 +137,8 @@ final class ModelUsers {
                             old.declared(),
                             old.name(),
                             old.expires(),
-                            old.limited()));
+                            old.limited(),
+                            old.serial()));
         } else {
             Command.SetUserPolicy set = (Command.SetUserPolicy) command;
             user = get(set.user());
@@ -153,8 +194,20 @@ final class ModelUsers {
                         login.identity().provider(), login.identity().subject()))
                 .map(ModelUser::copy)
                 .orElse(null);
+        ExternalIdentity identity = login.identity();
+        long issued = identity.issuedMillis();
+        long withdrawn =
+                user == null ? removalMillisByAccount.getOrDefault(account(identity), 0L) : user.withdrawnMillis;
+        boolean mayAdd = !login.source().mayBeOutdated()
+                || (login.source() == ExternalLogin.Source.TOKEN ? issued > withdrawn : issued + withdrawn == 0);
         if (user == null) {
             ModelEntry.require(!policies.isEmpty() || !groups.isEmpty(), Fault.ACCESS_DENIED, "no permissions");
+            ModelEntry.require(mayAdd, Fault.PRECONDITION_FAILED, "removed");
+            ModelUser former = removedByName.get(login.profile().name());
+            ModelEntry.require(
+                    former == null || former.comesFrom(identity.provider(), identity.subject()),
+                    Fault.USER_ALREADY_EXISTS,
+                    "reserved");
             user = create(login.profile(), Optional.empty(), now);
             user.attached.put(PolicyName.OWN_KEYS, false);
             user.sessionSecret = Optional.of(command.secret());
@@ -165,14 +218,20 @@ final class ModelUsers {
                 login.profile().displayName(),
                 login.profile().email());
         user.origin = Optional.of(login.identity());
-        replaceProvided(user.attached, policies);
-        replaceProvided(user.groups, groups);
+        boolean lostPolicy = replaceProvided(user.attached, policies, mayAdd);
+        boolean lostGroup = replaceProvided(user.groups, groups, mayAdd);
+        user.withdrawnMillis = (lostPolicy || lostGroup) && login.source() != ExternalLogin.Source.UNKNOWN
+                ? Math.max(withdrawn, issued == 0 ? now.toEpochMilli() : issued)
+                : withdrawn;
         return user;
     }
 
-    private static <T> void replaceProvided(Map<T, Boolean> names, List<T> provided) {
-        names.values().removeIf(Boolean::booleanValue);
-        provided.forEach(name -> names.putIfAbsent(name, true));
+    /** Returns true if a name was removed. */
+    private static <T> boolean replaceProvided(Map<T, Boolean> names, List<T> provided, boolean mayAdd) {
+        if (mayAdd) {
+            provided.forEach(name -> names.putIfAbsent(name, true));
+        }
+        return names.entrySet().removeIf(name -> name.getValue() && !provided.contains(name.getKey()));
     }
 
     private ModelUser create(UserProfile profile, Optional<AccessCredentials> key, Instant now) {
@@ -195,7 +254,7 @@ final class ModelUsers {
                     findUser(other -> other.keys.containsKey(accessKey)).isEmpty(),
                     Fault.ACCESS_KEY_ALREADY_EXISTS,
                     "key");
-            old = new UserKey(key, now, true, false);
+            old = new UserKey(key, now, true, false, Optional.empty(), Optional.empty(), false, serial);
         }
         boolean declared = old.declared() || mode == KeyMode.DECLARE;
         user.keys.put(
@@ -207,7 +266,8 @@ final class ModelUsers {
                         declared,
                         options.name(),
                         options.expires(),
-                        options.limit().isPresent()));
+                        options.limit().isPresent(),
+                        old.serial()));
         user.limits.remove(accessKey);
         options.limit().ifPresent(limit -> user.limits.put(accessKey, limit));
     }

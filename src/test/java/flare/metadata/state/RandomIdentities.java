@@ -65,9 +65,15 @@ final class RandomIdentities {
     private ExternalLogin login(CanonicalId user) {
         UserName name = RandomUsers.name(random.nextInt(RandomUsers.USERS));
         ExternalIdentity identity = new ExternalIdentity(
-                PROVIDER, subject(random.nextInt(2)), Map.of("email", random.nextInt(2) + "@corp"));
+                PROVIDER,
+                subject(random.nextInt(2)),
+                Map.of("email", random.nextInt(2) + "@corp", "iat", one(List.of("0", "1", "2", "99999999999"))));
         return new ExternalLogin(
-                new UserProfile(user, name, maybe("shown"), maybe("a@b")), identity, some(POLICIES), some(GROUPS));
+                new UserProfile(user, name, maybe("shown"), maybe("a@b")),
+                identity,
+                some(POLICIES),
+                some(GROUPS),
+                one(List.of(ExternalLogin.Source.values())));
     }
 
     private AccessCredentials key() {

@@ -1,0 +1,217 @@
+package flare.oidc;
+
+import static flare.oidc.OidcException.Kind.DENIED;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import flare.iam.UserService;
+import flare.metadata.ClusterSettings;
+import flare.metadata.Command;
+import flare.metadata.FeatureLevel;
+import flare.metadata.InMemoryMetadata;
+import flare.metadata.rows.Replica;
+import flare.model.CanonicalId;
+import flare.model.user.Change;
+import flare.model.user.ExternalLogin;
+import flare.model.user.GroupName;
+import flare.model.user.PolicyName;
+import flare.model.user.UserInfo;
+import flare.model.user.UserName;
+import flare.model.user.UserProfile;
+import flare.object.service.MetadataUserService;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Tests how logins and tokens change users, on the real state machine. */
+class ExternalUsersTest extends ProviderFixture {
+
+    private static final GroupName ADMINS = new GroupName("admins");
+    private static final GroupName DEVS = new GroupName("devs");
+
+    private final Providers providers =
+            providers("groups = [\"adm=admins\", \"dev=devs\", \"cn=a,dc=corp=devs\"], policy-claim = policy");
+    private final Replica replica;
+    private final InMemoryMetadata metadata;
+    private final UserService users;
+    private final ExternalUsers people;
+
+    ExternalUsersTest(@TempDir Path directory) throws IOException {
+        replica = new Replica(directory);
+        metadata = new InMemoryMetadata(new ClusterSettings(1, 1 << 20, "x"), clock::millis, 11, replica.state());
+        users = new MetadataUserService(metadata, Duration.ofSeconds(5));
+        people = new ExternalUsers(users);
+        await(users.policies().putGroup(ADMINS, Change.none()));
+        await(users.policies().putGroup(DEVS, Change.none()));
+    }
+
+    @AfterEach
+    void checkConsistency() throws IOException {
+        try (replica) {
+            assertThat(replica.fsck(100).first()).isEmpty();
+        }
+    }
+
+    @Test
+    void olderTokenChangesNothingBeforeAndAfterAnUpgrade() {
+        Providers.Verified older = withGroups("adm", "dev");
+        await(people.logInWithToken(older));
+        UserInfo anna = await(people.logIn(withGroups("dev")));
+
+        assertThat(await(people.logInWithToken(older))).isEqualTo(anna);
+        finishUpgrade();
+        assertThat(await(people.logInWithToken(older))).isEqualTo(anna);
+        assertThat(groupsAfter(withGroups("adm"))).containsExactly(ADMINS);
+    }
+
+    @Test
+    void tokenDoesNotRestoreWhatAnAdministratorRemovedLater() {
+        finishUpgrade();
+        UserInfo anna = await(people.logIn(withGroups("adm", "dev")));
+        Providers.Verified unused = withGroups("adm", "dev");
+
+        await(users.policies().changeUser(anna.id(), Change.none(), Change.removing(List.of(ADMINS))));
+
+        assertThat(groupsAfter(unused)).containsExactly(DEVS);
+        assertThat(groupsAfter(withGroups("adm", "dev"))).containsExactly(ADMINS, DEVS);
+    }
+
+    @Test
+    void tokenFromBeforeTheEndOfSessionsOnlyRemovesGroups() {
+        finishUpgrade();
+        UserInfo anna = await(people.logIn(withGroups("dev")));
+        Providers.Verified unused = withGroups("adm");
+        await(users.endSessions(anna.id()));
+
+        assertFails(people.logInWithToken(unused), DENIED, "only a newer token");
+    }
+
+    @Test
+    void tokenOfUnknownOrderDoesNotRestoreAGroup() {
+        finishUpgrade();
+        await(people.logIn(withGroups("adm", "dev")));
+        await(people.logIn(withGroups("dev")));
+        long now = clock.instant().getEpochSecond();
+        List<String> both = List.of("adm", "dev");
+
+        assertThat(groupsAfter(token(Map.of("groups", both, "iat", now)))).containsExactly(DEVS);
+        await(people.logIn(withGroups("dev")));
+        assertThat(groupsAfter(await(providers.verify(mock.token(Map.of("groups", both))))))
+                .containsExactly(DEVS);
+        assertThat(groupsAfter(token(Map.of("groups", both, "iat", now + 3600))))
+                .containsExactly(DEVS);
+        assertThat(groupsAfter(withGroups("adm"))).containsExactly(ADMINS);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {UserInfo.MAX_ATTACHED_POLICIES, ExternalLogin.MAX_NAMES + 1})
+    void loginWithTooManyPoliciesStillRemovesLostOnes(int count) {
+        List<String> names = IntStream.range(0, count).mapToObj(i -> "p" + i).toList();
+        names.subList(0, UserInfo.MAX_ATTACHED_POLICIES)
+                .forEach(name -> await(users.policies().putPolicy(new PolicyName(name), new byte[1])));
+        CanonicalId id = await(people.logIn(token(Map.of("policy", "readwrite", "groups", "dev"))))
+                .id();
+
+        assertThatThrownBy(() -> await(people.logIn(token(Map.of("policy", names, "groups", "dev")))))
+                .hasMessageContaining("the limit");
+
+        UserInfo anna = await(users.find(id)).orElseThrow();
+        assertThat(anna.attachedPolicies()).containsExactly(PolicyName.OWN_KEYS);
+        assertThat(anna.groups()).containsExactly(DEVS);
+    }
+
+    @Test
+    void matchesOnlyWholeGroupNames() {
+        assertFails(people.logIn(token(Map.of("groups", "sales, adm"))), DENIED, "'sales, adm'");
+        assertThat(groupsAfter(token(Map.of("groups", "cn=a,dc=corp")))).containsExactly(DEVS);
+    }
+
+    @Test
+    void nameOfARemovedUserReturnsOnlyToTheSamePersonWithANewToken() {
+        finishUpgrade();
+        Providers.Verified older = withGroups("dev");
+        UserInfo anna = await(people.logIn(older));
+        await(users.remove(anna.id()));
+
+        UserInfo other =
+                await(people.logIn(token(Map.of("sub", "other", "preferred_username", "änna", "groups", "dev"))));
+
+        assertThat(other.name().value()).matches("anna-[0-9a-f]{6}@corp");
+        assertFails(people.logInWithToken(older), DENIED, "was removed");
+        assertThat(await(people.logInWithToken(withGroups("dev"))).name()).isEqualTo(anna.name());
+    }
+
+    @Test
+    void disabledLocalUserBlocksTheFirstLoginAndKeepsItsNameAfterRemoval() {
+        finishUpgrade();
+        CanonicalId id = new CanonicalId("a".repeat(CanonicalId.LENGTH));
+        await(users.create(
+                new UserProfile(id, new UserName("anna@corp"), Optional.empty(), Optional.empty()), Optional.empty()));
+        await(users.enable(id, false));
+        assertFails(people.logIn(withGroups("dev")), DENIED, "anna@corp is disabled");
+
+        await(users.remove(id));
+        assertThat(await(people.logIn(withGroups("dev"))).name().value()).startsWith("anna-");
+    }
+
+    @Test
+    void explainsAReferenceToGroupsAndLeavesTheUserUnchanged() {
+        Map<String, ?> reference = Map.of("_claim_names", Map.of("groups", "src1"));
+        assertFails(people.logIn(token(reference)), DENIED, "too many groups");
+        UserInfo anna = await(people.logIn(withGroups("dev")));
+
+        assertFails(people.logIn(token(reference)), DENIED, "too many groups");
+        assertFails(people.logInWithToken(token(Map.of("hasgroups", true))), DENIED, "too many groups");
+        assertThat(await(users.find(anna.id()))).contains(anna);
+    }
+
+    @Test
+    void explainsAnUnverifiedAddress() {
+        Providers byAddress = providers("groups-claim = email, groups = [\"anna@example.com=admins\"]");
+        String token = mock.token(Map.of("email", "anna@example.com", "email_verified", false));
+
+        assertFails(people.logIn(await(byAddress.verify(token))), DENIED, "unverified");
+    }
+
+    @Test
+    void readsRolesFromTheKeysOfAnObjectButNotForTrustRules() {
+        Providers.Verified token = token(Map.of("groups", Map.of("dev", Map.of("1234", "example.com"), "adm", false)));
+
+        assertThat(groupsAfter(token)).containsExactly(DEVS);
+        assertThat(token.claims().all("groups")).isEmpty();
+    }
+
+    private void finishUpgrade() {
+        for (int level = 12; level <= FeatureLevel.SUPPORTED; level++) {
+            await(metadata.submit(new Command.RaiseFeatureLevel(level), Duration.ofSeconds(5)));
+        }
+    }
+
+    private Set<GroupName> groupsAfter(Providers.Verified token) {
+        return await(people.logInWithToken(token)).groups();
+    }
+
+    private Providers.Verified withGroups(String... groups) {
+        return token(Map.of("groups", List.of(groups)));
+    }
+
+    /** Returns a token of Anna that is newer than everything before it. */
+    private Providers.Verified token(Map<String, ?> changes) {
+        clock.move(Duration.ofSeconds(1));
+        Map<String, Object> claims = new HashMap<>(
+                Map.of("preferred_username", "anna", "iat", clock.instant().getEpochSecond()));
+        claims.putAll(changes);
+        return await(providers.verify(mock.token(claims)));
+    }
+}
