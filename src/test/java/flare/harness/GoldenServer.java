@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import flare.oidc.MockProvider;
 import flare.sigv4.AccessKeyId;
 import flare.sigv4.SecretKey;
 import flare.sigv4.Signer;
@@ -20,6 +21,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.MessageDigest;
+import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Base64;
@@ -87,16 +89,22 @@ final class GoldenServer {
     public static void main(String[] arguments) throws Exception {
         Path archive = Path.of(arguments[0]).resolve("server-" + arguments[1] + ".zip");
         Path directory = Files.createTempDirectory("golden").resolve("server");
-        try (ServerProcess server = new ServerProcess("golden", directory)
-                .set("flare.cluster-secret", Topology.SECRET)
-                .set("flare.s3.root-access-key", "root")
-                .set("flare.s3.root-secret-key", ROOT_SECRET)
-                .set("flare.copies", 2)
-                .set("flare.coding", "2+1")
-                .set("flare.chunk-size", CHUNK_BYTES)
-                .set("flare.min-part-size", CHUNK_BYTES)
-                .set("flare.raft.segment-size", "1MiB")
-                .set("flare.raft.snapshot-entries", SNAPSHOT_ENTRIES)) {
+        try (MockProvider provider = new MockProvider(Clock.systemUTC());
+                ServerProcess server = new ServerProcess("golden", directory)
+                        .set("flare.oidc.corp.issuer", provider.issuer())
+                        .set("flare.oidc.corp.audience", MockProvider.CLIENT_ID)
+                        .set("flare.oidc.corp.policy-claim", "policy")
+                        .set("flare.oidc.k8s.issuer", provider.issuer())
+                        .set("flare.oidc.k8s.audience", "pods")
+                        .set("flare.cluster-secret", Topology.SECRET)
+                        .set("flare.s3.root-access-key", "root")
+                        .set("flare.s3.root-secret-key", ROOT_SECRET)
+                        .set("flare.copies", 2)
+                        .set("flare.coding", "2+1")
+                        .set("flare.chunk-size", CHUNK_BYTES)
+                        .set("flare.min-part-size", CHUNK_BYTES)
+                        .set("flare.raft.segment-size", "1MiB")
+                        .set("flare.raft.snapshot-entries", SNAPSHOT_ENTRIES)) {
             server.start().awaitReady();
             GoldenServer golden = new GoldenServer(server.object("/"));
             golden.write(server.admin("/"));
@@ -111,6 +119,9 @@ final class GoldenServer {
             golden.assertLevel7Intact(server.admin("/"));
             new GoldenImport(golden).write();
             new GoldenEvents(server.object("/"), server.admin("/")).write();
+            GoldenLogins logins = new GoldenLogins(provider, server.object("/"), server.admin("/"));
+            logins.createUsers();
+            logins.revoke();
             server.kill();
         }
         pack(directory, archive);

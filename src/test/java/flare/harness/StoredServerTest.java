@@ -6,12 +6,15 @@ import static org.awaitility.Awaitility.await;
 import flare.Flare;
 import flare.config.Settings;
 import flare.metadata.FeatureLevel;
+import flare.oidc.MockProvider;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.http.HttpRequest;
 import java.nio.file.Path;
+import java.time.Clock;
 import java.time.Duration;
 import java.util.Objects;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -22,6 +25,17 @@ class StoredServerTest {
     @TempDir
     Path directory;
 
+    private final MockProvider provider;
+
+    StoredServerTest() throws IOException {
+        provider = new MockProvider(Clock.systemUTC());
+    }
+
+    @AfterEach
+    void stopProvider() {
+        provider.close();
+    }
+
     @ParameterizedTest
     @CsvSource({
         "0.1.0, 1",
@@ -31,7 +45,9 @@ class StoredServerTest {
         "level-8, 8",
         "level-9, 9",
         "level-10, 10",
-        "level-11, 11"
+        "level-11, 11",
+        "level-11-final, 11",
+        "level-12, 12"
     })
     void readsAndWritesDataDirectoriesOfReleasedVersions(String version, int level) throws Exception {
         String archive = "server-" + version + ".zip";
@@ -46,6 +62,9 @@ class StoredServerTest {
                 new GoldenEvents(flare.objects(), flare.admin()).assertRejected();
             }
             assertWhole(flare, level);
+            if (level == 11) {
+                logins(flare).createUsers();
+            }
             new GoldenServer(flare.objects()).put("/open/later", "later");
             assertThat(featureLevel(flare))
                     .as("the old version can still be started")
@@ -65,6 +84,12 @@ class StoredServerTest {
             }
             if (level < FeatureLevel.CHANGES) {
                 new GoldenEvents(again.objects(), again.admin()).write();
+            }
+            if (level == 11) {
+                logins(again).revoke();
+            }
+            if (level >= 11) {
+                logins(again).assertRevoked();
             }
             if (level >= 7) {
                 new GoldenServer(again.objects()).assertSuccessorIsReused(again.admin());
@@ -103,12 +128,18 @@ class StoredServerTest {
                 .asInt();
     }
 
+    private GoldenLogins logins(Flare flare) {
+        return new GoldenLogins(provider, flare.objects(), flare.admin());
+    }
+
     private Flare start() {
-        return Flare.start(Settings.load("""
+        return Flare.start(
+                Settings.load("""
                 flare.data-dir = "%s", flare.http.port = 0, flare.admin.port = 0, flare.raft.port = 0, flare.data.port = 0
                 flare.repair.interval = 200ms
                 flare.session { renew-every = 500ms, expire-after = 3s }
                 flare.cluster-secret = "%s", flare.s3 { root-access-key = root, root-secret-key = "%s" }
-                """.formatted(directory, Topology.SECRET, GoldenServer.ROOT_SECRET)));
+                flare.oidc.corp { issuer = "%s", audience = flare, policy-claim = policy }
+                """.formatted(directory, Topology.SECRET, GoldenServer.ROOT_SECRET, provider.issuer())));
     }
 }
