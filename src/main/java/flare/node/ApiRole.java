@@ -158,7 +158,6 @@ final class ApiRole {
                 admin.status(),
                 new DoctorFactory.ClusterServices(
                         metadata,
-                        opened.raft().renamesDurable(),
                         nodes.map(),
                         nodes.connected(),
                         objects.keys(),

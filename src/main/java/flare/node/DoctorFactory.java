@@ -71,10 +71,8 @@ final class DoctorFactory {
 
     private DoctorFactory() {}
 
-    /** @param renamesDurable whether renames in the Raft peer's directory are durable without an fsync */
     record ClusterServices(
             Metadata metadata,
-            boolean renamesDurable,
             NodeMap nodeMap,
             DataNodes dataNodes,
             EncryptionKeys keys,
@@ -150,7 +148,6 @@ final class DoctorFactory {
                 .ifPresent(checks::add);
         checks.add(new RaftCheck(
                 services.metadata(),
-                services.renamesDurable(),
                 settings.raft().bootstrapsAlone(),
                 !settings.node().disks().isEmpty()));
         checks.add(new NodesCheck(

@@ -27,18 +27,15 @@ public final class RaftCheck implements Check {
     private static final long MAX_LAG = 50_000;
 
     private final Metadata metadata;
-    private final boolean renamesDurable;
     private final boolean foundsAlone;
     private final boolean listedDisks;
 
     /**
-     * @param renamesDurable whether renames in this peer's directory are durable without an fsync
      * @param foundsAlone whether this process would bootstrap a new Raft group if its directory were empty
      * @param listedDisks true if this process has {@code flare.disks}
      */
-    public RaftCheck(Metadata metadata, boolean renamesDurable, boolean foundsAlone, boolean listedDisks) {
+    public RaftCheck(Metadata metadata, boolean foundsAlone, boolean listedDisks) {
         this.metadata = metadata;
-        this.renamesDurable = renamesDurable;
         this.foundsAlone = foundsAlone;
         this.listedDisks = listedDisks;
     }
@@ -58,7 +55,6 @@ public final class RaftCheck implements Check {
             findings.add(leader(metadata.status()));
             peers.forEach(
                     peer -> findings.add(peer(peer, metadata.status().peer(), hasLocalPeers(peer.process(), peers))));
-            findings.add(votes(metadata.status(), peers));
             if (foundsAlone && votingProcesses(peers) > 1) {
                 findings.add(noOtherPeerConfigured(metadata.status()));
             }
@@ -208,20 +204,5 @@ public final class RaftCheck implements Check {
                         + " start without waiting for the other peers and would vote with an empty log",
                 "Before the next start, list all voters in flare.raft.peers as id@host:port, and set "
                         + "flare.raft.peer and the cluster secret");
-    }
-
-    private Finding votes(RaftStatus status, List<RaftPeerView> peers) {
-        if (!renamesDurable && peers.size() == 1) {
-            return Finding.ok(
-                    NAME, "votes of " + status.peer(), "this is the only peer, so there can never be two leaders");
-        }
-        return renamesDurable
-                ? Finding.ok(NAME, "votes of " + status.peer(), "survive a power loss")
-                : Finding.warn(
-                        NAME,
-                        "votes of " + status.peer(),
-                        "the directory does not support the D attribute (synchronous updates): after a "
-                                + "power loss the peer may forget a vote, so two leaders could be elected in one term",
-                        "Put meta/ on ext4, or mount its file system with dirsync or wsync");
     }
 }

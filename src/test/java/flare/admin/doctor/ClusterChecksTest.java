@@ -126,7 +126,7 @@ class ClusterChecksTest {
     }
 
     private List<Finding> raft() throws Exception {
-        return look(new RaftCheck(metadata, true, false, false));
+        return look(new RaftCheck(metadata, false, false));
     }
 
     private List<Finding> nodes() throws Exception {
@@ -212,7 +212,7 @@ class ClusterChecksTest {
         peer("a~00000001", "unreachable", true, -1);
         peer("a~00000002", "follower", true, -1);
         metadata.leader = Optional.empty();
-        Finding finding = onlyBad(look(new RaftCheck(metadata, true, false, true)));
+        Finding finding = onlyBad(look(new RaftCheck(metadata, false, true)));
         assertThat(finding.value()).contains("no majority", "a~00000001").doesNotContain("a~00000002");
         assertThat(finding.wayOut()).contains("'flare metadata recover'").doesNotContain("flare raft");
     }
@@ -220,7 +220,7 @@ class ClusterChecksTest {
     @Test
     void advisesNoOtherProcessesForASingleVoterWithListedDisks() throws Exception {
         peer("a", "leader", true, 0);
-        assertThat(onlyBad(look(new RaftCheck(metadata, true, false, true))).wayOut())
+        assertThat(onlyBad(look(new RaftCheck(metadata, false, true))).wayOut())
                 .contains("adds voters by itself")
                 .doesNotContain("API processes with");
         assertThat(SingleVoterRisk.remedy(true, 4)).contains("feature-level=");
@@ -236,31 +236,14 @@ class ClusterChecksTest {
     }
 
     @Test
-    void warnsIfVotesAreNotDurable() throws Exception {
-        threePeers();
-        assertThat(onlyBad(look(new RaftCheck(metadata, false, false, false))).value())
-                .contains("D attribute");
-    }
-
-    @Test
-    void doesNotWarnALonePeerAboutTwoLeaders() throws Exception {
-        peer("a", "leader", true, 0);
-        assertThat(look(new RaftCheck(metadata, false, true, false)))
-                .filteredOn(finding -> finding.subject().startsWith("votes of"))
-                .extracting(Finding::severity)
-                .containsExactly(Severity.OK);
-    }
-
-    @Test
     void advisesNoManualChangesForLocalPeers() throws Exception {
         peer("a", "leader", true, 0);
         peer("a~00000001", "listener", false, 0);
-        assertThat(onlyBad(look(new RaftCheck(metadata, true, true, false))).value())
-                .contains("flare metadata recover");
+        assertThat(onlyBad(look(new RaftCheck(metadata, true, false))).value()).contains("flare metadata recover");
 
         peer("a~00000002", "follower", true, 0);
         peer("a~00000003", "follower", true, 0);
-        assertThat(bad(look(new RaftCheck(metadata, true, true, false)))).isEmpty();
+        assertThat(bad(look(new RaftCheck(metadata, true, false)))).isEmpty();
 
         peer("b~00000004", RaftPeerView.UNREACHABLE, false, -1);
         assertThat(onlyBad(raft()).wayOut()).contains("'flare raft remove b'");
@@ -270,10 +253,10 @@ class ClusterChecksTest {
     void warnsIfEmptiedPeerWouldBootstrapAgain() throws Exception {
         peer("a", "leader", true, 0);
         metadata.copies = 1;
-        assertThat(bad(look(new RaftCheck(metadata, true, true, false)))).isEmpty();
+        assertThat(bad(look(new RaftCheck(metadata, true, false)))).isEmpty();
         peer("b", "follower", true, 0);
         peer("c", "follower", true, 0);
-        assertThat(onlyBad(look(new RaftCheck(metadata, true, true, false))).value())
+        assertThat(onlyBad(look(new RaftCheck(metadata, true, false))).value())
                 .contains("flare.raft.peers lists no other peer");
     }
 
