@@ -3,39 +3,48 @@ package flare.telemetry;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import flare.config.LogSettings;
-import java.net.URLDecoder;
-import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
-import java.util.StringJoiner;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.slf4j.LoggerFactory;
 
 /**
- * Writes one line per request, as text or JSON, to the logger {@value #LOGGER}. Secret query parameters are redacted,
- * and characters that could end or forge a line are escaped.
+ * Writes one line per request, as text or JSON, to the logger {@value #LOGGER}. It shows only the values of query
+ * parameters that are known to be harmless, and escapes characters that could end or forge a line.
  */
 public final class AccessLog implements Consumer<FinishedRequest> {
 
     static final String LOGGER = "flare.access";
 
-    /** The lower-case names of query parameters whose values are credentials. */
-    private static final Set<String> SECRETS = Set.of(
-            "x-amz-signature",
-            "x-amz-credential",
-            "x-amz-security-token",
-            "x-amz-s3session-token",
-            "webidentitytoken",
-            "webidentityaccesstoken",
-            "x-amz-server-side-encryption-customer-key",
-            "x-amz-copy-source-server-side-encryption-customer-key",
-            "signature",
-            "accesskey",
-            "awsaccesskeyid");
+    /** The parameters that are shown with their values. A list of secret parameters could never be complete. */
+    private static final Set<String> HARMLESS = words("""
+            after bucket-region continuation-token delimiter encoding-type events fetch-owner id key-marker limit
+            list-type marker max-buckets max-keys max-parts max-uploads part-number-marker partNumber ping prefix
+            select-type start-after suffix upload-id-marker uploadId version-id-marker versionId wait x-id
+            response-cache-control response-content-disposition response-content-encoding response-content-language
+            response-content-type response-expires
+            X-Amz-Algorithm X-Amz-Date X-Amz-Expires X-Amz-SignedHeaders Expires
+            Action DurationSeconds RoleSessionName Version
+            group isGroup name policyName status user userOrGroup users
+            """);
 
+    /** The parameters that are shown without their values. Any other name may itself be a misplaced secret. */
+    private static final Set<String> KNOWN = words("""
+            abac accelerate acl analytics annotation attributes changes cors delete encryption flare-feed flare-import
+            flare-replica intelligent-tiering inventory legal-hold lifecycle location logging metadataConfiguration
+            metadataTable metrics notification object-lock ownershipControls policy policyStatus publicAccessBlock
+            renameObject replication requestPayment restore retention select session tagging torrent uploads versioning
+            versions website
+            X-Amz-Credential X-Amz-Security-Token X-Amz-Signature AWSAccessKeyId Signature
+            accessKey RoleArn Token WebIdentityToken
+            """);
+
+    private static final Pattern WRONG_SEPARATOR = Pattern.compile("([?;]).*", Pattern.DOTALL);
     private static final Pattern UNPRINTABLE = Pattern.compile("[\\p{Cntrl}\"\\\\]");
     private static final ObjectMapper JSON = new ObjectMapper();
 
@@ -88,28 +97,30 @@ public final class AccessLog implements Consumer<FinishedRequest> {
     }
 
     private static String target(FinishedRequest request) {
-        String target = request.target();
-        int mark = target.indexOf('?');
-        if (mark < 0) {
-            return target;
-        }
-        StringJoiner query = new StringJoiner("&", target.substring(0, mark + 1), "");
-        for (String parameter : target.substring(mark + 1).split("&", -1)) {
-            int equals = parameter.indexOf('=');
-            boolean secret = equals >= 0 && isSecret(parameter.substring(0, equals));
-            query.add(secret ? parameter.substring(0, equals) + "=-" : parameter);
-        }
-        return query.toString();
+        String[] parts = request.target().split("\\?", 2);
+        String path = EmbeddedSecrets.redact(parts[0]);
+        return parts.length == 1
+                ? path
+                : Stream.of(parts[1].split("&", -1))
+                        .map(AccessLog::redact)
+                        .collect(Collectors.joining("&", path + "?", ""));
     }
 
-    /** Returns true for a secret parameter. The name is decoded first, because clients may percent-encode it. */
-    private static boolean isSecret(String rawName) {
-        try {
-            return SECRETS.contains(
-                    URLDecoder.decode(rawName, StandardCharsets.UTF_8).toLowerCase(Locale.ROOT));
-        } catch (IllegalArgumentException noEncoding) {
-            return false;
+    private static String redact(String parameter) {
+        String[] parts = parameter.split("=", 2);
+        String name = parts[0].toLowerCase(Locale.ROOT);
+        if (parameter.isEmpty() || HARMLESS.contains(name)) {
+            // A client that uses a wrong separator makes the following parameters a part of this value.
+            return EmbeddedSecrets.redact(WRONG_SEPARATOR.matcher(parameter).replaceFirst("$1-"));
         }
+        if (!KNOWN.contains(name)) {
+            return "-";
+        }
+        return parts.length == 1 || parts[1].isEmpty() ? parameter : parts[0] + "=-";
+    }
+
+    private static Set<String> words(String text) {
+        return Set.of(text.strip().toLowerCase(Locale.ROOT).split("\\s+", -1));
     }
 
     private static String printable(String text) {

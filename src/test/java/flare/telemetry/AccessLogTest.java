@@ -10,6 +10,8 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class AccessLogTest {
 
@@ -47,7 +49,7 @@ class AccessLogTest {
         assertThat(lines)
                 .hasSize(2)
                 .allSatisfy(line -> assertThat(line)
-                        .contains("X-Amz-Credential=-&x-amz-signature=-&X-Amz-Security-Token=-&a=1")
+                        .contains("X-Amz-Credential=-&x-amz-signature=-&X-Amz-Security-Token=-&-")
                         .doesNotContain("AKIA")
                         .doesNotContain("deadbeef")
                         .doesNotContain("tok&"));
@@ -60,8 +62,23 @@ class AccessLogTest {
         assertThat(lines)
                 .singleElement()
                 .asString()
-                .contains("/b/k?X%2DAmz-%53ignature=-&x=%&Signature=-&%zz=1&&a\"")
+                .contains("/b/k?-&-&Signature=-&-&&-\"")
                 .doesNotContain("deadbeef");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "/?Action=AssumeRoleWithClientGrants&Token=hidden, /?Action=AssumeRoleWithClientGrants&Token=-",
+        "/?LDAPUsername=anna&LDAPPassword=hidden&hidden&hidden==, /?-&-&-&-",
+        "/?Action=AssumeRole;Token=hidden, /?Action=AssumeRole;-",
+        "/b/k%3FX-Amz-Signature%3Dhidden, /b/k%3FX-Amz-Signature%3D-",
+        "http://anna:hidden@localhost/b, http://anna:-@localhost/b",
+        "/b?versions&uploads=&prefix=a%2F&max-keys=5, /b?versions&uploads=&prefix=a%2F&max-keys=5"
+    })
+    void showsOnlyParametersThatAreKnownToBeHarmless(String target, String shown) {
+        new AccessLog(Format.TEXT, lines::add).accept(request(target));
+
+        assertThat(lines).singleElement().asString().contains("\"GET " + shown + "\"");
     }
 
     @Test

@@ -3,6 +3,7 @@ package flare.telemetry.audit;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.json.JsonWriteFeature;
+import flare.telemetry.EmbeddedSecrets;
 import java.io.IOException;
 import java.io.StringWriter;
 import java.io.UncheckedIOException;
@@ -13,7 +14,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Supplier;
-import java.util.regex.Pattern;
 
 /** Renders the fields of an entry as a JSON object in ASCII, so that no text can end a line or control a terminal. */
 final class AuditJson {
@@ -23,14 +23,6 @@ final class AuditJson {
 
     private static final JsonFactory JSON =
             JsonFactory.builder().enable(JsonWriteFeature.ESCAPE_NON_ASCII).build();
-
-    /** Matches a credential in a presigned URL that a client has encoded once too often, and so made part of a key. */
-    private static final Pattern EMBEDDED_CREDENTIAL = Pattern.compile(
-            "((?:[?&;]|%3F|%26)(?:X-Amz-)?(?:Signature|Security-Token|(?:Copy-Source-)?Server-Side-Encryption-Customer-Key)"
-                    + "(?:=|%3D))[^&]*",
-            Pattern.CASE_INSENSITIVE);
-
-    private static final Pattern URL_PASSWORD = Pattern.compile("(://[^/:@]*+:)[^/@]*+@");
 
     private AuditJson() {}
 
@@ -114,13 +106,7 @@ final class AuditJson {
         if (text.isEmpty()) {
             return;
         }
-        String safe = text;
-        if (safe.indexOf('=') >= 0 || safe.indexOf('%') >= 0) {
-            safe = EMBEDDED_CREDENTIAL.matcher(safe).replaceAll("$1-");
-        }
-        if (safe.indexOf('@') >= 0) {
-            safe = URL_PASSWORD.matcher(safe).replaceAll("$1-@");
-        }
+        String safe = EmbeddedSecrets.redact(text);
         out.writeStringField(name, safe.length() > MAX_TEXT_LENGTH ? safe.substring(0, MAX_TEXT_LENGTH) + "..." : safe);
     }
 }
