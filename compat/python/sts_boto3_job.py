@@ -81,7 +81,7 @@ def main() -> None:
         with step(f"presigned URL and form with the signature {version}"):
             use_presigned(connect("s3", session, signature_version=version))
     with step("error codes"):
-        expect_error("AccessDenied", connect("sts", session).assume_role, **ROLE)
+        expect_error("AccessDenied", connect("sts", session).get_session_token)
         expect_error("MalformedPolicyDocument", sts.assume_role, **ROLE, Policy="{")
         expect_error("ValidationError", sts.assume_role, **ROLE, PolicyArns=[{"arn": "arn:aws:iam::aws:policy/ReadOnly"}])
         session["Credentials"]["SessionToken"] += "A"

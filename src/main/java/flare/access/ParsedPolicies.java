@@ -83,8 +83,8 @@ public final class ParsedPolicies {
         Restrictions restrictions = principal.restrictions();
         restrictions.keyLimit().ifPresent(json -> bounds.add(parse(principal, limits, PolicySource.KEY_LIMIT, json)));
         restrictions
-                .sessionLimit()
-                .ifPresent(json -> bounds.add(parse(principal, limits, PolicySource.SESSION_LIMIT, json)));
+                .sessionLimits()
+                .forEach(json -> bounds.add(parse(principal, limits, PolicySource.SESSION_LIMIT, json)));
         return new Caller(principal, granted, bounds);
     }
 

@@ -28,7 +28,8 @@ record OwnKeysRoute(OwnKeys keys) {
     private CompletionStage<?> allKeys(ConsoleRequest request, Principal caller, byte[] body) {
         return switch (request.method()) {
             case "GET", "HEAD" -> keys.list(caller, request.origin());
-            case "POST" -> keys.add(caller, request.origin(), parse(body));
+            case "POST" ->
+                keys.add(caller, request.origin(), parse(body)).thenApply(key -> key.recordIn(request.audit()));
             default ->
                 throw ConsoleException.methodNotAllowed("GET, HEAD, POST", "This path supports only GET and POST");
         };

@@ -85,6 +85,9 @@ final class ProviderLoginRoute {
         return translateErrors(() -> providers.finish(cookie.readPending(request.headers()), callback))
                 .thenApply(user -> {
                     AuditIdentity.recordUser(request.audit(), user.name().value());
+                    user.origin()
+                            .ifPresent(origin ->
+                                    AuditIdentity.recordSubject(request.audit(), origin.provider(), origin.subject()));
                     return HttpResponse.create()
                             .withStatus(204)
                             .addHeader(cookie.set(issuer.logInExternal(user), secure))

@@ -62,7 +62,8 @@ final class ShareRoute {
                         settings.http().publicUrl().orElseGet(() -> endpointUrl(request)),
                         settings.s3().region(),
                         clock.instant(),
-                        Duration.ofSeconds(share.seconds()))
+                        Duration.ofSeconds(share.seconds()),
+                        request.audit())
                 .thenApply(url -> ConsoleResponses.json(200, Map.of("url", url)));
     }
 

@@ -13,7 +13,13 @@ import java.util.concurrent.CompletionStage;
 public interface Accounts {
 
     /** @param disabledReason the reason why the key is disabled or expired, or empty if it is valid */
-    record Account(Principal principal, SecretKey secret, Optional<String> disabledReason) {
+    record Account(
+            Principal principal, SecretKey secret, Optional<String> disabledReason, Optional<VerifiedSession> session) {
+
+        /** Creates the account of a permanent access key. */
+        public Account(Principal principal, SecretKey secret, Optional<String> disabledReason) {
+            this(principal, secret, disabledReason, Optional.empty());
+        }
 
         /**
          * Returns the principal, or throws {@link FlareException} with UNKNOWN_ACCESS_KEY if the key is disabled. Call

@@ -17,6 +17,14 @@ public final class AuditIdentity {
     public static void recordClaim(AuditEntry entry, AccessKeyId accessKey, Optional<Accounts.Account> account) {
         if (account.isPresent()) {
             entry.set(AuditField.ACCESS_KEY, accessKey.text());
+            account.get().session().ifPresent(session -> recordSession(entry, session.claims()));
+        }
+    }
+
+    private static void recordSession(AuditEntry entry, SessionClaims claims) {
+        entry.set(AuditField.SESSION_NAME, claims.name().orElse(""));
+        if (claims.parent() instanceof SessionClaims.ParentKey parent) {
+            entry.set(AuditField.PARENT_ACCESS_KEY, parent.accessKey().text());
         }
     }
 
@@ -38,5 +46,18 @@ public final class AuditIdentity {
 
     public static void recordUser(AuditEntry entry, String name) {
         entry.set(AuditField.IDENTITY, "user").set(AuditField.USER, name);
+    }
+
+    /** Records an account at an identity provider, whose token has been verified. */
+    public static void recordSubject(AuditEntry entry, String provider, String subject) {
+        entry.set(AuditField.PROVIDER, provider).set(AuditField.SUBJECT, subject);
+    }
+
+    /** Records new credentials, so that their later requests can be traced to this one, and returns them. */
+    public static TemporaryCredentials recordIssued(
+            AuditEntry entry, SessionRequest request, TemporaryCredentials credentials) {
+        entry.set(AuditField.ISSUED_ACCESS_KEY, credentials.accessKey().text())
+                .set(AuditField.ISSUED_SESSION_NAME, request.name().orElse(""));
+        return credentials;
     }
 }

@@ -24,8 +24,8 @@ public sealed interface Principal {
     Restrictions restrictions();
 
     /**
-     * Returns this principal as authenticated by temporary credentials. The limit and expiry of the current credential
-     * continue to apply. Throws {@link IllegalStateException} for an anonymous principal or a session.
+     * Returns this principal as authenticated by temporary credentials. The limits and expiry of the current credential
+     * continue to apply. Throws {@link IllegalStateException} for an anonymous principal.
      */
     Principal asSession(Optional<Document> limit, Instant expires);
 

@@ -3,6 +3,7 @@ package flare.iam;
 import flare.iam.Accounts.Account;
 import flare.iam.SessionClaims.ParentKey;
 import flare.iam.SessionClaims.ParentUser;
+import flare.model.BucketInfo.Document;
 import flare.model.Fault;
 import flare.model.FlareException;
 import flare.sigv4.AccessKeyId;
@@ -78,8 +79,12 @@ final class SessionAccounts {
                         "Disabled parent of the session token. The session depends on its user and access key: "
                                 + parent.disabledReason().get());
             }
-            Principal principal = parent.principal().asSession(claims.policy(), claims.expiration());
-            return new Account(principal, verified.secret(), Optional.empty());
+            Principal principal = parent.principal().asSession(Optional.empty(), claims.expiration());
+            for (Document policy : claims.policies()) {
+                principal = principal.asSession(Optional.of(policy), claims.expiration());
+            }
+            return new Account(
+                    principal, verified.secret(), Optional.empty(), Optional.of(new VerifiedSession(claims, key)));
         });
     }
 
@@ -120,9 +125,7 @@ final class SessionAccounts {
         }
         Verified verified = new Verified(bytes(token), claims, key, SecretKey.of(key.secretKey(signed)));
         // A miss is cheap, so a full cache is simply cleared.
-        int size = ENTRY_BYTES
-                + token.length()
-                + claims.policy().map(json -> json.bytes().length).orElse(0);
+        int size = ENTRY_BYTES + token.length() + claims.policyBytes();
         if (cachedBytes.addAndGet(size) > MAX_CACHED_BYTES) {
             cache.clear();
             cachedBytes.set(size);

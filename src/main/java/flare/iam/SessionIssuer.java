@@ -4,6 +4,7 @@ import flare.iam.Accounts.Account;
 import flare.iam.SessionClaims.Parent;
 import flare.iam.SessionClaims.ParentKey;
 import flare.iam.SessionClaims.ParentUser;
+import flare.model.BucketInfo.Document;
 import flare.model.Fault;
 import flare.model.FlareException;
 import flare.model.user.UserInfo;
@@ -12,9 +13,11 @@ import java.security.SecureRandom;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.time.temporal.ChronoUnit;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
 
 /**
  * Issues temporary credentials. A session is not stored anywhere: {@link SessionAccounts} verifies its token on any API
@@ -24,6 +27,9 @@ public final class SessionIssuer {
 
     private static final String ACCESS_KEY_ALPHABET = "ABCDEFGHIJKLMNOPQRSTUVWXYZ234567";
     private static final int ACCESS_KEY_LENGTH = 20;
+
+    /** Limits the work of authorizing a request of a chained session. */
+    private static final int MAX_POLICIES = 4;
 
     private final UserService users;
     private final InstantSource clock;
@@ -40,22 +46,25 @@ public final class SessionIssuer {
 
     /**
      * Issues a session of an access key whose signature has been verified. The session keeps the key's limit, and ends
-     * no later than the key. Fails with ACCESS_DENIED if the key is itself temporary.
+     * no later than the key. A session of temporary credentials also keeps their policies, and has the same parent and
+     * signing key, so everything that ends them ends it too. Throws INVALID_ARGUMENT if the policies are too large.
      */
     public CompletionStage<TemporaryCredentials> issue(AccessKeyId accessKey, Account account, SessionRequest request) {
         Principal principal = account.principal();
-        if (principal.restrictions().session()) {
-            return denied("Temporary credentials cannot request further credentials. Use a permanent access key");
+        Restrictions inherited = principal.restrictions();
+        if (inherited.session()) {
+            VerifiedSession session = account.session().orElseThrow();
+            return CompletableFuture.completedFuture(
+                    create(session.claims().parent(), Optional.of(session.key()), inherited, request));
         }
         Parent parent = new ParentKey(accessKey);
-        Optional<Instant> latest = principal.restrictions().expires();
         if (principal instanceof Principal.User user) {
             return users.ensureSessionSecret(user.info())
-                    .thenApply(info ->
-                            create(parent, SessionKey.ofAccessKey(info, accessKey, account.secret()), latest, request));
+                    .thenApply(info -> create(
+                            parent, SessionKey.ofAccessKey(info, accessKey, account.secret()), inherited, request));
         }
         return CompletableFuture.completedFuture(
-                create(parent, Optional.of(SessionKey.ofRoot(account.secret())), latest, request));
+                create(parent, Optional.of(SessionKey.ofRoot(account.secret())), inherited, request));
     }
 
     /**
@@ -69,18 +78,30 @@ public final class SessionIssuer {
         }
         return users.ensureSessionSecret(user)
                 .thenApply(
-                        info -> create(new ParentUser(info.id()), SessionKey.ofUser(info), Optional.empty(), request));
+                        info -> create(new ParentUser(info.id()), SessionKey.ofUser(info), Restrictions.NONE, request));
     }
 
     private TemporaryCredentials create(
-            Parent parent, Optional<SessionKey> found, Optional<Instant> latest, SessionRequest request) {
+            Parent parent, Optional<SessionKey> found, Restrictions inherited, SessionRequest request) {
         SessionKey key = found.orElseThrow(
                 () -> new FlareException(Fault.ACCESS_DENIED, "The access key was removed during the request"));
         Instant requested = clock.instant().plus(request.duration());
+        Optional<Instant> latest = inherited.expires();
         Instant expiration = latest.filter(requested::isAfter).orElse(requested).truncatedTo(ChronoUnit.SECONDS);
         AccessKeyId accessKey = newAccessKey();
-        String claims = new SessionClaims(parent, accessKey, expiration, request.name(), request.policy()).encode();
-        return new TemporaryCredentials(accessKey, key.secretKey(claims), key.token(claims), expiration);
+        List<Document> policies = Stream.concat(inherited.sessionLimits().stream(), request.policy().stream())
+                .distinct()
+                .toList();
+        SessionClaims claims = new SessionClaims(parent, accessKey, expiration, request.name(), policies);
+        if (policies.size() > MAX_POLICIES || claims.policyBytes() > SessionRequest.MAX_POLICY_BYTES) {
+            throw new FlareException(
+                    Fault.INVALID_ARGUMENT,
+                    "With the policies of the calling session, the new session would have " + policies.size()
+                            + " policies of " + claims.policyBytes() + " bytes. The limits are " + MAX_POLICIES
+                            + " policies and " + SessionRequest.MAX_POLICY_BYTES + " bytes");
+        }
+        String encoded = claims.encode();
+        return new TemporaryCredentials(accessKey, key.secretKey(encoded), key.token(encoded), expiration);
     }
 
     private static AccessKeyId newAccessKey() {

@@ -1,9 +1,11 @@
 package flare.oidc;
 
 import flare.access.TrustRules;
+import flare.iam.AuditIdentity;
 import flare.iam.UserService;
 import flare.model.user.UserInfo;
 import flare.model.user.UserName;
+import flare.telemetry.audit.AuditEntry;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -27,13 +29,16 @@ public final class WebIdentities {
      * Fails with {@link OidcException} if the token is invalid or does not give access to the user.
      *
      * @param role the user whose trust rules must match, or empty for the person's own user
+     * @param audit receives the subject of a valid token, even if access is denied
      */
-    public CompletionStage<Identity> resolve(String token, Optional<UserName> role) {
-        return providers
-                .verify(token)
-                .thenCompose(verified -> role.map(name -> assume(name, verified))
-                        .orElseGet(() -> ownUser(verified))
-                        .thenApply(user -> new Identity(user, verified)));
+    public CompletionStage<Identity> resolve(String token, Optional<UserName> role, AuditEntry audit) {
+        return providers.verify(token).thenCompose(verified -> {
+            AuditIdentity.recordSubject(
+                    audit, verified.provider().name(), verified.claims().subject());
+            return role.map(name -> assume(name, verified))
+                    .orElseGet(() -> ownUser(verified))
+                    .thenApply(user -> new Identity(user, verified));
+        });
     }
 
     private CompletionStage<UserInfo> assume(UserName role, Providers.Verified token) {

@@ -1,5 +1,6 @@
 package flare.s3;
 
+import flare.iam.AuditIdentity;
 import flare.iam.Login;
 import flare.iam.SessionIssuer;
 import flare.iam.SessionRequest;
@@ -10,6 +11,7 @@ import flare.model.PercentCode;
 import flare.model.VersionId;
 import flare.sigv4.Signer;
 import flare.sigv4.WireRequest;
+import flare.telemetry.audit.AuditEntry;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -44,12 +46,19 @@ public record SharedLink(BucketName bucket, ObjectKey key, Optional<VersionId> v
 
     /** Returns a URL for a login. A login without an access key signs with a session that can read only this object. */
     public CompletionStage<String> signedBy(
-            Login login, SessionIssuer sessions, URI server, String region, Instant now, Duration validFor) {
+            Login login,
+            SessionIssuer sessions,
+            URI server,
+            String region,
+            Instant now,
+            Duration validFor,
+            AuditEntry audit) {
         if (!login.isExternal()) {
             return CompletableFuture.completedStage(sign(login.signer(region), server, now, validFor));
         }
         SessionRequest session = new SessionRequest(validFor, Optional.of("share-link"), Optional.of(readPolicy()));
         return sessions.issueForUser(login.user().orElseThrow(), session)
+                .thenApply(credentials -> AuditIdentity.recordIssued(audit, session, credentials))
                 .thenApply(credentials -> sign(Optional.of(credentials.signer(region)), server, now, validFor));
     }
 

@@ -70,8 +70,7 @@ class EffectivePoliciesTest {
     }
 
     private static Principal withKey(Principal.User user, Optional<Document> limit, Optional<Instant> expires) {
-        return new Principal.User(
-                user.info(), user.shared(), new Restrictions(limit, Optional.empty(), expires, false));
+        return new Principal.User(user.info(), user.shared(), Restrictions.ofKey(limit, expires));
     }
 
     private Explanation explainGet(Principal principal, String key, BucketAccess bucket) {
@@ -168,8 +167,7 @@ class EffectivePoliciesTest {
                 withKey(alice(), Optional.empty(), Optional.of(Instant.EPOCH)).asSession(Optional.empty(), Instant.MAX);
 
         assertThat(session.restrictions().expires()).contains(Instant.EPOCH);
-        assertThatThrownBy(() -> session.asSession(Optional.empty(), Instant.MAX))
-                .isInstanceOf(IllegalStateException.class);
+        assertThat(session.asSession(Optional.empty(), Instant.MAX)).isEqualTo(session);
     }
 
     @Test

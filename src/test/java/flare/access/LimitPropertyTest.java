@@ -115,8 +115,7 @@ class LimitPropertyTest {
 
     private Caller limit(Caller caller, Optional<Document> keyLimit, Optional<Document> sessionLimit) {
         Principal principal = caller.principal() instanceof Principal.User user
-                ? new Principal.User(
-                        user.info(), List.of(), new Restrictions(keyLimit, Optional.empty(), Optional.empty(), false))
+                ? new Principal.User(user.info(), List.of(), Restrictions.ofKey(keyLimit, Optional.empty()))
                 : caller.principal();
         if (sessionLimit.isPresent()) {
             principal = principal.asSession(sessionLimit, Instant.MAX);

@@ -113,6 +113,11 @@ class SingleSignOnTest {
         assertThat(response.header("set-cookie")).isEmpty();
     }
 
+    private static void awaitAuditLine(String fields, String values) {
+        AuditLines.awaitTrue(() -> AuditLines.read(server.auditFile).stream()
+                .anyMatch(line -> AuditLines.values(line, fields).equals(values)));
+    }
+
     @Nested
     class ConsoleLogin {
 
@@ -123,9 +128,7 @@ class SingleSignOnTest {
         void uploadsDownloadsAndSharesUntilSessionsAreEnded() throws IOException {
             Page anna = server.logIn(browser, person("anna", STAFF));
             assertThat(me(anna).path("name").asText()).isEqualTo("anna@corp");
-            AuditLines.awaitTrue(() -> AuditLines.read(server.auditFile).stream()
-                    .anyMatch(line ->
-                            AuditLines.values(line, "operation user status").equals("Login anna@corp 204")));
+            awaitAuditLine("operation user provider subject status", "Login anna@corp corp id-anna 204");
             assertThat(me(anna).path("login").asText()).isEqualTo("oidc");
             assertThat(browser.cookies()).hasSize(1);
             assertThat(anna.get("/console/admin/users").status()).isEqualTo(403);
@@ -144,6 +147,8 @@ class SingleSignOnTest {
             }
             assertThat(server.open(links.get(0).replace("/plain", "/a")).status())
                     .isEqualTo(403);
+
+            awaitAuditLine("user issuedSessionName", "anna@corp share-link");
 
             server.admin("PUT", "users/anna@corp/end-sessions", "");
             assertThat(anna.get("/console/me").status()).isEqualTo(401);
@@ -364,6 +369,36 @@ class SingleSignOnTest {
 
             assertThat(response.status()).isEqualTo(400);
             assertThat(response.error()).contains("'k9s' is not configured", "broken, corp, k8s");
+        }
+
+        @Test
+        void auditLogTracesARequestToTheSubjectOfItsToken() throws IOException {
+            addRole("ci", "{\"sub\": \"job*\"}");
+            Response response =
+                    server.assumeRole("ci", server.k8s.token(Map.of("sub", "job-77")), "&RoleSessionName=run-77");
+            String key = element(response, "AccessKeyId");
+            assertThat(read(signer(response), "a")).isEqualTo(200);
+            assertError(server.assumeRole("ci", server.k8s.token(Map.of("sub", "stranger")), ""), 403, "trust rule");
+
+            awaitAuditLine("user provider subject issuedSessionName issuedAccessKey", "ci k8s job-77 run-77 " + key);
+            awaitAuditLine("operation sessionName accessKey", "GetObject run-77 " + key);
+            awaitAuditLine("user subject status", "- stranger 403");
+        }
+
+        @Test
+        void auditLogNamesCreatedAccessKeys() throws IOException {
+            Page rita = server.logIn(new Browser(), person("rita", STAFF));
+            for (JsonNode issued : List.of(
+                    server.admin("PUT", "users/sam", "{}"),
+                    server.admin("POST", "users/sam/keys", "{}"),
+                    require(post(rita, "keys", Map.of("expires", "1d"))).json())) {
+                awaitAuditLine("issuedAccessKey", issued.path("accessKey").asText());
+            }
+        }
+
+        @Test
+        void acceptsTheLifetimeOfALongLivedTokenAsTheDuration() throws IOException {
+            require(server.assumeRole("", server.corp.token(person("tom", STAFF)), "&DurationSeconds=86400"));
         }
 
         @Test

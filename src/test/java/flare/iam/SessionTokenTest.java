@@ -1,6 +1,7 @@
 package flare.iam;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import flare.iam.Accounts.Account;
@@ -57,7 +58,7 @@ class SessionTokenTest {
 
             assertThat(account.secret().isSameAs(SecretKey.of(issued.secretKey())))
                     .isTrue();
-            assertThat(account.principal().restrictions().sessionLimit()).contains(POLICY);
+            assertThat(account.principal().restrictions().sessionLimits()).contains(POLICY);
             assertThat(account.principal().mayManageKeys()).isFalse();
             assertThat(issued.toString()).doesNotContain(issued.secretKey(), issued.sessionToken());
             assertThat(await(accounts.find(issued.accessKey()))).isEmpty();
@@ -120,7 +121,7 @@ class SessionTokenTest {
                         KEY,
                         clock.instant(),
                         Optional.empty(),
-                        Optional.of(policy("x".repeat(1 << 20))))
+                        List.of(policy("x".repeat(1 << 20))))
                 .encode();
 
         assertRejected(KEY, claims + ".hmac", Fault.INVALID_TOKEN, "Malformed");
@@ -182,6 +183,38 @@ class SessionTokenTest {
     }
 
     @Test
+    void chainedSessionEndsWithItsParent() {
+        TemporaryCredentials ofKey = chain(chain(issue(KEY, REQUEST), "{}"), "[]");
+        TemporaryCredentials ofUser = chain(issueForUser(), "{}");
+        assertValid(ofKey);
+
+        await(users.removeKey(ANNA, KEY.text()));
+        assertInvalid(ofKey, "was removed");
+        assertValid(ofUser);
+        await(users.endSessions(ANNA));
+        assertInvalid(ofUser, "sessions were ended");
+    }
+
+    @Test
+    void chainedSessionDoesNotEscapeARevocationDuringItsRequest() {
+        TemporaryCredentials parent = issueForUser();
+        Account authenticated = await(accounts.findTemporary(parent.accessKey(), parent.sessionToken()));
+        await(users.endSessions(ANNA));
+
+        assertInvalid(await(issuer.issue(parent.accessKey(), authenticated, REQUEST)), "sessions were ended");
+    }
+
+    @Test
+    void limitsThePoliciesOfAChain() {
+        TemporaryCredentials fourth = chain(chain(chain(issueForUser(), "2"), "3"), "4");
+
+        assertValid(chain(fourth, "4"));
+        assertThatThrownBy(() -> chain(fourth, "5")).hasMessageContaining("5 policies");
+        assertThatThrownBy(() -> chain(issueForUser(), "x".repeat(SessionRequest.MAX_POLICY_BYTES)))
+                .hasMessageContaining("4096 bytes");
+    }
+
+    @Test
     void rootsSessionsEndWithRootsSecretKey() {
         TemporaryCredentials issued = issue(ROOT.accessKey(), REQUEST);
         Accounts restarted =
@@ -208,7 +241,16 @@ class SessionTokenTest {
     }
 
     private List<TemporaryCredentials> everyKindOfSession() {
-        return List.of(issue(ROOT.accessKey(), REQUEST), issue(KEY, REQUEST), issueForUser());
+        return List.of(
+                issue(ROOT.accessKey(), REQUEST), issue(KEY, REQUEST), issueForUser(), chain(issueForUser(), "{}"));
+    }
+
+    private TemporaryCredentials chain(TemporaryCredentials parent, String json) {
+        Account account = await(accounts.findTemporary(parent.accessKey(), parent.sessionToken()));
+        return await(issuer.issue(
+                parent.accessKey(),
+                account,
+                new SessionRequest(Duration.ofHours(12), Optional.empty(), Optional.of(policy(json)))));
     }
 
     private TemporaryCredentials issue(AccessKeyId key, SessionRequest request) {

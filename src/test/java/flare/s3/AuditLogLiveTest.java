@@ -166,12 +166,13 @@ class AuditLogLiveTest {
         StsClient session = anna.assumeRole();
         SECRETS.addAll(List.of(
                 session.secretKey(), session.token().substring(session.token().lastIndexOf('.') + 1)));
-        assertLine("sts AssumeRole user anna anna - - 200 -");
+        assertThat(values(line(), "api operation identity user accessKey status issuedAccessKey"))
+                .isEqualTo("sts AssumeRole user anna anna 200 " + session.accessKey());
         for (TokenPlace place : TokenPlace.values()) {
             place.send(session, "k");
-            assertThat(values(line(), "user accessKey key"))
+            assertThat(values(line(), "user parentAccessKey accessKey key"))
                     .as("%s", place)
-                    .isEqualTo("anna " + session.accessKey() + " k");
+                    .isEqualTo("anna anna " + session.accessKey() + " k");
         }
         session.send(StsClient.post("/?Action=Other&WebIdentityToken=" + session.token(), ""), "");
         assertLine("sts Unknown - - - - - 400 InvalidAction");

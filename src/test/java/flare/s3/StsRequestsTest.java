@@ -141,21 +141,42 @@ class StsRequestsTest {
         assertThat(Instant.parse(element(response, "Expiration"))).isEqualTo(expires);
         assertThat(limited.sessionOf(response).get("/photos/public/a").status()).isEqualTo(200);
         assertError(limited.sessionOf(response).get("/photos/secret/a"), 403, "AccessDenied");
+        assertError(limited.sessionOf(response).assumeRole().get("/photos/secret/a"), 403, "AccessDenied");
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"AssumeRole", "GetSessionToken"})
-    void sessionCannotRequestAnotherSession(String action) throws IOException {
-        for (StsClient parent : new StsClient[] {alice, root}) {
-            assertStsError(parent.assumeRole().call(action), 403, "AccessDenied");
-            assertStsError(parent.assumeRole("Policy", allow("*", "photos")).call(action), 403, "AccessDenied");
+    @Test
+    void chainedSessionNeitherExceedsNorOutlivesItsParent() throws IOException {
+        for (StsClient owner : new StsClient[] {alice, root}) {
+            RawClient.Response first =
+                    owner.call("AssumeRole", "DurationSeconds", "900", "Policy", allow("s3:*", "photos/public/*"));
+            StsClient parent = owner.sessionOf(first);
+            RawClient.Response second = parent.call("AssumeRole", "Policy", allow("s3:GetObject", "*"));
+            StsClient child = parent.sessionOf(second);
+
+            assertThat(element(second, "Expiration")).isEqualTo(element(first, "Expiration"));
+            for (StsClient session : new StsClient[] {child, child.assumeRole()}) {
+                assertThat(session.get("/photos/public/a").status()).isEqualTo(200);
+                assertError(session.get("/photos/secret/a"), 403, "AccessDenied");
+                assertError(session.s3("PUT", "/photos/public/b", "x"), 403, "AccessDenied");
+            }
+            assertStsError(parent.call("GetSessionToken"), 403, "AccessDenied");
         }
+    }
+
+    @Test
+    void shortensADurationThatIsTooLong() throws IOException {
+        assertExpiresIn(alice.call("AssumeRole", "DurationSeconds", "86400"), Duration.ofHours(12));
+    }
+
+    @Test
+    void getSessionTokenDefaultsTo12HoursExceptForRoot() throws IOException {
+        assertExpiresIn(alice.call("GetSessionToken"), Duration.ofHours(12));
+        assertExpiresIn(root.call("GetSessionToken"), Duration.ofHours(1));
     }
 
     @ParameterizedTest
     @CsvSource({
         "AssumeRole, DurationSeconds, 899, ValidationError, from 900 to 43200",
-        "AssumeRole, DurationSeconds, 43201, ValidationError, but is 43201",
         "GetSessionToken, DurationSeconds, 1h, ValidationError, whole number",
         "AssumeRole, DurationSeconds, 99999999999999999999, ValidationError, whole number",
         "AssumeRole, RoleSessionName, a b, ValidationError, RoleSessionName",

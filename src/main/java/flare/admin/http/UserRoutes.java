@@ -5,9 +5,11 @@ import flare.admin.AccessKeyAdministration;
 import flare.admin.IdentityAdministration;
 import flare.admin.UserAdministration;
 import flare.admin.json.user.AccessQuestion;
+import flare.admin.json.user.IssuedKey;
 import flare.admin.json.user.NewKey;
 import flare.admin.json.user.NewUser;
 import flare.admin.json.user.Trust;
+import flare.http.AuditAttribute;
 import flare.model.Fault;
 import flare.model.FlareException;
 import flare.model.user.PolicyName;
@@ -57,7 +59,7 @@ final class UserRoutes extends AdminRoutes {
         return concat(
                 pathEnd(() -> profile(user, body)),
                 enableOrDisable(enabled -> users.enable(user, enabled)),
-                postJson("/keys", () -> keys.add(user, body.parse(NewKey.class))),
+                at("/keys", () -> post(() -> issued(keys.add(user, body.parse(NewKey.class))))),
                 under("/keys", () -> segment(key -> accessKey(user, key))),
                 at("/end-sessions", () -> put(() -> json(users.endSessions(user)))),
                 getJson("/can", query -> explainer.explain(user, question(query))),
@@ -70,8 +72,12 @@ final class UserRoutes extends AdminRoutes {
     private Route profile(UserName user, AdminBody body) {
         return concat(
                 getOrHead(() -> json(users.show(user))),
-                put(() -> json(users.add(user, body.parse(NewUser.class)))),
+                put(() -> issued(users.add(user, body.parse(NewUser.class)))),
                 delete(() -> json(users.remove(user))));
+    }
+
+    private Route issued(CompletionStage<IssuedKey> result) {
+        return extractRequest(request -> json(result.thenApply(key -> key.recordIn(AuditAttribute.of(request)))));
     }
 
     private Route accessKey(UserName user, String key) {

@@ -4,6 +4,8 @@ import flare.iam.PolicyService;
 import flare.iam.Principal;
 import flare.iam.Restrictions;
 import flare.iam.UserService;
+import flare.iam.UserService.KeyHolder;
+import flare.iam.UserService.UserPage;
 import flare.metadata.Command;
 import flare.metadata.CommitLimit;
 import flare.metadata.IdentityCommand;
@@ -61,7 +63,7 @@ public final class MetadataUserService implements UserService {
                 .filter(known -> known.limited() == account.keyLimit().isPresent())
                 .orElseThrow(() -> new IllegalStateException("The index row of access key " + accessKey
                         + " does not match the keys of user " + user.name()));
-        Restrictions restrictions = new Restrictions(account.keyLimit(), Optional.empty(), key.expires(), false);
+        Restrictions restrictions = Restrictions.ofKey(account.keyLimit(), key.expires());
         return new KeyHolder(key, new Principal.User(user, account.policies(), restrictions));
     }
 

@@ -61,6 +61,7 @@ final class KeyCalls {
                                                 limit(policy, accounts.owner(request, fields.text("targetUser"))))
                                         .orElse(null))))
                 .thenCompose(issued -> {
+                    issued.recordIn(request.head().audit());
                     ObjectNode response = AdminResponses.object();
                     response.putObject("credentials")
                             .put(ACCESS_KEY, issued.accessKey())

@@ -1,8 +1,10 @@
 package flare.s3.sts;
 
+import flare.iam.AuditIdentity;
 import flare.iam.Principal;
 import flare.iam.SessionIssuer;
 import flare.iam.SessionRequest;
+import flare.iam.TemporaryCredentials;
 import flare.s3.wire.XmlWriter;
 import java.util.List;
 import java.util.Set;
@@ -44,7 +46,7 @@ final class SignedActions {
         return request.authenticate().thenCompose(caller -> {
             SessionRequest session = request.parameters().session();
             Principal principal = caller.account().principal();
-            return issuer.issue(caller.accessKey(), caller.account(), session).thenApply(credentials -> out -> {
+            return issue(request, caller, session).thenApply(credentials -> out -> {
                 StsXml.credentials(out, credentials);
                 StsXml.assumedRoleUser(
                         out,
@@ -57,10 +59,20 @@ final class SignedActions {
 
     private CompletionStage<Consumer<XmlWriter>> getSessionToken(StsRequest request) {
         return request.authenticate()
-                .thenCompose(caller -> issuer.issue(
-                        caller.accessKey(),
-                        caller.account(),
-                        request.parameters().session()))
+                .thenCompose(caller -> {
+                    Principal principal = caller.account().principal();
+                    if (principal.restrictions().session()) {
+                        throw new StsException(
+                                403,
+                                "AccessDenied",
+                                "Temporary credentials cannot call GetSessionToken. Use AssumeRole");
+                    }
+                    // As in AWS, the default duration is longer for users than for root.
+                    SessionRequest session = principal instanceof Principal.User
+                            ? request.parameters().session(StsParameters.MAX_DURATION)
+                            : request.parameters().session();
+                    return issue(request, caller, session);
+                })
                 .thenApply(credentials -> out -> StsXml.credentials(out, credentials));
     }
 
@@ -72,6 +84,13 @@ final class SignedActions {
             out.element("UserId", id(principal));
             out.element("Account", StsXml.ACCOUNT);
         });
+    }
+
+    private CompletionStage<TemporaryCredentials> issue(
+            StsRequest request, StsRequest.Caller caller, SessionRequest session) {
+        return issuer.issue(caller.accessKey(), caller.account(), session)
+                .thenApply(
+                        credentials -> AuditIdentity.recordIssued(request.head().audit(), session, credentials));
     }
 
     private static String name(Principal principal) {

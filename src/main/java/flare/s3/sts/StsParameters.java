@@ -32,7 +32,7 @@ public final class StsParameters {
     private static final int MAX_PARAMETERS = 256;
     private static final Duration MIN_DURATION = Duration.ofMinutes(15);
     private static final Duration DEFAULT_DURATION = Duration.ofHours(1);
-    private static final Duration MAX_DURATION = Duration.ofHours(12);
+    static final Duration MAX_DURATION = Duration.ofHours(12);
     private static final Pattern SECONDS = Pattern.compile("[0-9]{1,9}");
     private static final Pattern PRINTABLE_NAME = Pattern.compile("[A-Za-z-]{1,32}");
 
@@ -80,12 +80,16 @@ public final class StsParameters {
 
     /** Parses {@value #DURATION}, {@value #SESSION_NAME} and {@value #POLICY}, all of which are optional. */
     public SessionRequest session() {
+        return session(DEFAULT_DURATION);
+    }
+
+    SessionRequest session(Duration defaultDuration) {
         Optional<String> name = optional(SESSION_NAME);
         if (name.isPresent() && !SessionRequest.isName(name.get())) {
             throw StsException.validation(SESSION_NAME + " must have 2 to 64 letters, digits and _ + = , . @ -");
         }
         return new SessionRequest(
-                optional(DURATION).map(StsParameters::parseDuration).orElse(DEFAULT_DURATION),
+                optional(DURATION).map(StsParameters::parseDuration).orElse(defaultDuration),
                 name,
                 Optional.ofNullable(values.get(POLICY)).map(this::parsePolicy));
     }
@@ -117,14 +121,15 @@ public final class StsParameters {
         return PRINTABLE_NAME.matcher(name).matches() ? "'" + name + "'" : "(name not shown)";
     }
 
+    /** Shortens a duration that is too long, because MinIO's SDKs request the lifetime of the provider's token. */
     private static Duration parseDuration(String text) {
         boolean isNumber = SECONDS.matcher(text).matches();
         Duration duration = isNumber ? Duration.ofSeconds(Integer.parseInt(text)) : Duration.ZERO;
-        if (duration.compareTo(MIN_DURATION) < 0 || duration.compareTo(MAX_DURATION) > 0) {
+        if (duration.compareTo(MIN_DURATION) < 0) {
             throw StsException.validation(DURATION + " must be a whole number from " + MIN_DURATION.toSeconds() + " to "
                     + MAX_DURATION.toSeconds() + (isNumber ? ", but is " + text : ""));
         }
-        return duration;
+        return duration.compareTo(MAX_DURATION) > 0 ? MAX_DURATION : duration;
     }
 
     private Document parsePolicy(String text) {

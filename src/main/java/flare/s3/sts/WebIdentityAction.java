@@ -10,6 +10,7 @@ import flare.oidc.OidcException;
 import flare.oidc.WebIdentities;
 import flare.s3.wire.XmlWriter;
 import flare.telemetry.LogMarkers;
+import flare.telemetry.audit.AuditEntry;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -52,13 +53,14 @@ public final class WebIdentityAction {
         Optional<UserName> role = parameters.optional(ROLE).map(WebIdentityAction::parseRole);
         SessionRequest session = parameters.session();
         String requestId = request.head().id();
+        AuditEntry audit = request.head().audit();
         return identities
-                .resolve(token, role)
+                .resolve(token, role, audit)
                 .exceptionallyCompose(failure -> CompletableFuture.failedFuture(translate(failure, requestId)))
                 .thenCompose(identity -> {
-                    AuditIdentity.recordUser(
-                            request.head().audit(), identity.user().name().value());
+                    AuditIdentity.recordUser(audit, identity.user().name().value());
                     return issuer.issueForUser(identity.user(), session)
+                            .thenApply(credentials -> AuditIdentity.recordIssued(audit, session, credentials))
                             .thenApply(credentials -> result(identity, session, credentials));
                 });
     }

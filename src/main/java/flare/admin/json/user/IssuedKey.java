@@ -1,7 +1,10 @@
 package flare.admin.json.user;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import flare.telemetry.audit.AuditEntry;
+import flare.telemetry.audit.AuditField;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,5 +28,11 @@ public record IssuedKey(
     @Override
     public String toString() {
         return "IssuedKey[user=" + user + ", accessKey=" + accessKey + "]";
+    }
+
+    /** Adds the access key to the audit entry of the request that created it, and returns this key. */
+    public IssuedKey recordIn(AuditEntry audit) {
+        audit.set(AuditField.ISSUED_ACCESS_KEY, Objects.requireNonNullElse(accessKey, ""));
+        return this;
     }
 }
