@@ -93,9 +93,9 @@ final class BucketImport {
         this.listing = new SourceListing(
                 source,
                 settings.has(Setting.VERSIONING),
-                minio.isPresent() ? List.of() : source.findMisplacedKeys(),
+                minio.isPresent() ? List.of() : source.findOmittedKeys(),
                 options.selection().keys().getOrDefault(name, List.of()));
-        this.risks = new ImportRisks(notes, options);
+        this.risks = new ImportRisks(notes, options, state == State.FINISHED);
         this.survey = new Survey(0, context.clock().instant());
         this.finished = state == State.FINISHED;
         if (state != State.ABSENT) {
@@ -168,14 +168,31 @@ final class BucketImport {
         if (state == State.IN_PROGRESS) {
             requireSameSource();
         }
-        survey.sample().ifPresent(sample -> source.requireReadAccess(sample.key(), sample.version()));
+        survey.samples.first().ifPresent(sample -> source.requireReadAccess(sample.key(), sample.version()));
         if (!finished) {
             risks.noteIrreversible(survey, forecast);
-            risks.checkHiddenKeys(survey, scannedObjects);
             risks.checkLifecycle(ownForecast);
-            risks.checkPolicy(settings, settingsCopy);
         }
+        risks.checkHiddenKeys(survey, scannedObjects);
+        checkSettings();
         return survey;
+    }
+
+    private void checkSettings() {
+        settings.unreadable().forEach(risks::add);
+        risks.checkPolicy(settings, settingsCopy);
+        if (finished) {
+            settingsCopy.findUnmatched().forEach(setting -> risks.addUnmatched(setting.label()));
+            if (settings.quotaBytes() > 0 && !context.admin().hasQuota(name, settings.quotaBytes())) {
+                risks.addUnmatched("quota");
+            }
+        }
+        if (!settings.has(Setting.ENCRYPTION) && !settingsCopy.isSetInFlare(Setting.ENCRYPTION)) {
+            survey.samples
+                    .newest()
+                    .filter(sample -> source.isEncrypted(sample.key(), sample.version()))
+                    .ifPresent(any -> risks.noteUnencryptedUploads());
+        }
     }
 
     private ExpiryForecast forecast(String rules) {
@@ -202,6 +219,7 @@ final class BucketImport {
     /** Creates and marks the bucket, and writes the settings that the versions need. */
     void prepare() {
         notes.entries().forEach(context.report()::add);
+        settingsCopy.reportOwnSettings();
         if (finished) {
             return;
         }
@@ -237,7 +255,8 @@ final class BucketImport {
             return;
         }
         context.progress().enter(name);
-        Set<Finding.Kind> reported = EnumSet.of(Finding.Kind.PENDING, Finding.Kind.FAILED, Finding.Kind.DATA_DIFFERS);
+        Set<Finding.Kind> reported =
+                EnumSet.of(Finding.Kind.PENDING, Finding.Kind.FAILED, Finding.Kind.DATA_DIFFERS, Finding.Kind.ALTERED);
         if (results.missing.get() == 0) {
             reported.add(Finding.Kind.NOT_COPYABLE);
         }
@@ -260,8 +279,9 @@ final class BucketImport {
             return;
         }
         long stale = options.has(Flag.DRY_RUN) && options.has(Flag.REMOVE) ? 0 : results.stale.get();
-        if (results.missing.get() + stale > 0 && !options.has(Flag.FORCE)) {
-            String remedy = results.missing.get() > 0 ? "Resolve the missing versions" : "Add --remove";
+        boolean lacksItems = results.missing.get() > 0 || notes.lacksSetting() || settingsCopy.hasRejected();
+        if ((lacksItems || stale > 0) && !options.has(Flag.FORCE)) {
+            String remedy = lacksItems ? "Resolve the missing versions and settings" : "Add --remove";
             context.report()
                     .add(
                             Kind.MISSING,
@@ -337,7 +357,10 @@ final class BucketImport {
     private Mirror mirror() {
         Mirror.Limits limits = new Mirror.Limits(
                 options.parallelism(), options.rate(), context.source().retries());
-        return new Mirror(source, sink, limits, context.clock());
+        Mirror.FailurePolicy failures = new Mirror.FailurePolicy(
+                options.has(Flag.FORCE),
+                failure -> failure.isFrom(context.source().endpoint()) && survey.samples.isAnyReadable(source));
+        return new Mirror(source, sink, limits, failures, context.clock());
     }
 
     private Comparison compare(KeyPlan.Depth depth, boolean targetExists, Consumer<KeyVersions> observer) {

@@ -7,15 +7,18 @@ import java.util.Optional;
 
 /**
  * Reports the signs that finishing a bucket's import could lose or expose data, although both listings match. Such a
- * risk blocks the final run unless the operator passes {@code --force}.
+ * risk blocks the final run unless the operator passes {@code --force}. For a bucket that is already finished, it fails
+ * the run.
  */
 final class ImportRisks {
 
     private final Notes notes;
     private final ImportOptions options;
+    private final boolean isFinished;
     private boolean blocking;
 
-    ImportRisks(Notes notes, ImportOptions options) {
+    ImportRisks(Notes notes, ImportOptions options, boolean isFinished) {
+        this.isFinished = isFinished;
         this.notes = notes;
         this.options = options;
     }
@@ -37,8 +40,8 @@ final class ImportRisks {
 
     void checkHiddenKeys(Survey survey, long scannedObjects) {
         String hidden = "MinIO's last scan counted " + scannedObjects + " objects, but it lists " + survey.listedKeys
-                + ". Unless objects were deleted since the scan, an object a hides keys such as a/b. Name such keys"
-                + " with --keys";
+                + ". Unless objects were deleted since the scan, an object a hides keys such as a/b. "
+                + (isFinished ? "Copy such keys with an S3 client" : "Name such keys with --keys");
         if (scannedObjects > survey.listedKeys + survey.unlistedKeys) {
             add(hidden);
         } else if (scannedObjects > survey.listedKeys) {
@@ -63,8 +66,21 @@ final class ImportRisks {
         }
     }
 
+    /** Reports a setting of a finished bucket, which the import no longer writes. */
+    void addUnmatched(String label) {
+        add("This setting of the source is absent or different in Flare: " + label + ". Set it in Flare");
+    }
+
+    void noteUnencryptedUploads() {
+        notes.difference("The newest object is encrypted, but the bucket has no default encryption, so Flare encrypts"
+                + " new objects only on request. If the source encrypts all uploads (MINIO_KMS_AUTO_ENCRYPTION), turn"
+                + " on default encryption for every bucket, and set flare.encryption.new-buckets = true");
+    }
+
     void add(String message) {
-        if (options.has(Flag.FINAL) && !options.has(Flag.FORCE)) {
+        if (isFinished && !options.has(Flag.FORCE)) {
+            notes.missing("The import was finished earlier. " + message + ", or use --final --force to accept this");
+        } else if (options.has(Flag.FINAL) && !options.has(Flag.FORCE)) {
             blocking = true;
             notes.missing("The import is not finished. " + message + ", or add --force to accept this");
         } else {

@@ -65,7 +65,7 @@ public final class Importer {
         requireNoProblems();
         requireSpace(totals.copyBytes);
         reportDeletedBuckets(names, targetNames);
-        minio.ifPresent(this::reportLimitedAccess);
+        new ServerDifferences(context).report(minio, names);
         try {
             List<ImportReport.Entry> userEntries = users.isEmpty() || options.has(Flag.DRY_RUN)
                     ? plannedUsers
@@ -152,15 +152,6 @@ public final class Importer {
                 String message = "The source no longer has this bucket. It stays in Flare until you delete it";
                 context.report().add(Kind.DIFFERENCE, "bucket " + name, message);
             }
-        }
-    }
-
-    private void reportLimitedAccess(MinioAdmin minio) {
-        if (!minio.revealsUsage()) {
-            String message = "Cannot read MinIO's admin API. The import may overlook quotas, keys that MinIO does not"
-                    + " list, and buckets that the credentials may not use. Use MinIO's root credentials, and a URL"
-                    + " that does not block /minio/admin";
-            context.report().add(Kind.DIFFERENCE, "source", message);
         }
     }
 

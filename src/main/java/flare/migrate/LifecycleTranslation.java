@@ -46,7 +46,7 @@ final class LifecycleTranslation {
                 LocalClient.parseLifecycle(document(xml));
                 rules.append(xml);
             } catch (FlareException e) {
-                notes.missing("The " + name + " is left out. " + e.getMessage());
+                notes.missingSetting("The " + name + " is left out. " + e.getMessage());
             }
         }
         return rules.isEmpty() ? Optional.empty() : Optional.of(document(rules.toString()));

@@ -7,6 +7,9 @@ import flare.remote.RemoteRequest;
 import flare.remote.RemoteResponse;
 import flare.remote.S3Client;
 import java.io.IOException;
+import java.time.DateTimeException;
+import java.time.Instant;
+import java.time.OffsetDateTime;
 import java.util.Optional;
 
 /** The read-only calls to MinIO's admin API, for what the S3 API does not reveal. */
@@ -51,6 +54,18 @@ final class MinioAdmin {
      */
     long scannedObjects(String bucket) {
         return usage.path("bucketsUsageInfo").path(bucket).path("objectsCount").asLong();
+    }
+
+    /** Returns the time of the scanner's counts, or empty before the first scan. */
+    Optional<Instant> scanTime() {
+        try {
+            return Optional.of(OffsetDateTime.parse(usage.path("lastUpdate").asText())
+                            .withNano(0)
+                            .toInstant())
+                    .filter(Instant.EPOCH::isBefore);
+        } catch (DateTimeException missingOrInvalid) {
+            return Optional.empty();
+        }
     }
 
     /** Returns the size limit of a bucket, 0 if it has none, or empty if MinIO does not reveal it. */

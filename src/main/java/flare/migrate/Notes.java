@@ -8,6 +8,7 @@ final class Notes {
 
     private final String subject;
     private final List<ImportReport.Entry> entries = new ArrayList<>();
+    private boolean lacksSetting;
 
     Notes(String subject) {
         this.subject = subject;
@@ -19,6 +20,16 @@ final class Notes {
 
     void missing(String message) {
         entries.add(new ImportReport.Entry(ImportReport.Kind.MISSING, subject, null, null, message));
+    }
+
+    /** Notes a setting that a later run could still copy, so that the bucket must stay open. */
+    void missingSetting(String message) {
+        lacksSetting = true;
+        missing(message);
+    }
+
+    boolean lacksSetting() {
+        return lacksSetting;
     }
 
     List<ImportReport.Entry> entries() {

@@ -92,7 +92,7 @@ final class NotificationCopy {
         }
         Map<String, XmlElement> rules = new LinkedHashMap<>();
         if (target.exists()) {
-            Setting.readSubresource(target.client(), target.name(), SUBRESOURCE)
+            Setting.readSubresource(target.client(), target.name(), SUBRESOURCE, ROOT)
                     .ifPresent(response ->
                             response.xml(ROOT).children().forEach(rule -> rules.put(rule.value("Id"), rule)));
         }

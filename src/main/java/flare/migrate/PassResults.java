@@ -18,13 +18,13 @@ final class PassResults {
     final AtomicLong stale = new AtomicLong();
 
     private final String subject;
-    private final String staleRemedy;
+    private final boolean isFinished;
     private final ImportReport report;
     private final ImportProgress progress;
 
     PassResults(String subject, boolean isFinished, ImportReport report, ImportProgress progress) {
         this.subject = subject;
-        this.staleRemedy = isFinished ? "" : ". A run with --remove deletes it in Flare";
+        this.isFinished = isFinished;
         this.report = report;
         this.progress = progress;
     }
@@ -77,6 +77,8 @@ final class PassResults {
                 subject,
                 finding.key(),
                 finding.versionId().isEmpty() ? null : finding.versionId(),
-                finding.message() + (isStale ? staleRemedy : "")));
+                isFinished
+                        ? finding.messageWithoutDeletionAdvice()
+                        : finding.message() + (isStale ? ". A run with --remove deletes it in Flare" : "")));
     }
 }

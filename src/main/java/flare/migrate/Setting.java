@@ -1,5 +1,6 @@
 package flare.migrate;
 
+import flare.mirror.ListingPage;
 import flare.model.BucketName;
 import flare.remote.RemoteException;
 import flare.remote.RemoteRequest;
@@ -11,6 +12,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /** The bucket settings that an import copies, in the order in which they are written. */
@@ -26,8 +28,11 @@ enum Setting {
     PUBLIC_ACCESS_BLOCK("publicAccessBlock", "PublicAccessBlockConfiguration", "public access block"),
     LIFECYCLE("lifecycle", "LifecycleConfiguration", "lifecycle rules");
 
-    /** The statuses with which stores report that a setting is unset or unsupported. */
-    private static final Set<Integer> ABSENT_STATUSES = Set.of(400, 404, 405, 501);
+    private static final Set<Integer> UNSUPPORTED_STATUSES = Set.of(405, 501);
+
+    /** The codes with which a store can report an unset or unsupported setting with status 400. */
+    private static final Pattern ABSENT_CODE =
+            Pattern.compile("NoSuch|NotFound|NotImplemented|NotSupported|Unsupported");
 
     private final String subresource;
     private final String root;
@@ -49,26 +54,55 @@ enum Setting {
 
     /** Returns the response with the document, or empty if the bucket does not have the setting. */
     Optional<RemoteResponse> read(S3Client client, String bucket) {
-        // A store that does not know the subresource may ignore it and return a listing.
-        return readSubresource(client, bucket, subresource)
-                .filter(response -> this == POLICY
-                        ? response.text().stripLeading().startsWith("{")
-                        : response.findXml(root)
-                                .filter(document -> document.hasChildren())
-                                .isPresent());
+        return readSubresource(client, bucket, subresource, root)
+                .filter(response -> this == POLICY || response.xml(root).hasChildren());
     }
 
-    static Optional<RemoteResponse> readSubresource(S3Client client, String bucket, String subresource) {
+    /**
+     * Returns empty only if the store states that the subresource is unset or unsupported. Throws
+     * {@link RemoteException} for any other response that is not the document.
+     *
+     * @param root the name of the root element, or an empty string for a JSON document
+     */
+    static Optional<RemoteResponse> readSubresource(S3Client client, String bucket, String subresource, String root) {
         RemoteResponse response =
                 client.query(RemoteRequest.bucket("GET", bucket).subresource(subresource));
-        if (response.isSuccess()) {
-            return Optional.of(response);
-        }
-        RemoteException failure = client.failure(response);
-        if (!ABSENT_STATUSES.contains(response.status()) || failure.code().equals("NoSuchBucket")) {
+        if (!response.isSuccess()) {
+            RemoteException failure = client.failure(response);
+            if (meansAbsent(failure, response)) {
+                return Optional.empty();
+            }
             throw failure;
         }
-        return Optional.empty();
+        if (root.isEmpty()
+                ? response.text().stripLeading().startsWith("{")
+                : response.findXml(root).isPresent()) {
+            return Optional.of(response);
+        }
+        // A store that does not know the subresource may ignore it and return a listing.
+        if (response.rootName().equals(ListingPage.OBJECTS_ROOT)
+                || response.status() == 204
+                || (response.isBlank() && isFromStore(response))) {
+            return Optional.empty();
+        }
+        throw new RemoteException(
+                response.status(), "", client.endpoint() + " returned no valid document for ?" + subresource);
+    }
+
+    private static boolean meansAbsent(RemoteException failure, RemoteResponse response) {
+        return !failure.code().equals("NoSuchBucket")
+                && switch (failure.status()) {
+                    case 400 -> ABSENT_CODE.matcher(failure.code()).find();
+                    // Garage sends no body.
+case 404 -> response.isBlank() || isFromStore(response);
+                    default -> UNSUPPORTED_STATUSES.contains(failure.status());
+                };
+    }
+
+    /** A proxy without a backend can also return 404 or an empty page. */
+    private static boolean isFromStore(RemoteResponse response) {
+        return response.rootName().equals("Error")
+                || response.header("x-amz-request-id").isPresent();
     }
 
     void write(S3Client client, String bucket, String document) {

@@ -4,6 +4,7 @@ import flare.migrate.ImportReport.Kind;
 import flare.remote.RemoteException;
 import flare.remote.RemoteResponse;
 import java.util.EnumMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
@@ -20,6 +21,7 @@ final class SettingsCopy {
     private final ImportReport report;
     private final boolean dryRun;
     private final Map<Setting, String> current = new EnumMap<>(Setting.class);
+    private boolean hasRejected;
 
     SettingsCopy(TargetBucket target, SourceSettings source, ImportReport report, boolean dryRun) {
         this.target = target;
@@ -43,23 +45,43 @@ final class SettingsCopy {
                 .filter(document -> wanted == null || !setting.isSame(target.name(), document, wanted));
     }
 
+    boolean isSetInFlare(Setting setting) {
+        return current.containsKey(setting);
+    }
+
+    /** Returns true if Flare has rejected a write. */
+    boolean hasRejected() {
+        return hasRejected;
+    }
+
+    /** Returns the source's settings that are absent or different in Flare. */
+    List<Setting> findUnmatched() {
+        return source.documents().keySet().stream()
+                .filter(setting ->
+                        !isSetInFlare(setting) || findDiffering(setting).isPresent())
+                .toList();
+    }
+
+    void reportOwnSettings() {
+        for (Setting setting : current.keySet()) {
+            // Every bucket in Flare has an object ownership, and the survey reports a policy.
+            if (!source.has(setting) && setting != Setting.OWNERSHIP && setting != Setting.POLICY) {
+                add(Kind.DIFFERENCE, "Only Flare has this setting, which stays: " + setting.label());
+            }
+        }
+    }
+
     /** Writes the settings that must be in place before the first version. */
     void writeInitial() {
-        for (Setting setting : Setting.values()) {
-            String document = source.documents().get(setting);
-            if (document == null) {
-                // Every bucket in Flare has an object ownership, and the survey reports a policy.
-                if (current.containsKey(setting) && setting != Setting.OWNERSHIP && setting != Setting.POLICY) {
-                    add(Kind.DIFFERENCE, "Only Flare has this setting, which stays: " + setting.label());
-                }
-            } else if (setting == Setting.OBJECT_LOCK) {
+        source.documents().forEach((setting, document) -> {
+            if (setting == Setting.OBJECT_LOCK) {
                 if (!current.containsKey(setting)) {
                     write(setting, SourceSettings.LOCK_WITHOUT_RETENTION, setting.label());
                 }
             } else if (setting != Setting.LIFECYCLE) {
                 write(setting, document, setting.label());
             }
-        }
+        });
     }
 
     /** Returns false if Flare has rejected a setting. */
@@ -92,6 +114,7 @@ final class SettingsCopy {
             if (e.isTransient()) {
                 throw e;
             }
+            hasRejected = true;
             add(Kind.MISSING, "Cannot set the " + label + ": " + e.getMessage());
             return false;
         }

@@ -16,25 +16,25 @@ final class SourceListing {
 
     private final RemoteSource source;
     private final boolean versioned;
-    private final List<String> misplacedKeys;
+    private final List<String> omittedKeys;
     private final List<String> namedKeys;
     private final Set<String> absentKeys = new LinkedHashSet<>();
     private final Set<String> keysWithUnknownHistory = new LinkedHashSet<>();
 
     /**
-     * @param misplacedKeys the result of {@link RemoteSource#findMisplacedKeys}
+     * @param omittedKeys the result of {@link RemoteSource#findOmittedKeys}
      * @param namedKeys the keys that the operator has named with {@code --keys}
      */
-    SourceListing(RemoteSource source, boolean versioned, List<String> misplacedKeys, List<String> namedKeys) {
+    SourceListing(RemoteSource source, boolean versioned, List<String> omittedKeys, List<String> namedKeys) {
         this.source = source;
         this.versioned = versioned;
-        this.misplacedKeys = misplacedKeys;
+        this.omittedKeys = omittedKeys;
         this.namedKeys = namedKeys;
     }
 
     /** Starts a new listing, which also passes each key to the observer. */
     Iterator<KeyVersions> list(Consumer<KeyVersions> observer) {
-        Iterator<KeyVersions> complete = new NamedKeys(source.list(), misplacedKeys, this::lookUpOmitted);
+        Iterator<KeyVersions> complete = new NamedKeys(source.list(), omittedKeys, this::lookUpOmitted);
         Iterator<KeyVersions> listing = new NamedKeys(complete, namedKeys, this::lookUp);
         return new Iterator<>() {
             @Override

@@ -5,6 +5,7 @@ import flare.remote.RemoteException;
 import flare.remote.RemoteResponse;
 import flare.remote.S3Client;
 import flare.xml.XmlElement;
+import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
@@ -16,8 +17,13 @@ import java.util.function.Predicate;
  *
  * @param quotaBytes 0 for no quota
  * @param notificationRules as the source returned them, or empty if they cannot be read
+ * @param unreadable a description of each setting that may or may not be set
  */
-record SourceSettings(Map<Setting, String> documents, long quotaBytes, Optional<List<XmlElement>> notificationRules) {
+record SourceSettings(
+        Map<Setting, String> documents,
+        long quotaBytes,
+        Optional<List<XmlElement>> notificationRules,
+        List<String> unreadable) {
 
     static final String LOCK_WITHOUT_RETENTION =
             "<ObjectLockConfiguration><ObjectLockEnabled>Enabled</ObjectLockEnabled></ObjectLockConfiguration>";
@@ -28,7 +34,7 @@ record SourceSettings(Map<Setting, String> documents, long quotaBytes, Optional<
 
     /** Reads all settings. Adds a note for each setting that is changed or left out. */
     static SourceSettings read(S3Client client, Optional<MinioAdmin> minio, String bucket, Notes notes) {
-        Reader reader = new Reader(client, minio.isPresent(), bucket, notes);
+        Reader reader = new Reader(client, minio.isPresent(), bucket, notes, new ArrayList<>());
         Map<Setting, String> documents = new EnumMap<>(Setting.class);
         for (Setting setting : Setting.values()) {
             reader.read(setting).ifPresent(document -> documents.put(setting, document));
@@ -38,14 +44,14 @@ record SourceSettings(Map<Setting, String> documents, long quotaBytes, Optional<
         if (quota.isEmpty()) {
             notes.difference("The source's credentials may not read the quota. Set it with 'flare bucket quota'");
         }
-        return new SourceSettings(documents, quota.orElse(0L), reader.readNotificationRules());
+        return new SourceSettings(documents, quota.orElse(0L), reader.readNotificationRules(), reader.unreadable());
     }
 
     boolean has(Setting setting) {
         return documents.containsKey(setting);
     }
 
-    private record Reader(S3Client client, boolean isMinio, String bucket, Notes notes) {
+    private record Reader(S3Client client, boolean isMinio, String bucket, Notes notes, List<String> unreadable) {
 
         Optional<String> read(Setting setting) {
             try {
@@ -53,15 +59,28 @@ record SourceSettings(Map<Setting, String> documents, long quotaBytes, Optional<
                         .flatMap(response -> translate(setting, response))
                         .map(document -> setting.normalize(bucket, document));
             } catch (FlareException e) {
-                notes.missing("Flare does not accept the " + setting.label() + ". " + e.getMessage());
+                notes.missingSetting("Flare does not accept the " + setting.label() + ". " + e.getMessage());
                 return setting == Setting.OBJECT_LOCK ? Optional.of(LOCK_WITHOUT_RETENTION) : Optional.empty();
             } catch (RemoteException e) {
+                requireAboutSetting(e);
                 if (e.status() != 403) {
-                    throw e;
+                    unreadable.add("Cannot read the source's " + setting.label() + " (" + e.getMessage()
+                            + "). Check that the bucket has no such setting");
+                    return Optional.empty();
                 }
                 throw new ImportRejectedException(
                         "The source's credentials may not read the " + setting.label() + " of bucket " + bucket
                                 + ". Use the source's root credentials, or allow s3:Get* and s3:List*.");
+            }
+        }
+
+        /** Rethrows a failure that concerns the whole bucket or store. */
+        private static void requireAboutSetting(RemoteException failure) {
+            if (failure.isTransient()
+                    || failure.isCredentialFailure()
+                    || failure.status() / 100 == 3
+                    || failure.code().equals("NoSuchBucket")) {
+                throw failure;
             }
         }
 
@@ -120,17 +139,14 @@ record SourceSettings(Map<Setting, String> documents, long quotaBytes, Optional<
 
         Optional<List<XmlElement>> readNotificationRules() {
             try {
-                // A store that does not know the subresource may ignore it and return a listing.
-                return Optional.of(Setting.readSubresource(client, bucket, NotificationCopy.SUBRESOURCE)
-                        .filter(response -> response.text().contains("<" + NotificationCopy.ROOT))
+                return Optional.of(Setting.readSubresource(
+                                client, bucket, NotificationCopy.SUBRESOURCE, NotificationCopy.ROOT)
                         .map(response -> response.xml(NotificationCopy.ROOT).children())
                         .orElse(List.of()));
             } catch (FlareException malformed) {
                 return Optional.empty();
             } catch (RemoteException e) {
-                if (e.status() != 403) {
-                    throw e;
-                }
+                requireAboutSetting(e);
                 return Optional.empty();
             }
         }
@@ -161,15 +177,14 @@ record SourceSettings(Map<Setting, String> documents, long quotaBytes, Optional<
         /** The import does not need these documents, so a source may deny access to them. */
         private boolean has(String subresource, String root, Predicate<XmlElement> isSet) {
             try {
-                return Setting.readSubresource(client, bucket, subresource)
+                return Setting.readSubresource(client, bucket, subresource, root)
                         .flatMap(response -> response.findXml(root))
                         .filter(isSet)
                         .isPresent();
             } catch (RemoteException e) {
-                if (e.status() != 403) {
-                    throw e;
-                }
-                notes.difference("The source's credentials may not read ?" + subresource + ", so it was not checked");
+                requireAboutSetting(e);
+                notes.difference(
+                        "Cannot read the source's ?" + subresource + ", so it was not checked: " + e.getMessage());
                 return false;
             }
         }

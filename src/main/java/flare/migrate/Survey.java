@@ -20,9 +20,6 @@ import org.jspecify.annotations.Nullable;
  */
 final class Survey {
 
-    /** A version that the source should be able to return. */
-    record Sample(String key, Version version) {}
-
     /** Estimates of the heap that a step and a tag need, without their text. */
     private static final int STEP_BYTES = 400;
 
@@ -31,10 +28,11 @@ final class Survey {
     private final long maxKeptBytes;
     private final Instant now;
     private final List<KeyPlan> plans = new ArrayList<>();
-    private Optional<Sample> sample = Optional.empty();
     private long planBytes;
     private long uncopyable;
     private long newestRemovalMillis;
+
+    final Samples samples = new Samples();
 
     long listedKeys;
     /** The number of imported keys that the source no longer lists. */
@@ -62,8 +60,8 @@ final class Survey {
             versions++;
             bytes += version.size();
             hasReplicas |= version.isReplica();
-            if (sample.isEmpty() && version.kind() == Version.Kind.OBJECT) {
-                sample = Optional.of(new Sample(key.key(), version));
+            if (version.kind() == Version.Kind.OBJECT) {
+                samples.add(key.key(), version);
             }
         }
     }
@@ -139,9 +137,5 @@ final class Survey {
 
     long keptBytes() {
         return planBytes <= maxKeptBytes ? planBytes : 0;
-    }
-
-    Optional<Sample> sample() {
-        return sample;
     }
 }

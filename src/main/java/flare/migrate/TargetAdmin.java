@@ -21,4 +21,6 @@ public interface TargetAdmin {
 
     /** Imports the zip file of MinIO's IAM export, and returns the entries for the report. */
     List<ImportReport.Entry> importUsers(byte[] export, boolean dryRun);
+
+    boolean hasQuota(String bucket, long maxBytes);
 }

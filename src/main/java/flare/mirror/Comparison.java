@@ -58,7 +58,8 @@ public final class Comparison implements Iterator<KeyPlan> {
         return KeyVersions.KEY_ORDER.compare(left, right) <= 0 ? left : right;
     }
 
-    private static final class Cursor {
+    /** A position in a listing, which checks the order of the keys. */
+    static final class Cursor {
 
         private final String side;
         private final Iterator<KeyVersions> listing;
@@ -81,6 +82,19 @@ public final class Comparison implements Iterator<KeyPlan> {
                 previousKey = head.key();
             }
             return head == null ? null : head.key();
+        }
+
+        /** Skips all keys up to and including this one. Returns true if the key was among them. */
+        boolean skipPast(String key) {
+            for (String next = peekKey();
+                    next != null && KeyVersions.KEY_ORDER.compare(next, key) <= 0;
+                    next = peekKey()) {
+                head = null;
+                if (next.equals(key)) {
+                    return true;
+                }
+            }
+            return false;
         }
 
         KeyVersions take(String key) {

@@ -29,6 +29,11 @@ public interface Content extends AutoCloseable {
 
     Properties properties();
 
+    /** Describes the headers of the version that {@link #properties} cannot represent exactly. */
+    default List<String> describeLostHeaders() {
+        return List.of();
+    }
+
     /** Returns the sizes of the parts of a multipart version, or an empty list if the source does not reveal them. */
     List<Long> readPartSizes(int parts);
 

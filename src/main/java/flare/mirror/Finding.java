@@ -24,6 +24,11 @@ public record Finding(Kind kind, String key, String versionId, String message) {
         ALTERED
     }
 
+    /** Returns the message without its advice to delete versions, which is safe only if an import can follow. */
+    public String messageWithoutDeletionAdvice() {
+        return message.replaceFirst("\\. Delete .*", "");
+    }
+
     static Finding of(Kind kind, String key, Version version, String message) {
         return new Finding(kind, key, version.id(), message);
     }

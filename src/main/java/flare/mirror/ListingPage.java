@@ -22,7 +22,7 @@ import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 
 /**
- * A parsed response of ListObjectVersions or ListObjectsV2.
+ * A parsed response of ListObjectVersions, ListObjectsV2 or ListObjects.
  *
  * @param entries sorted by key, and with the newest version of each key first
  * @param next the query parameters that request the next page; empty on the last page
@@ -42,6 +42,12 @@ public record ListingPage(List<Entry> entries, Map<String, String> next) {
             .thenComparingLong(entry -> -entry.version().modifiedMillis());
 
     public static ListingPage parse(XmlElement root) {
+        ListingPage page = parseInDocumentOrder(root);
+        return new ListingPage(interleave(page.entries()), page.next());
+    }
+
+    /** Parses a page of a store that is known to list versions and delete markers in their true order. */
+    static ListingPage parseInDocumentOrder(XmlElement root) {
         UnaryOperator<String> decode =
                 root.optionalValue("EncodingType").orElse("").equals("url")
                         ? PercentCode::decodeQueryLeniently
@@ -54,7 +60,7 @@ public record ListingPage(List<Entry> entries, Map<String, String> next) {
             }
         }
         boolean isTruncated = root.optionalValue("IsTruncated").orElse("").equalsIgnoreCase("true");
-        return new ListingPage(interleave(entries), isTruncated ? next(root, decode) : Map.of());
+        return new ListingPage(entries, isTruncated ? next(root, entries, decode) : Map.of());
     }
 
     /**
@@ -79,12 +85,20 @@ public record ListingPage(List<Entry> entries, Map<String, String> next) {
         }
     }
 
-    /** The markers are opaque. MinIO, for example, appends the name of its listing cache to the key. */
-    private static Map<String, String> next(XmlElement root, UnaryOperator<String> decode) {
+    /**
+     * The markers are opaque. MinIO, for example, appends the name of its listing cache to the key. Older versions of
+     * Ceph encode the keys but not the marker, so a marker that already equals the last key is not decoded.
+     */
+    private static Map<String, String> next(XmlElement root, List<Entry> entries, UnaryOperator<String> decode) {
+        Optional<String> lastKey = entries.stream().map(Entry::key).max(KeyVersions.KEY_ORDER);
         Map<String, String> next = new LinkedHashMap<>();
         text(root, "NextContinuationToken").ifPresent(token -> next.put("continuation-token", token));
-        text(root, "NextKeyMarker").ifPresent(key -> next.put("key-marker", decode.apply(key)));
+        text(root, "NextKeyMarker")
+                .ifPresent(key -> next.put("key-marker", lastKey.equals(Optional.of(key)) ? key : decode.apply(key)));
         text(root, "NextVersionIdMarker").ifPresent(id -> next.put("version-id-marker", id));
+        if (next.isEmpty() && root.name().equals(OBJECTS_ROOT) && !entries.isEmpty()) {
+            next.put("marker", entries.get(entries.size() - 1).key());
+        }
         if (next.isEmpty()) {
             throw new InvalidListingException("The listing is truncated, but has no marker for the next page");
         }

@@ -1,12 +1,14 @@
 package flare.mirror;
 
+import flare.model.Fault;
 import flare.model.FlareException;
 import flare.model.VersionLock;
+import flare.model.replica.Replica;
 import flare.remote.RemoteException;
 import flare.remote.RetryPolicy;
 import java.time.Clock;
+import java.time.Instant;
 import java.util.Iterator;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -14,17 +16,18 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Predicate;
 
 /**
- * Runs the plans for one pair of buckets: several keys at a time, and the steps of each key in order. A failed step
- * ends the plan of its key, because newer versions must not be written before the failed one.
+ * Runs the plans for one pair of buckets: several keys at a time, and the steps of each key in order. A failed copy
+ * normally ends the plan of its key, because the version could not be inserted below a newer one later.
  */
 public final class Mirror {
 
     /** The limit on the steps that are queued or running. A single larger plan runs alone. */
     private static final int MAX_QUEUED_STEPS = 10_000;
 
-    /** The minimum number of keys that must fail in a row before the store counts as unavailable. */
+    /** The minimum number of steps that must fail in a row before the store counts as unavailable. */
     private static final int MIN_CONSECUTIVE_FAILURES = 3;
 
     public enum Mode {
@@ -38,6 +41,14 @@ public final class Mirror {
 
     /** @param parallelism the number of keys that are processed at a time */
     public record Limits(int parallelism, RateLimit rate, RetryPolicy retries) {}
+
+    /**
+     * The reaction to failed steps.
+     *
+     * @param skipsFailedVersions true if no later pass will copy a failed version, so that newer ones must not wait
+     * @param isStoreUp checks with other objects if the store that has returned this failure still works
+     */
+    public record FailurePolicy(boolean skipsFailedVersions, Predicate<RemoteException> isStoreUp) {}
 
     /** Receives the results of steps. Several threads call it concurrently. */
     public interface Listener {
@@ -54,9 +65,15 @@ public final class Mirror {
     private final Source source;
     private final Sink sink;
     private final Limits limits;
+    private final FailurePolicy failures;
     private final Clock clock;
 
     public Mirror(Source source, Sink sink, Limits limits, Clock clock) {
+        this(source, sink, limits, new FailurePolicy(false, failure -> false), clock);
+    }
+
+    public Mirror(Source source, Sink sink, Limits limits, FailurePolicy failures, Clock clock) {
+        this.failures = failures;
         this.source = source;
         this.sink = sink;
         this.limits = limits;
@@ -125,39 +142,81 @@ public final class Mirror {
         }
 
         private void runKey(KeyPlan plan) {
-            List<Step> steps = plan.steps();
-            for (int i = 0; i < steps.size() && fatal.get() == null; i++) {
-                Step step = steps.get(i);
-                try {
-                    runStep(plan.key(), step);
-                } catch (VersionUnavailableException e) {
-                    listener.found(new Finding(e.kind(), plan.key(), versionId(step), String.valueOf(e.getMessage())));
-                } catch (RemoteException | FlareException e) {
-                    long newer = steps.stream()
-                            .skip(i + 1L)
-                            .filter(Step.Copy.class::isInstance)
-                            .count();
-                    String message = e.getMessage() + (newer == 0 ? "" : ". Newer versions not copied: " + newer);
-                    listener.found(new Finding(Finding.Kind.FAILED, plan.key(), versionId(step), message));
-                    if (e instanceof RemoteException remote && isOutage(remote)) {
-                        throw remote;
-                    }
+            long newer =
+                    plan.steps().stream().filter(Step.Copy.class::isInstance).count();
+            boolean lacksCopy = false;
+            for (Step step : plan.steps()) {
+                boolean isCopy = step instanceof Step.Copy;
+                newer -= isCopy ? 1 : 0;
+                // A replica that the source has deleted may now be the only readable version of its key.
+                if (fatal.get() != null
+                        || (lacksCopy && (step instanceof Step.Remove || !failures.skipsFailedVersions()))) {
                     return;
                 }
+                try {
+                    runStep(plan.key(), step);
+                    if (readsSource(step)) {
+                        consecutiveFailures.set(0);
+                    }
+                } catch (VersionUnavailableException e) {
+                    String remedy = e.kind() == Finding.Kind.FAILED
+                            ? " at the source during the import. Repeat the import"
+                            : "";
+                    listener.found(new Finding(e.kind(), plan.key(), versionId(step), e.getMessage() + remedy));
+                } catch (RemoteException | FlareException e) {
+                    String message = String.valueOf(e.getMessage()).replaceFirst("\\.$", "")
+                            + (isCopy ? describeGap(newer) : "");
+                    listener.found(new Finding(Finding.Kind.FAILED, plan.key(), versionId(step), message));
+                    if (e instanceof RemoteException remote
+                            && isOutage(remote, isCopy && newer > 0 && failures.skipsFailedVersions())) {
+                        throw remote;
+                    }
+                    lacksCopy |= isCopy;
+                }
             }
-            consecutiveFailures.set(0);
         }
 
-        private boolean isOutage(RemoteException failure) {
-            return failure.isFull()
-                    || (failure.isConnectionFailure()
-                            && consecutiveFailures.incrementAndGet() >= Math.max(threads, MIN_CONSECUTIVE_FAILURES));
+        private String describeGap(long newerCopies) {
+            if (failures.skipsFailedVersions()) {
+                return newerCopies == 0 ? ". Flare may return an older version of the key" : "";
+            }
+            return newerCopies == 0
+                    ? ""
+                    : ". Newer versions not copied: " + newerCopies
+                            + ". If the error lasts, --final --force copies them without this version";
+        }
+
+        /**
+         * Damaged objects cause the same errors as an outage, so only other objects can decide.
+         *
+         * @param skipsVersion true if going on would leave the failed version out for good
+         */
+        private boolean isOutage(RemoteException failure, boolean skipsVersion) {
+            if (failure.isFull() || failure.isCredentialFailure()) {
+                return true;
+            }
+            if (!failure.isTransient()
+                    || (!skipsVersion
+                            && consecutiveFailures.incrementAndGet() < Math.max(threads, MIN_CONSECUTIVE_FAILURES))) {
+                return false;
+            }
+            consecutiveFailures.set(0);
+            return !failures.isStoreUp().test(failure);
+        }
+
+        /** Fails as Flare would for a version from the future. */
+        private void requireStorableDate(Step.Copy copy) {
+            Instant date = Instant.ofEpochMilli(copy.orderMillis());
+            if (date.isAfter(clock.instant().plus(Replica.MAX_AHEAD))) {
+                throw new FlareException(Fault.INVALID_ARGUMENT, "It is dated " + date + ", which is in the future");
+            }
         }
 
         private void runStep(String key, Step step) {
             if (step instanceof Step.Copy copy) {
                 write(key, step, "It is not in Flare yet", () -> copier.copy(key, copy));
                 if (mode == Mode.PREDICT) {
+                    requireStorableDate(copy);
                     copier.predict(key, copy);
                 }
             } else if (step instanceof Step.Amend amend) {
@@ -167,10 +226,7 @@ public final class Mirror {
                 KeyPlan.amendments(key, compare.replica(), wanted, clock.instant())
                         .forEach(amendment -> runStep(key, amendment));
             } else if (step instanceof Step.CompareBytes compare) {
-                if (!copier.hasSameBytes(key, compare)) {
-                    String message = "Its data differs from the source's. Delete it in Flare, and repeat the import";
-                    listener.found(Finding.of(Finding.Kind.DATA_DIFFERS, key, compare.version(), message));
-                }
+                copier.compare(key, compare);
             } else if (step instanceof Step.Remove remove) {
                 remove(key, remove);
             } else if (step instanceof Step.Report report) {
@@ -227,6 +283,12 @@ public final class Mirror {
             VersionLock lock = state == null ? VersionLock.NONE : state.lock();
             return lock.preventsDeletion(clock.instant(), false);
         }
+    }
+
+    private static boolean readsSource(Step step) {
+        return step instanceof Step.Copy copy
+                ? !copy.version().isMarker()
+                : !(step instanceof Step.Report || step instanceof Step.Amend);
     }
 
     private static String versionId(Step step) {

@@ -11,8 +11,10 @@ import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.time.DateTimeException;
 import java.time.OffsetDateTime;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
@@ -35,6 +37,8 @@ public record ObjectFields(Map<String, String> values) {
             "expires",
             "x-amz-website-redirect-location",
             "x-amz-storage-class");
+
+    private static final Set<String> ARCHIVE_CLASSES = Set.of("GLACIER", "DEEP_ARCHIVE");
 
     public static ObjectFields of(HttpHeaders headers) {
         Map<String, String> values = new HashMap<>();
@@ -63,6 +67,28 @@ public record ObjectFields(Map<String, String> values) {
             }
         });
         return stored;
+    }
+
+    /** Describes the headers that {@link #storedHeaders} omits or converts. */
+    List<String> describeLostHeaders() {
+        List<String> lost = new ArrayList<>();
+        values.forEach((name, value) -> {
+            if (name.startsWith("x-minio-meta-")) {
+                lost.add("The header " + name + " is left out, because Flare stores only x-amz-meta-* metadata");
+            } else if (name.equals("x-amz-missing-meta") && !value.equals("0")) {
+                lost.add("Some of its metadata is left out, because the source cannot return it in headers");
+            } else if (STORED_HEADERS.contains(name)
+                    && value.chars().anyMatch(c -> c > 0x7F)
+                    && decodeUtf8(value).equals(value)) {
+                lost.add("The value of " + name + " is converted from Latin-1 to UTF-8");
+            }
+        });
+        return lost;
+    }
+
+    boolean mayBeArchived() {
+        return get("x-amz-storage-class").filter(ARCHIVE_CLASSES::contains).isPresent()
+                || get("x-amz-archive-status").isPresent();
     }
 
     /** The HTTP client reads each byte of a header as one character, but stores return the UTF-8 that clients sent. */

@@ -25,6 +25,7 @@ final class RemoteContent implements Content {
     private final String key;
     private final Version version;
     private final Properties properties;
+    private final ObjectFields fields;
 
     /** The body of the GET request that returned the properties, until it is read. */
     private @Nullable ByteStream wholeBody;
@@ -37,8 +38,12 @@ final class RemoteContent implements Content {
         boolean isOneRequest = needsData && version.size() <= MAX_RANGE_BYTES && PartLayout.partCount(version) == 0;
         S3Client.Download download = isOneRequest ? download(withChecksums("GET")) : head();
         try {
-            ObjectFields fields = ObjectFields.of(download.headers());
+            this.fields = ObjectFields.of(download.headers());
             requireUnchanged(fields);
+            if (!isOneRequest && fields.mayBeArchived()) {
+                // Only a GET reveals that the data has to be restored first.
+                download(source.requestStart(key, version)).body().close();
+            }
             this.properties = new Properties(
                     fields.storedHeaders(),
                     tagsAndLock(fields),
@@ -69,6 +74,12 @@ final class RemoteContent implements Content {
         try {
             return client.download(request);
         } catch (RemoteException e) {
+            if (e.code().equals("InvalidObjectState")) {
+                throw new RemoteException(
+                        e.status(),
+                        e.code(),
+                        "It is archived (InvalidObjectState). Restore it at " + client.endpoint());
+            }
             if (e.status() == 404 || e.status() == 405 || e.status() == 416) {
                 throw changed("deleted or overwritten");
             }
@@ -80,14 +91,21 @@ final class RemoteContent implements Content {
     }
 
     private void requireUnchanged(ObjectFields fields) {
-        if (!fields.etag().equals(version.etag())) {
+        if (version.hasEtag(fields.etag())) {
+            return;
+        }
+        // Only a null version can be overwritten, and a weak ETag indicates data that was transformed in transit.
+        if (version.isNull() && !fields.etag().isEmpty() && !fields.etag().startsWith("W/")) {
             throw changed("overwritten");
         }
+        throw RemoteException.unexpected(
+                client.endpoint(),
+                "the ETag '" + fields.etag() + "' instead of '" + version.etag()
+                        + "'. Check that no proxy alters its responses");
     }
 
     private static VersionUnavailableException changed(String change) {
-        return new VersionUnavailableException(
-                Finding.Kind.FAILED, "It was " + change + " at the source during the import. Repeat the import");
+        return new VersionUnavailableException(Finding.Kind.FAILED, "It was " + change);
     }
 
     /**
@@ -107,6 +125,11 @@ final class RemoteContent implements Content {
     @Override
     public Properties properties() {
         return properties;
+    }
+
+    @Override
+    public List<String> describeLostHeaders() {
+        return fields.describeLostHeaders();
     }
 
     /**
@@ -199,8 +222,8 @@ final class RemoteContent implements Content {
                 ByteBuffer buffer = current.next();
                 position += buffer == null ? 0 : buffer.remaining();
                 if (buffer == null ? position != bodyEnd : position > bodyEnd) {
-                    throw RemoteException.connection(
-                            client.endpoint() + " returned a body of another length than its listing states", null);
+                    throw RemoteException.unexpected(
+                            client.endpoint(), "a body of another length than its listing states");
                 }
                 if (buffer != null) {
                     return buffer;
@@ -216,9 +239,9 @@ final class RemoteContent implements Content {
             S3Client.Download download =
                     download(source.request("GET", key, version.id()).header("range", "bytes=" + range));
             body = download.body();
-            ObjectFields fields = ObjectFields.of(download.headers());
-            requireUnchanged(fields);
-            String returned = fields.get("content-range").orElse("bytes 0-" + (version.size() - 1) + "/");
+            ObjectFields ofRange = ObjectFields.of(download.headers());
+            requireUnchanged(ofRange);
+            String returned = ofRange.get("content-range").orElse("bytes 0-" + (version.size() - 1) + "/");
             if (!returned.startsWith("bytes " + range + "/")) {
                 throw new RemoteException(
                         download.status(), "", client.endpoint() + " did not return the requested range " + range);

@@ -4,6 +4,7 @@ import flare.model.FlareException;
 import flare.remote.RemoteRequest;
 import flare.remote.RemoteResponse;
 import flare.remote.S3Client;
+import flare.xml.XmlElement;
 import java.time.DateTimeException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -13,7 +14,6 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.NoSuchElementException;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -28,6 +28,12 @@ final class RemoteListing implements Iterator<KeyVersions> {
 
     private static final Set<Integer> UNSUPPORTED_STATUSES = Set.of(200, 400, 405, 501);
 
+    private enum Operation {
+        VERSIONS,
+        OBJECTS_V2,
+        OBJECTS_V1
+    }
+
     /** A page that has not been parsed yet, with the expected name of its root element. */
     private record Download(RemoteResponse response, String root) {}
 
@@ -36,14 +42,14 @@ final class RemoteListing implements Iterator<KeyVersions> {
     private final Deque<ListingPage.Entry> entries = new ArrayDeque<>();
     private @Nullable CompletableFuture<Download> nextPage;
     private Map<String, String> lastMarkers = Map.of();
-    private volatile boolean listsVersions;
+    private volatile Operation operation;
 
     RemoteListing(S3Client client, RemoteSource.Bucket bucket) {
-        this(client, bucket, true);
+        this(client, bucket, Operation.VERSIONS);
     }
 
-    private RemoteListing(S3Client client, RemoteSource.Bucket bucket, boolean listsVersions) {
-        this.listsVersions = listsVersions;
+    private RemoteListing(S3Client client, RemoteSource.Bucket bucket, Operation operation) {
+        this.operation = operation;
         this.client = client;
         this.bucket = bucket;
         this.nextPage = fetchInBackground(Map.of());
@@ -51,16 +57,23 @@ final class RemoteListing implements Iterator<KeyVersions> {
 
     /** Lists the current objects with ListObjectsV2, in the store's own order. */
     static RemoteListing ofCurrentObjects(S3Client client, RemoteSource.Bucket bucket) {
-        return new RemoteListing(client, bucket, false);
+        return new RemoteListing(client, bucket, Operation.OBJECTS_V2);
     }
 
-    /** Returns true if ListObjectVersions needs several pages, and the store is neither MinIO nor Flare. */
-    static boolean hasPlainVersionPages(S3Client client, RemoteSource.Bucket bucket) {
-        RemoteListing listing = new RemoteListing(client, bucket);
-        ListingPage first = listing.parse(await(Objects.requireNonNull(listing.nextPage)));
-        return listing.listsVersions
-                && !first.next().isEmpty()
-                && first.entries().stream().allMatch(entry -> entry.version().tagsAndLock() == null);
+    /** Starts a listing of the current objects that does not share this listing's operation. */
+    RemoteListing withOtherOperation() {
+        return operation == Operation.VERSIONS
+                ? ofCurrentObjects(client, bucket)
+                : new RemoteListing(client, bucket, Operation.OBJECTS_V1);
+    }
+
+    /** Waits for the next page, and returns true if it has the extension of MinIO and Flare. */
+    boolean showsMetadata() {
+        return hasNext() && entries.stream().anyMatch(entry -> entry.version().tagsAndLock() != null);
+    }
+
+    boolean hasMoreVersionPages() {
+        return operation == Operation.VERSIONS && nextPage != null;
     }
 
     @Override
@@ -121,21 +134,41 @@ final class RemoteListing implements Iterator<KeyVersions> {
         }
     }
 
-    private Download fetch(Map<String, String> markers) {
+    private RemoteRequest request(Map<String, String> markers) {
         RemoteRequest request = RemoteRequest.bucket("GET", bucket.name()).parameter("encoding-type", "url");
         for (Map.Entry<String, String> marker : markers.entrySet()) {
             request = request.parameter(marker.getKey(), marker.getValue());
         }
-        Optional<RemoteResponse> versions = listsVersions ? listVersions(request, markers.isEmpty()) : Optional.empty();
-        listsVersions = versions.isPresent();
-        return versions.isPresent()
-                ? new Download(versions.get(), ListingPage.VERSIONS_ROOT)
-                : new Download(client.send(request.parameter("list-type", "2")), ListingPage.OBJECTS_ROOT);
+        return request;
+    }
+
+    private Download fetch(Map<String, String> markers) {
+        RemoteRequest request = request(markers);
+        if (operation == Operation.VERSIONS) {
+            Optional<RemoteResponse> versions = listVersions(request, markers.isEmpty());
+            if (versions.isPresent()) {
+                return new Download(versions.get(), ListingPage.VERSIONS_ROOT);
+            }
+            operation = Operation.OBJECTS_V2;
+        }
+        return new Download(
+                client.send(operation == Operation.OBJECTS_V2 ? request.parameter("list-type", "2") : request),
+                ListingPage.OBJECTS_ROOT);
     }
 
     private ListingPage parse(Download download) {
         try {
-            return ListingPage.parse(download.response().xml(download.root()));
+            RemoteResponse response = download.response();
+            Optional<XmlElement> root = response.findXml(download.root());
+            if (root.isEmpty()
+                    && operation == Operation.VERSIONS
+                    && response.text().contains("<UserMetadata>")) {
+                // MinIO writes metadata names as XML elements, even if XML does not allow their characters.
+                return ListingPage.parseInDocumentOrder(
+                        client.send(request(lastMarkers).subresource("versions"))
+                                .xml(download.root()));
+            }
+            return ListingPage.parse(root.orElseGet(() -> response.xml(download.root())));
         } catch (FlareException | NumberFormatException | DateTimeException e) {
             throw new InvalidListingException(
                     "Cannot parse the listing of " + bucket.name() + " at " + client.endpoint() + ": " + e.getMessage(),
@@ -152,7 +185,7 @@ final class RemoteListing implements Iterator<KeyVersions> {
             response = client.query(versions);
         }
         if (isFirstPage && !bucket.isVersioned() && UNSUPPORTED_STATUSES.contains(response.status())) {
-            return response.findXml(ListingPage.VERSIONS_ROOT).isPresent() ? Optional.of(response) : Optional.empty();
+            return response.rootName().equals(ListingPage.VERSIONS_ROOT) ? Optional.of(response) : Optional.empty();
         }
         return Optional.of(client.requireSuccess(response));
     }

@@ -1,6 +1,7 @@
 package flare.mirror;
 
 import flare.model.VersionLock;
+import flare.remote.ByteStream;
 import flare.remote.RemoteException;
 import flare.remote.RemoteRequest;
 import flare.remote.RemoteResponse;
@@ -35,8 +36,8 @@ public final class RemoteSource implements Source {
     }
 
     /** Returns current keys that {@link #list} may omit because of a fault in the store's paging. */
-    public List<String> findMisplacedKeys() {
-        return MisplacedKeys.find(client, bucket);
+    public List<String> findOmittedKeys() {
+        return OmittedKeys.find(client, bucket);
     }
 
     @Override
@@ -98,6 +99,26 @@ public final class RemoteSource implements Source {
             requireAllowed(get.subresource("retention"), "retention");
             requireAllowed(get.subresource("legal-hold"), "legal hold");
         }
+    }
+
+    /** Makes one attempt to read the start of a version. Throws {@link RemoteException} if it fails. */
+    public void readStart(String key, Version version) {
+        try (ByteStream body = client.download(requestStart(key, version)).body()) {
+            body.next();
+        }
+    }
+
+    /** Returns false if the version is not encrypted with a key of the store, or if its headers cannot be read. */
+    public boolean isEncrypted(String key, Version version) {
+        return client.retries()
+                .call(() -> client.sendOnce(request("HEAD", key, version.id())))
+                .header("x-amz-server-side-encryption")
+                .isPresent();
+    }
+
+    RemoteRequest requestStart(String key, Version version) {
+        RemoteRequest get = request("GET", key, version.id());
+        return version.size() == 0 ? get : get.header("range", "bytes=0-0");
     }
 
     private void requireAllowed(RemoteRequest request, String subject) {

@@ -27,6 +27,7 @@ public record Version(
     public static final long NOT_A_REPLICA = -1;
 
     private static final String HASH_PREFIX = "hashed-";
+    private static final int ENCRYPTED_ETAG_LENGTH = 96;
 
     public enum Kind {
         OBJECT,
@@ -59,6 +60,12 @@ public record Version(
     }
 
     boolean hasSameContent(Version other) {
-        return isMarker() == other.isMarker() && size == other.size && etag.equals(other.etag);
+        return isMarker() == other.isMarker() && size == other.size && hasEtag(other.etag);
+    }
+
+    /** MinIO's HEAD returns the ETag of an encrypted folder marker in encrypted form, unlike its GET and listings. */
+    boolean hasEtag(String other) {
+        return etag.equals(other)
+                || (size == 0 && (etag.length() == ENCRYPTED_ETAG_LENGTH) != (other.length() == ENCRYPTED_ETAG_LENGTH));
     }
 }

@@ -7,8 +7,6 @@ import flare.remote.RemoteException;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.util.ArrayList;
-import java.util.Arrays;
-import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
@@ -31,11 +29,6 @@ import org.jspecify.annotations.Nullable;
 final class VersionCopier {
 
     private static final Pattern MD5_ETAG = Pattern.compile("[0-9a-fA-F]{32}(-[0-9]+)?");
-    private static final String STORAGE_CLASS = "x-amz-storage-class";
-
-    /** The classes that Flare accepts by default. */
-    private static final Set<String> STORAGE_CLASSES =
-            Set.of("STANDARD", "STANDARD_IA", "ONEZONE_IA", "INTELLIGENT_TIERING", "REDUCED_REDUNDANCY", "GLACIER_IR");
 
     private final Source source;
     private final Sink sink;
@@ -84,11 +77,27 @@ final class VersionCopier {
         alterations.forEach(message -> listener.found(Finding.of(Finding.Kind.ALTERED, key, version, message)));
     }
 
-    boolean hasSameBytes(String key, Step.CompareBytes step) {
-        return Arrays.equals(hash(source, key, step.version()), hash(sink.reader(), key, step.replica()));
+    /** Reads the version from both sides, and reports differences in its data and headers. */
+    void compare(String key, Step.CompareBytes step) {
+        Fingerprint original = fingerprint(source, key, step.version());
+        Fingerprint copy = fingerprint(sink.reader(), key, step.replica());
+        if (!original.md5().equals(copy.md5())) {
+            String message = "Its data differs from the source's. Delete it in Flare, and repeat the import";
+            listener.found(Finding.of(Finding.Kind.DATA_DIFFERS, key, step.version(), message));
+        }
+        Set<String> names = HeaderChanges.findDiffering(original.headers(), copy.headers());
+        if (!names.isEmpty()) {
+            listener.found(Finding.of(
+                    Finding.Kind.ALTERED,
+                    key,
+                    step.version(),
+                    "These headers differ from the source's: " + String.join(", ", names)));
+        }
     }
 
-    private byte[] hash(Source side, String key, Version version) {
+    private record Fingerprint(String md5, Map<String, String> headers) {}
+
+    private Fingerprint fingerprint(Source side, String key, Version version) {
         return limits.retries().call(() -> {
             MessageDigest digest = Md5.start();
             try (Content content = side.open(key, version);
@@ -99,8 +108,10 @@ final class VersionCopier {
                     }
                     digest.update(buffer);
                 }
+                return new Fingerprint(
+                        HexFormat.of().formatHex(digest.digest()),
+                        content.properties().headers());
             }
-            return digest.digest();
         });
     }
 
@@ -196,7 +207,7 @@ final class VersionCopier {
         List<String> predict() {
             try (Content content = source.inspect(write.key(), version)) {
                 PartLayout layout = PartLayout.of(version, content);
-                storable(content.properties(), layout);
+                HeaderChanges.checkSize(storable(content, layout).headers()).ifPresent(alterations::add);
                 if (!layout.isOriginal()) {
                     alterations.add("It keeps its ETag, but may be stored in other parts than at the source");
                 }
@@ -213,7 +224,7 @@ final class VersionCopier {
                 if (!layout.sizes().isEmpty()) {
                     return Optional.of(new Multipart(content, layout));
                 }
-                Content.Properties properties = storable(content.properties(), layout);
+                Content.Properties properties = storable(content, layout);
                 usedTargetHash = checksEtag(properties)
                         && mayUseTargetHash
                         && !expectation.etag().contains("-");
@@ -233,7 +244,7 @@ final class VersionCopier {
 
         private void putParts(Multipart multipart) {
             PartLayout layout = multipart.layout();
-            Content.Properties properties = storable(multipart.content().properties(), layout);
+            Content.Properties properties = storable(multipart.content(), layout);
             Sink.Upload upload = sink.startUpload(write, properties);
             try {
                 MessageDigest partHashes = Md5.start();
@@ -291,19 +302,9 @@ final class VersionCopier {
         }
 
         /** Returns the properties without those that the target cannot store, and records each alteration. */
-        private Content.Properties storable(Content.Properties original, PartLayout layout) {
-            Map<String, String> headers = new HashMap<>(original.headers());
-            String storageClass = headers.getOrDefault(STORAGE_CLASS, "STANDARD");
-            if (!STORAGE_CLASSES.contains(storageClass)) {
-                headers.remove(STORAGE_CLASS);
-                alterations.add("Its storage class is STANDARD instead of " + storageClass);
-            }
-            headers.forEach((name, value) -> {
-                if (name.startsWith("x-amz-meta-") && value.chars().anyMatch(c -> c > 0x7F)) {
-                    alterations.add("The value of " + name + " is not ASCII. Like Amazon S3, Flare returns it in the"
-                            + " encoding of RFC 2047");
-                }
-            });
+        private Content.Properties storable(Content content, PartLayout layout) {
+            Content.Properties original = content.properties();
+            Map<String, String> headers = HeaderChanges.toStorable(content, alterations);
             if (original.usesKeyService()) {
                 alterations.add("It is encrypted with Flare's own key (SSE-S3) instead of a KMS key");
             }

@@ -94,11 +94,17 @@ final class AdminTarget implements TargetAdmin {
     }
 
     @Override
-    public boolean setQuota(String bucket, long maxBytes) {
+    public boolean hasQuota(String bucket, long maxBytes) {
         SpaceStatus.BucketSpace current = buckets.get(bucket);
-        if (current != null && Objects.equals(current.maxBytes(), maxBytes)) {
+        return current != null && Objects.equals(current.maxBytes(), maxBytes);
+    }
+
+    @Override
+    public boolean setQuota(String bucket, long maxBytes) {
+        if (hasQuota(bucket, maxBytes)) {
             return false;
         }
+        SpaceStatus.BucketSpace current = buckets.get(bucket);
         String objects = current == null || current.maxObjects() == null ? "" : "&max-objects=" + current.maxObjects();
         server.sendQuietly(
                 "POST", "/admin/buckets/quota?bucket=" + Text.encoded(bucket) + "&max-bytes=" + maxBytes + objects);

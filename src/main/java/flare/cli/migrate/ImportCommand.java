@@ -103,7 +103,10 @@ public final class ImportCommand implements Callable<Integer> {
                     + " notification rules, lifecycle rules and quotas. This ends the import.")
     private boolean isFinal;
 
-    @Option(names = "--force", description = "With --final: end the import even if the two sides differ.")
+    @Option(
+            names = "--force",
+            description =
+                    "With --final: end the import even if the two sides differ, and leave out unreadable versions.")
     private boolean force;
 
     @Option(names = "--verify-bytes", description = "After copying, read all data from both sides and compare it.")
@@ -202,7 +205,7 @@ public final class ImportCommand implements Callable<Integer> {
             String problems = ReportPrinter.printable(String.valueOf(e.getMessage()), "\n  ");
             throw new CommandFailedException(ExitCode.FAILURE, "Nothing was imported.\n  " + problems);
         } catch (RemoteException | InvalidListingException | CommandFailedException e) {
-            boolean isUnreachable = e instanceof RemoteException remote && remote.isConnectionFailure();
+            boolean isUnreachable = e instanceof RemoteException remote && remote.isTransient();
             int ownStatus = e instanceof CommandFailedException failed ? failed.exitStatus() : ExitCode.FAILURE;
             int status = isUnreachable ? ExitCode.UNREACHABLE : ownStatus;
             String message = String.valueOf(e.getMessage());

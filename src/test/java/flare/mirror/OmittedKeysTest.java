@@ -3,17 +3,28 @@ package flare.mirror;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.util.Iterator;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** The job import-seaweed of compat/run tests these keys with a real SeaweedFS. */
-class MisplacedKeysTest {
+class OmittedKeysTest {
 
     private static List<String> find(Stream<String> keys) {
-        return MisplacedKeys.find(
-                keys.map(key -> new KeyVersions(key, List.of())).iterator());
+        List<String> walked = keys.toList();
+        return OmittedKeys.find(listing(walked.stream().sorted()), listing(walked.stream()));
+    }
+
+    private static Iterator<KeyVersions> listing(Stream<String> keys) {
+        return keys.map(key -> new KeyVersions(key, List.of())).iterator();
+    }
+
+    @Test
+    void findsTheKeysThatOnlyTheSecondListingHas() {
+        assertThat(OmittedKeys.find(listing(Stream.of("b", "c", "e")), listing(Stream.of("a", "b", "d", "e", "f"))))
+                .containsExactly("a", "d", "f");
     }
 
     @Test

@@ -1,0 +1,64 @@
+package flare.migrate;
+
+import java.util.List;
+import java.util.Optional;
+
+/** Reports the state of the whole source that the import neither copies nor can verify. */
+record ServerDifferences(ImportContext context) {
+
+    /** Must run after the first requests for the buckets, from which both clients learn their regions. */
+    void report(Optional<MinioAdmin> minio, List<String> buckets) {
+        if (context.target().credentials().isPresent()) {
+            reportRegions(buckets);
+        }
+        minio.ifPresent(admin -> {
+            reportScan(admin);
+            reportRootCredentials();
+        });
+    }
+
+    private void reportRegions(List<String> buckets) {
+        String own = context.target().region("");
+        buckets.stream()
+                .map(context.source()::region)
+                .distinct()
+                .filter(region -> !region.equals(own))
+                .forEach(region -> add("It accepts the region " + region + ", but Flare accepts only " + own
+                        + ". Set flare.s3.region to the region that your clients use"));
+    }
+
+    /** No listing shows a hidden key, or when it was written. Only a scan after the last write can count it. */
+    private void reportScan(MinioAdmin minio) {
+        if (!minio.revealsUsage()) {
+            add("Cannot read MinIO's admin API. The import may overlook quotas, keys that MinIO does not"
+                    + " list, and buckets that the credentials may not use. Use MinIO's root credentials, and a URL"
+                    + " that does not block /minio/admin");
+        } else if (context.options().has(ImportOptions.Flag.FINAL)) {
+            add(
+                    "MinIO does not list a key such as a/b if an object a exists. Only its count of objects reveals such hidden keys, and "
+                            + minio.scanTime()
+                                    .map(time ->
+                                            "that count is from " + time + ". If clients have written since then, keep")
+                                    .orElse("it has not counted them yet. Keep")
+                            + " MinIO's data, and repeat this command after its next scan, or search its drives as"
+                            + " docs/from-minio.md describes");
+        }
+    }
+
+    private void reportRootCredentials() {
+        context.source()
+                .credentials()
+                .ifPresent(
+                        source -> context.target()
+                                .credentials()
+                                .filter(root -> !root.accessKey().equals(source.accessKey())
+                                        || !root.secretKey().isSameAs(source.secretKey()))
+                                .ifPresent(
+                                        root -> add(
+                                                "MinIO's root credentials are not imported. Applications that use them need other credentials, unless Flare has the same root credentials")));
+    }
+
+    private void add(String message) {
+        context.report().add(ImportReport.Kind.DIFFERENCE, "source", message);
+    }
+}

@@ -1,0 +1,123 @@
+package flare.cli.migrate;
+
+import flare.model.PercentCode;
+import flare.remote.Md5;
+import flare.testing.FakeHttpServer;
+import flare.testing.FakeHttpServer.Request;
+import flare.testing.FakeHttpServer.Response;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.BiFunction;
+import java.util.stream.Stream;
+
+/** An S3 store with one versioned bucket and small listing pages. A test can replace any of its responses. */
+final class VersionedSource implements AutoCloseable {
+    private static final int PAGE_KEYS = 2;
+
+    final FakeHttpServer server;
+    final Map<String, Response> settings = new ConcurrentHashMap<>();
+    volatile BiFunction<Request, Response, Response> filter = (request, response) -> response;
+    volatile boolean encodesMarker = true;
+
+    private final String bucket;
+
+    /** The number of versions by key. The data of the second version is "v2". */
+    private final NavigableMap<String, Integer> versions = new ConcurrentSkipListMap<>();
+
+    VersionedSource(String bucket) throws IOException {
+        this.bucket = bucket;
+        settings.put(
+                "versioning",
+                Response.ok("<VersioningConfiguration><Status>Enabled</Status></VersioningConfiguration>"));
+        server = new FakeHttpServer(request -> filter.apply(request, respond(request)));
+    }
+
+    static String id(int number) {
+        return "version-id-number-" + number;
+    }
+
+    /** Adds a version to each key. */
+    void put(String... keys) {
+        Stream.of(keys).forEach(key -> versions.merge(key, 1, Integer::sum));
+    }
+
+    private Response respond(Request request) {
+        String path = (request.header("host").startsWith(bucket + ".") ? "/" + bucket : "")
+                + request.uri().getPath();
+        Map<String, String> query = request.parameters();
+        if (path.equals("/")) {
+            return Response.ok("<ListAllMyBucketsResult><Buckets><Bucket><Name>" + bucket
+                    + "</Name></Bucket></Buckets></ListAllMyBucketsResult>");
+        }
+        String key = path.replaceFirst("^/" + bucket + "/?", "");
+        if (key.isEmpty()) {
+            return query.containsKey("encoding-type")
+                    ? list(query)
+                    : settings.getOrDefault(request.uri().getQuery(), Response.error(404, "NoSuchConfiguration"));
+        }
+        Integer newest = versions.get(key);
+        if (newest == null || query.containsKey("tagging")) {
+            return Response.error(404, newest == null ? "NoSuchKey" : "NoSuchTagSet");
+        }
+        String id = query.getOrDefault("versionId", id(newest));
+        String data = data(key, id);
+        return Response.ok(data)
+                .with("etag", md5(data))
+                .with("x-amz-version-id", id)
+                .with("last-modified", "Thu, 02 Jan 2020 03:04:05 GMT");
+    }
+
+    private Response list(Map<String, String> query) {
+        boolean listsVersions = query.containsKey("versions");
+        String after = query.getOrDefault(listsVersions ? "key-marker" : "continuation-token", "");
+        List<String> keys = versions.tailMap(after, false).keySet().stream()
+                .limit(PAGE_KEYS)
+                .toList();
+        StringBuilder xml = new StringBuilder(element("EncodingType", "url"));
+        for (String key : keys) {
+            int newest = versions.getOrDefault(key, 0);
+            for (int number = newest; number >= (listsVersions ? 1 : newest); number--) {
+                String data = data(key, id(number));
+                xml.append(element(
+                        listsVersions ? "Version" : "Contents",
+                        element("Key", PercentCode.encodeQuery(key))
+                                + element("VersionId", id(number))
+                                + element("Size", data.length())
+                                + element("ETag", md5(data))
+                                + element("LastModified", "2020-01-02T03:04:05.00" + number + "Z")));
+            }
+        }
+        if (keys.size() == PAGE_KEYS) {
+            String last = keys.get(PAGE_KEYS - 1);
+            xml.append(element("IsTruncated", true))
+                    .append(
+                            listsVersions
+                                    ? element("NextKeyMarker", encodesMarker ? PercentCode.encodeQuery(last) : last)
+                                    : element("NextContinuationToken", last));
+        }
+        return Response.ok(element(listsVersions ? "ListVersionsResult" : "ListBucketResult", xml));
+    }
+
+    private static String data(String key, String id) {
+        return key.endsWith("/") ? "" : "v" + id.substring(id.lastIndexOf('-') + 1);
+    }
+
+    private static String md5(String data) {
+        return HexFormat.of().formatHex(Md5.start().digest(data.getBytes(StandardCharsets.UTF_8)));
+    }
+
+    private static String element(String name, Object content) {
+        return "<" + name + ">" + content + "</" + name + ">";
+    }
+
+    @Override
+    public void close() {
+        server.close();
+    }
+}
