@@ -42,6 +42,7 @@ class LostKeyFileTest {
                     .getBytes(StandardCharsets.UTF_8);
 
             Files.delete(keyFile);
+            assertThat(putEncrypted(server, "at-once").statusCode()).isEqualTo(503);
 
             await().untilAsserted(() ->
                     assertThat(server.admin("/metrics").body()).contains("\nflare_encryption_keys_memory_only 1"));

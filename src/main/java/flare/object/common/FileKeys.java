@@ -126,7 +126,7 @@ final class FileKeys {
 
     /** Throws UNAVAILABLE if a restart would lose the key that decrypts this master key, because it is not on disk. */
     void requireStored(MasterKey key) {
-        if (!file.contents().stored().contains(key.fileKey())) {
+        if (!file.confirmedContents().stored().contains(key.fileKey())) {
             throw new FlareException(
                             Fault.UNAVAILABLE,
                             "Encrypted writes are suspended because the server's key file lacks the key "

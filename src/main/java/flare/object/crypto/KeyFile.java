@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -32,6 +33,7 @@ public final class KeyFile implements KeyStorage {
     private final Optional<KeyMarker> marker;
     private final SecureRandom random;
     private final Map<String, SecretKey256> known = new LinkedHashMap<>();
+    private final AtomicBoolean confirming = new AtomicBoolean();
     private boolean existed;
     private volatile Contents contents = new Contents(Set.of(), Optional.empty());
 
@@ -57,6 +59,19 @@ public final class KeyFile implements KeyStorage {
     @Override
     public Contents contents() {
         return contents;
+    }
+
+    @Override
+    public Contents confirmedContents() {
+        // Only one caller at a time looks the file up, so that a mount that hangs cannot block all request threads.
+        if (!confirming.compareAndSet(false, true)) {
+            return contents;
+        }
+        try {
+            return Files.notExists(path) ? check(List.of()) : contents;
+        } finally {
+            confirming.set(false);
+        }
     }
 
     @Override

@@ -30,6 +30,11 @@ public interface KeyStorage {
     /** Returns the result of the last read or write, without waiting for a disk. */
     Contents contents();
 
+    /** Like {@link #contents}, but first notices the loss of a file if that is cheap. */
+    default Contents confirmedContents() {
+        return contents();
+    }
+
     /**
      * Rereads the keys.
      *
