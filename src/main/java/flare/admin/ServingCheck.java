@@ -4,7 +4,9 @@ import flare.metadata.RaftStatus;
 import flare.model.text.Durations;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -26,6 +28,7 @@ public final class ServingCheck {
     private final Duration leaderTimeout;
     private final LongSupplier nanoTime;
 
+    private volatile BooleanSupplier readOnly = () -> false;
     private boolean started;
     private boolean caughtUp;
     private long appliedIndex = -1;
@@ -52,6 +55,11 @@ public final class ServingCheck {
         this.leaderContactNanos = nanoTime.getAsLong();
     }
 
+    /** Lets the check pass while a standalone server serves only reads, because no other process can serve them. */
+    public void passWhile(BooleanSupplier servesOnlyReads) {
+        readOnly = servesOnlyReads;
+    }
+
     /** Records that the process can write, or has given up waiting for enough usable data nodes. */
     public synchronized void finishStartup() {
         started = true;
@@ -72,6 +80,9 @@ public final class ServingCheck {
 
     /** Returns the reasons why this process should receive no requests, or an empty list. */
     CompletionStage<List<String>> notServingReasons() {
+        if (readOnly.getAsBoolean()) {
+            return CompletableFuture.completedStage(List.of());
+        }
         List<String> reasons = metadataReasons();
         return localFaults
                 .get()

@@ -103,12 +103,14 @@ public final class DiskCopies {
         return disks;
     }
 
+    /** Reads the copies on the healthy disks, or on the read-only disks if none is healthy. */
     public synchronized Copies read() {
         List<Disk> healthy = disks.healthy();
-        overdue.keySet().retainAll(healthy);
-        reported.keySet().retainAll(healthy);
+        List<Disk> sources = healthy.isEmpty() ? disks.readOnly() : healthy;
+        overdue.keySet().retainAll(sources);
+        reported.keySet().retainAll(sources);
         Map<Disk, String> failures = new LinkedHashMap<>();
-        return new Copies(onEach(healthy, disk -> read(path(disk)), failures), failures);
+        return new Copies(onEach(sources, disk -> read(path(disk)), failures), failures);
     }
 
     /** Reads a file that is not one of the copies, with the same time limit. Returns empty if it does not exist. */

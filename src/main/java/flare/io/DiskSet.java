@@ -25,6 +25,11 @@ public interface DiskSet {
     /** Returns the disks that are in use, ordered by index. Nothing may be written to any other directory. */
     List<Disk> healthy();
 
+    /** Returns the disks that are out of service, but can still be read. */
+    default List<Disk> readOnly() {
+        return List.of();
+    }
+
     /** Returns the directories that are present and are being put into use, which can take minutes after a crash. */
     default List<Path> opening() {
         return List.of();

@@ -27,6 +27,15 @@ public final class LockFile implements Closeable {
 
     /** Creates and locks the file. Returns empty if this or another process already holds the lock. */
     public static Optional<LockFile> tryAcquire(Path file) throws IOException {
+        return tryAcquire(file, false);
+    }
+
+    /** Locks an existing file without writing. Other processes can then lock it only in the same way. */
+    public static Optional<LockFile> tryAcquireShared(Path file) throws IOException {
+        return tryAcquire(file, true);
+    }
+
+    private static Optional<LockFile> tryAcquire(Path file, boolean shared) throws IOException {
         Path absolute = file.toAbsolutePath();
         Path parent = absolute.getParent();
         Path key = parent == null ? absolute : parent.toRealPath().resolve(parent.relativize(absolute));
@@ -35,7 +44,10 @@ public final class LockFile implements Closeable {
         }
         Optional<LockFile> acquired = Optional.empty();
         try {
-            acquired = lock(key, FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE));
+            FileChannel channel = shared
+                    ? FileChannel.open(file)
+                    : FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+            acquired = lock(key, channel, shared);
             return acquired;
         } finally {
             if (acquired.isEmpty()) {
@@ -44,10 +56,10 @@ public final class LockFile implements Closeable {
         }
     }
 
-    private static Optional<LockFile> lock(Path key, FileChannel channel) throws IOException {
+    private static Optional<LockFile> lock(Path key, FileChannel channel, boolean shared) throws IOException {
         boolean locked = false;
         try {
-            locked = channel.tryLock() != null;
+            locked = channel.tryLock(0, Long.MAX_VALUE, shared) != null;
             return locked ? Optional.of(new LockFile(key, channel)) : Optional.empty();
         } finally {
             if (!locked) {

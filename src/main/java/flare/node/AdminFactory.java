@@ -110,6 +110,7 @@ final class AdminFactory {
                 disks::notReadyReasons,
                 settings.session().expireAfter(),
                 System::nanoTime);
+        check.passWhile(opened.raft()::isReadOnly);
         Cancellable samples = system.scheduler()
                 .scheduleWithFixedDelay(
                         Duration.ZERO,

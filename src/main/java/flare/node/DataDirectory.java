@@ -4,12 +4,15 @@ import flare.StartFailedException;
 import flare.io.DurableFiles;
 import flare.io.IoReason;
 import flare.io.Ownership;
+import flare.io.SpaceReserve;
+import flare.io.WriteObstacle;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** Creates the data directory and its missing parents durably, before anything else starts. */
 final class DataDirectory {
@@ -29,6 +32,9 @@ final class DataDirectory {
         } catch (IOException e) {
             throw new StartFailedException("Cannot create flare.data-dir = " + absolute + ": " + IoReason.of(e), e);
         }
+        Path meta = absolute.resolve("meta");
+        // The data nodes start before the metadata, and need free space too.
+        new SpaceReserve(meta).releaseIfNeeded();
         requireWritable(absolute);
     }
 
@@ -44,7 +50,12 @@ final class DataDirectory {
                             + Ownership.remedy(List.of(directory)),
                     e);
         } catch (IOException e) {
-            throw new StartFailedException("Cannot write to flare.data-dir = " + directory + ": " + IoReason.of(e), e);
+            // An existing store can still serve reads.
+            if (WriteObstacle.causing(e).isEmpty()
+                    || Stream.of("meta", "data-1").map(directory::resolve).noneMatch(Files::exists)) {
+                throw new StartFailedException(
+                        "Cannot write to flare.data-dir = " + directory + ": " + IoReason.of(e), e);
+            }
         }
     }
 

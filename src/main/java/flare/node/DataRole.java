@@ -3,6 +3,7 @@ package flare.node;
 import flare.StartFailedException;
 import flare.admin.doctor.CheckedDirectory;
 import flare.cluster.Prober;
+import flare.config.DataSettings;
 import flare.config.Settings;
 import flare.data.CopyProvider;
 import flare.data.DataNode;
@@ -19,10 +20,12 @@ import flare.data.wire.TimeLimitedProvider;
 import flare.http.server.HttpServer;
 import flare.http.token.ClusterSecret;
 import flare.http.token.SteadyClock;
+import flare.io.WriteObstacle;
 import flare.node.disks.DiskState;
 import flare.node.disks.ManagedDisks;
 import java.net.InetSocketAddress;
 import java.net.URI;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
@@ -169,19 +172,20 @@ final class DataRole {
     }
 
     /**
-     * Updates the local data nodes to match the disks that are in service. A call to a node whose disk is out of
-     * service goes to its port, which rejects the call.
+     * Updates the local data nodes to match the disks that can be read. A call to any other node
+     * goes to its port, which rejects the call.
      */
     private synchronized void follow(ManagedDisks managed, List<DiskPort> slots, Wiring wiring) {
         List<DiskState> states = managed.states();
         Map<UUID, LocalDataNode> online = new HashMap<>();
         for (int index = 0; index < states.size(); index++) {
             DiskState state = states.get(index);
-            if (state.online().isEmpty()) {
+            Optional<DiskState.Online> readable = state.online().or(state::readOnly);
+            if (readable.isEmpty()) {
                 slots.get(index).reject(state.describeFailure());
                 continue;
             }
-            ChunkStore store = state.online().get().store();
+            ChunkStore store = readable.get().store();
             LocalDataNode node = nodes.get(store.uuid());
             if (node == null || !node.store().equals(store)) {
                 node = wiring.node(store);
@@ -242,8 +246,7 @@ final class DataRole {
 
     private static LocalDataNode open(Path directory, Wiring wiring) {
         try {
-            FileChunkStore store = FileChunkStore.open(
-                    directory, Optional.empty(), wiring.settings().data(), Clock.systemUTC());
+            FileChunkStore store = openStore(directory, wiring.settings().data());
             try {
                 store.cluster().ifPresent(wiring.cluster()::learn);
                 return wiring.node(store);
@@ -253,6 +256,21 @@ final class DataRole {
             }
         } catch (DataNodeException e) {
             throw new StartFailedException(String.valueOf(e.getMessage()), e);
+        }
+    }
+
+    private static FileChunkStore openStore(Path directory, DataSettings settings) {
+        try {
+            return FileChunkStore.open(directory, Optional.empty(), settings, Clock.systemUTC());
+        } catch (DataNodeException e) {
+            WriteObstacle obstacle = WriteObstacle.causing(e)
+                    .filter(found -> Files.exists(StoreIdentity.file(directory)))
+                    .orElseThrow(() -> e);
+            return FileChunkStore.openReadOnly(
+                    directory,
+                    Optional.empty(),
+                    settings,
+                    "it was " + obstacle.adjective() + " at the start. Correct that, and restart Flare");
         }
     }
 

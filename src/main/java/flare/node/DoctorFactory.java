@@ -9,6 +9,7 @@ import flare.admin.doctor.DataNodeReport;
 import flare.admin.doctor.DiskCheck;
 import flare.admin.doctor.Doctor;
 import flare.admin.doctor.EncryptionKeyCheck;
+import flare.admin.doctor.InodeCheck;
 import flare.admin.doctor.ListedDisksCheck;
 import flare.admin.doctor.MinioPoliciesCheck;
 import flare.admin.doctor.NodeCertificateCheck;
@@ -195,6 +196,7 @@ final class DoctorFactory {
         List<Check> checks = new ArrayList<>();
         checks.add(new ReadyCheck(process::notReadyReasons));
         checks.add(new DiskCheck(directories, system.dispatchers().lookup(DispatcherSelector.blocking())));
+        checks.add(new InodeCheck(directories, system.dispatchers().lookup(DispatcherSelector.blocking())));
         checks.add(new OpenFilesCheck(SELF, neededFiles(settings)));
         checks.add(secret.copies()
                 .<Check>map(SecretCopiesCheck::new)

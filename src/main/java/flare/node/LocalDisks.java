@@ -39,6 +39,9 @@ final class LocalDisks {
     /** Switches to the current state of the listed directories, and to the nodes that are in service there. */
     void follow(List<DiskState> states, Map<UUID, LocalDataNode> online) {
         disks = online.values().stream()
+                .filter(node -> states.stream()
+                        .flatMap(state -> state.online().stream())
+                        .anyMatch(disk -> disk.store().equals(node.store())))
                 .map(node -> disks.stream()
                         .filter(disk -> disk.node.equals(node))
                         .findFirst()
@@ -62,7 +65,7 @@ final class LocalDisks {
         return all;
     }
 
-    /** Returns a warning for each unused listed disk whose data node is unknown to the cluster or was removed. */
+    /** Returns a warning for each listed disk that is read-only, or whose data node is unknown or was removed. */
     List<String> warnings(List<NodeStatus> nodes) {
         List<String> warnings = new ArrayList<>();
         for (DiskState state : listed) {
@@ -71,7 +74,8 @@ final class LocalDisks {
                             .filter(known -> known.uuid().equals(uuid.toString()))
                             .findFirst());
             boolean removed = node.filter(NodeStatus::wasRemoved).isPresent();
-            if (state.online().isEmpty() && (node.isEmpty() || removed)) {
+            if (state.online().isEmpty()
+                    && (node.isEmpty() || removed || state.readOnly().isPresent())) {
                 warnings.add(state.describeFailure());
             } else if (removed) {
                 warnings.add(state.path() + " is not used, because its data node was removed from the cluster. Empty"
@@ -127,7 +131,8 @@ final class LocalDisks {
                         status.chunks(),
                         state.path().toString(),
                         state.since().truncatedTo(ChronoUnit.SECONDS).toString(),
-                        state.reason().isEmpty() ? null : state.reason()));
+                        state.reason().isEmpty() ? null : state.reason(),
+                        status.freeInodes()));
     }
 
     private static <T> List<T> appended(List<T> before, Stream<T> next) {
@@ -168,7 +173,11 @@ final class LocalDisks {
                             health.disk().name().toLowerCase(Locale.ROOT),
                             health.freeBytes(),
                             health.totalBytes(),
-                            chunks(health.disk() != DataNode.DiskState.FAILED)));
+                            chunks(health.disk() != DataNode.DiskState.FAILED),
+                            null,
+                            null,
+                            null,
+                            node.store().freeInodes()));
         }
 
         /** Returns the latest chunk count, and starts a recount in the background if it is out of date. */

@@ -4,6 +4,7 @@ import flare.StartFailedException;
 import flare.config.Settings;
 import flare.io.DiskSet;
 import flare.io.IoReason;
+import flare.io.SpaceReserve;
 import flare.metadata.ClusterSettings;
 import flare.metadata.ClusterState;
 import flare.metadata.Command;
@@ -13,6 +14,7 @@ import flare.metadata.MeteredMetadata;
 import flare.metadata.Query;
 import flare.metadata.WorkerCursor;
 import flare.metadata.peer.RaftMetadata;
+import flare.metadata.peer.RaftSupervisor;
 import flare.metadata.peer.RetiredDirectories;
 import flare.model.Fault;
 import flare.model.FlareException;
@@ -34,7 +36,9 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.apache.pekko.actor.Cancellable;
 import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -45,6 +49,7 @@ final class OpenedMetadata {
     private static final Logger LOG = LoggerFactory.getLogger(OpenedMetadata.class);
     private static final Duration START_LIMIT = Duration.ofSeconds(60);
     private static final Duration LOG_INTERVAL = Duration.ofSeconds(30);
+    private static final Duration RESERVE_PERIOD = Duration.ofSeconds(1);
     private static final Duration RETRY_PAUSE = Duration.ofMillis(100);
 
     private final ActorSystem<?> system;
@@ -54,7 +59,7 @@ final class OpenedMetadata {
     private final NodesTls nodesTls;
     private final ShutdownStack shutdown;
     private volatile String step = "is opening its metadata";
-    private volatile @Nullable RaftMetadata raft;
+    private volatile @Nullable RaftSupervisor raft;
     private @Nullable Metadata metadata;
 
     private boolean createdCluster;
@@ -81,9 +86,9 @@ final class OpenedMetadata {
             rejectMovedMetadata();
             known.ifPresent(this::rejectSecondBootstrap);
         }
-        RaftMetadata opened = shutdown.runInterruptibly(() -> start(known, onFailure));
+        RaftSupervisor opened = shutdown.runInterruptibly(() -> start(known, onFailure));
         raft = opened;
-        metadata = new MeteredMetadata(opened, metrics.registry(), System::nanoTime);
+        metadata = new MeteredMetadata(opened.metadata(), metrics.registry(), System::nanoTime);
         ClusterState state = shutdown.runInterruptibly(this::initialize);
         known.filter(cluster -> !cluster.equals(state.clusterId())).ifPresent(cluster -> {
             throw new StartFailedException("The data directories of this process belong to cluster " + cluster
@@ -93,10 +98,11 @@ final class OpenedMetadata {
                     + ". No chunk was changed. Restore the correct metadata directory, or move the current "
                     + "one away and import a backup ('flare metadata import').");
         });
+        opened.setCluster(state.clusterId());
         return state;
     }
 
-    RaftMetadata raft() {
+    RaftSupervisor raft() {
         return Objects.requireNonNull(raft);
     }
 
@@ -120,7 +126,7 @@ final class OpenedMetadata {
 
     /** Describes the current startup step, as a phrase such as "is opening its ports". */
     String step() {
-        RaftMetadata opened = raft;
+        RaftSupervisor opened = raft;
         return opened == null || opened.notReadyReasons().isEmpty()
                 ? step
                 : "is waiting, because " + opened.notReadyReasons().get(0);
@@ -168,7 +174,7 @@ final class OpenedMetadata {
         return settings.node().dataDir().resolve("meta");
     }
 
-    private RaftMetadata start(Optional<UUID> known, Consumer<Throwable> onFailure) {
+    private RaftSupervisor start(Optional<UUID> known, Consumer<Throwable> onFailure) {
         if (!settings.node().peers().isEmpty()) {
             logOwnName();
             step = "is looking for its cluster on " + settings.node().peers()
@@ -183,25 +189,39 @@ final class OpenedMetadata {
         try {
             RaftMetadata.Options options = new RaftMetadata.Options(
                     settings.raft(), settings.session(), metaDirectory(), raftBind(), adminPort(), nodesTls.raft());
-            RaftMetadata opened = disks.isEmpty()
-                    ? RaftMetadata.start(system, options, Clock.systemUTC(), onFailure)
-                    : RaftMetadata.start(
-                            system,
-                            options,
-                            new RaftMetadata.Disks(
-                                    disks.get(),
-                                    known,
-                                    otherPorts(),
-                                    waiting -> step = waiting,
-                                    settings.node().advertise()),
-                            Clock.systemUTC(),
-                            onFailure);
+            RaftSupervisor opened = RaftSupervisor.start(
+                    system,
+                    options,
+                    disks.map(set -> new RaftMetadata.Disks(
+                            set,
+                            known,
+                            otherPorts(),
+                            waiting -> step = waiting,
+                            settings.node().advertise())),
+                    Clock.systemUTC(),
+                    onFailure);
             shutdown.add("metadata", opened);
+            if (disks.isEmpty() && settings.raft().reserve() > 0) {
+                maintainReserve();
+            }
             opened.measure(metrics.registry());
             return opened;
         } catch (IOException e) {
             throw new StartFailedException("Cannot open the metadata: " + IoReason.of(e), e);
         }
+    }
+
+    /** With {@code flare.disks}, the monitor of each disk does this instead. */
+    private void maintainReserve() {
+        SpaceReserve reserve = new SpaceReserve(metaDirectory());
+        reserve.create();
+        Cancellable checks = system.scheduler()
+                .scheduleWithFixedDelay(
+                        Duration.ZERO,
+                        RESERVE_PERIOD,
+                        reserve::maintain,
+                        system.dispatchers().lookup(DispatcherSelector.blocking()));
+        shutdown.add("space reserve", checks::cancel);
     }
 
     private void logOwnName() {
@@ -267,7 +287,7 @@ final class OpenedMetadata {
                 && retry(() -> markIfNew(WorkerCursor.NEW_STORE))
                 && retry(() -> metadata().read(new Query.GetCounts())).objects() == 0;
         UUID proposed = UUID.randomUUID();
-        ClusterState state = await(metadata().submit(new Command.InitCluster(proposed, seed)));
+        ClusterState state = retry(() -> metadata().submit(new Command.InitCluster(proposed, seed)));
         createdCluster = state.clusterId().equals(proposed);
         int copies = state.settings().wantedCopies();
         if (settings.object().copies() > copies && !settings.isDerivedFromDisks("flare.copies")) {
@@ -294,7 +314,7 @@ final class OpenedMetadata {
                                 .thenApply(done -> true));
     }
 
-    /** Repeats a request that, unlike the command that creates the cluster, fails without a leader and a session. */
+    /** Repeats a request while it fails for lack of a leader, a session or a writable disk. */
     private <R> R retry(Supplier<CompletionStage<R>> request) {
         long warnAtNanos = System.nanoTime() + LOG_INTERVAL.toNanos();
         while (true) {

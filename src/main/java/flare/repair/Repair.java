@@ -290,7 +290,8 @@ public final class Repair {
                                 responding,
                                 nodesWhere(NodeView::diskFailed),
                                 nodesWhere(Repair::isHealthy),
-                                trust::isTrusted),
+                                trust::isTrusted,
+                                nodesWhere(view -> !view.space().directory().isEmpty())),
                         new DiskReplacements(
                                         metadata,
                                         dependencies.nodeMap()::find,

@@ -2,6 +2,8 @@ package flare.rocksdb;
 
 import flare.io.DurableFiles;
 import flare.io.IoReason;
+import flare.io.ScratchSpace;
+import flare.io.WriteObstacle;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
@@ -19,6 +21,9 @@ import org.slf4j.LoggerFactory;
 public final class RocksLibrary {
 
     private static final Logger LOG = LoggerFactory.getLogger(RocksLibrary.class);
+
+    /** With less free space, the library would take the blocks that a start on a full disk needs. */
+    private static final long MIN_FREE_BYTES = 64 << 20;
 
     private static volatile boolean preloaded;
 
@@ -66,7 +71,19 @@ public final class RocksLibrary {
 
     /** Unpacks and loads the library once per JVM. The directory is emptied first, so it must not be shared. */
     public static void load(Path directory) throws IOException {
-        if (!preloaded) {
+        if (preloaded) {
+            return;
+        }
+        Path existing = Files.isDirectory(directory)
+                ? directory
+                : directory.toAbsolutePath().resolveSibling("");
+        if (Files.isDirectory(existing)
+                && (existing.toFile().getUsableSpace() < MIN_FREE_BYTES
+                        || WriteObstacle.in(existing).isPresent())) {
+            List<Path> parents = new ArrayList<>(ScratchSpace.parents());
+            parents.add(existing);
+            preload(parents);
+        } else {
             loadFrom(directory);
         }
     }

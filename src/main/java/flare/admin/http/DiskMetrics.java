@@ -12,12 +12,14 @@ final class DiskMetrics {
 
     private final MultiGauge free;
     private final MultiGauge total;
+    private final MultiGauge inodes;
     private final MultiGauge chunks;
     private final MultiGauge state;
 
     DiskMetrics(Metrics metrics) {
         free = rows(metrics, "flare.disk.free.bytes", "Free bytes of a disk of this process");
         total = rows(metrics, "flare.disk.total.bytes", "Size of a disk of this process");
+        inodes = rows(metrics, "flare.disk.free.inodes", "Free inodes of a disk of this process");
         chunks = rows(
                 metrics, "flare.disk.chunks", "Number of chunks on a disk of this process, updated every few minutes");
         state = rows(
@@ -31,6 +33,7 @@ final class DiskMetrics {
     void update(List<DiskStatus> disks) {
         free.register(known(disks, DiskStatus::freeBytes), true);
         total.register(known(disks, DiskStatus::totalBytes), true);
+        inodes.register(known(disks, DiskStatus::freeInodes), true);
         chunks.register(known(disks, DiskStatus::chunks), true);
         state.register(
                 disks.stream()

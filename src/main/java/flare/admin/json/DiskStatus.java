@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
  * @param since the time at which the disk was last put into or taken out of service, in ISO 8601; null without
  *     {@code flare.disks}
  * @param reason the reason why the disk is out of service, with the remedy, or null
+ * @param freeInodes an estimate; -1 also if the file system has no limit
  */
 public record DiskStatus(
         String uuid,
@@ -21,9 +22,10 @@ public record DiskStatus(
         long chunks,
         @Nullable String path,
         @Nullable String since,
-        @Nullable String reason) {
+        @Nullable String reason,
+        long freeInodes) {
 
     public DiskStatus(String uuid, String state, long freeBytes, long totalBytes, long chunks) {
-        this(uuid, state, freeBytes, totalBytes, chunks, null, null, null);
+        this(uuid, state, freeBytes, totalBytes, chunks, null, null, null, -1);
     }
 }

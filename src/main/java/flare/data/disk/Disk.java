@@ -1,5 +1,6 @@
 package flare.data.disk;
 
+import flare.io.Inodes;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -66,8 +67,18 @@ public interface Disk {
 
     Space space(Path directory) throws IOException;
 
+    /** Returns empty if the number of inodes is unlimited or unknown. Takes several milliseconds. */
+    default Optional<Inodes> inodes(Path directory) {
+        return Optional.empty();
+    }
+
     /** Locks the file exclusively. Throws {@link LockedException} if it is already locked. */
     Closeable lock(Path file) throws IOException;
+
+    /** Like {@link #lock}, but works on a read-only file system, and excludes only writers. */
+    default Closeable lockForReading(Path file) throws IOException {
+        return lock(file);
+    }
 
     record Space(long total, long usable) {}
 

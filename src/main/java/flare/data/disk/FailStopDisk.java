@@ -2,6 +2,7 @@ package flare.data.disk;
 
 import flare.data.DataNodeException;
 import flare.data.DataNodeException.Kind;
+import flare.io.Inodes;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -40,6 +41,8 @@ public final class FailStopDisk implements Disk {
     private final SystemErrors errors;
     private final AtomicReference<@Nullable String> failure = new AtomicReference<>();
     private final AtomicLong syncs = new AtomicLong();
+    private final AtomicLong creations = new AtomicLong();
+    private final AtomicLong noSpaceErrors = new AtomicLong();
 
     public FailStopDisk(Disk disk, Path directory, ReadFaults readFaults) {
         this(disk, directory, readFaults, SystemErrors.ofThisProcess());
@@ -59,6 +62,14 @@ public final class FailStopDisk implements Disk {
     /** Returns the number of completed file syncs, which distinguishes a busy disk from one that hangs. */
     public long completedSyncs() {
         return syncs.get();
+    }
+
+    public long createdFiles() {
+        return creations.get();
+    }
+
+    public long noSpaceErrors() {
+        return noSpaceErrors.get();
     }
 
     public void checkNotFailed() {
@@ -88,6 +99,7 @@ public final class FailStopDisk implements Disk {
     public DiskFile create(Path file) {
         DiskFile[] created = new DiskFile[1];
         change("create", file, () -> created[0] = disk.create(file));
+        creations.incrementAndGet();
         return new FailStopFile(created[0], file);
     }
 
@@ -95,6 +107,7 @@ public final class FailStopDisk implements Disk {
     public DiskFile createLarge(Path file) {
         DiskFile[] created = new DiskFile[1];
         change("create", file, () -> created[0] = disk.createLarge(file));
+        creations.incrementAndGet();
         return new FailStopFile(created[0], file);
     }
 
@@ -192,6 +205,16 @@ public final class FailStopDisk implements Disk {
         return disk.lock(file);
     }
 
+    @Override
+    public Closeable lockForReading(Path file) throws IOException {
+        return disk.lockForReading(file);
+    }
+
+    @Override
+    public Optional<Inodes> inodes(Path path) {
+        return disk.inodes(path);
+    }
+
     private void change(String operation, Path path, Change change) {
         checkNotFailed();
         try {
@@ -231,6 +254,7 @@ public final class FailStopDisk implements Disk {
 
     private DataNodeException classify(String message, IOException e) {
         if (isNoSpace(e)) {
+            noSpaceErrors.incrementAndGet();
             return new DataNodeException(Kind.FULL, message, e);
         }
         if (!isProcessError(e)) {

@@ -1,5 +1,6 @@
 package flare.data.disk;
 
+import flare.io.Inodes;
 import flare.io.LockFile;
 import java.io.Closeable;
 import java.io.IOException;
@@ -130,6 +131,16 @@ public final class LocalDisk implements Disk {
     @Override
     public Closeable lock(Path file) throws IOException {
         return LockFile.tryAcquire(file).orElseThrow(() -> new LockedException(file));
+    }
+
+    @Override
+    public Closeable lockForReading(Path file) throws IOException {
+        return LockFile.tryAcquireShared(file).orElseThrow(() -> new LockedException(file));
+    }
+
+    @Override
+    public Optional<Inodes> inodes(Path directory) {
+        return Inodes.of(directory);
     }
 
     private boolean isOnLocalFileSystem(Path file) {

@@ -4,6 +4,7 @@ import flare.data.DataNode;
 import flare.data.DataNodeException;
 import flare.data.DataNodeException.Kind;
 import flare.data.disk.FailStopDisk;
+import flare.io.WriteObstacle;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.concurrent.Executor;
@@ -34,6 +35,10 @@ final class PackLifecycle {
     private @Nullable Failure failure;
     /** True if the index has already failed once and was reopened without a rebuild. Background thread only. */
     private boolean failedBefore;
+    /** True if the last attempt to open failed because the disk rejects writes. Background thread only. */
+    private boolean unwritable;
+    /** True if changes of the index are not stored. Background thread only. */
+    private boolean indexInMemory;
     /** The time at which opening first failed with a read error, or null. Background thread only. */
     private @Nullable Instant unreadableSince;
 
@@ -64,6 +69,30 @@ final class PackLifecycle {
 
     /** Opens the packs if they are not open yet. Returns false on failure, in which case the next call tries again. */
     boolean start() {
+        return start(disk.failure().isPresent());
+    }
+
+    /** Opens the packs without writing the index, if that has kept {@link #start} from opening them. */
+    void startInMemory() {
+        if (unwritable) {
+            start(true);
+        }
+    }
+
+    boolean isIndexInMemory() {
+        return indexInMemory;
+    }
+
+    /** Makes the next {@link #start} replace an index in memory with the stored one. */
+    void closeIndexInMemory() {
+        PackSet set = current;
+        if (indexInMemory && set != null) {
+            failedBefore = false;
+            failed(set, new IOException("the disk has free space for the index again"));
+        }
+    }
+
+    private boolean start(boolean inMemory) {
         if (current != null || closing) {
             return true;
         }
@@ -73,6 +102,7 @@ final class PackLifecycle {
                 close(last.set);
                 discardIndexIfBad(last);
             }
+            indexInMemory = inMemory;
             PackSet[] opened = new PackSet[1];
             opened[0] = opener.open(cause -> failed(opened[0], cause));
             current = opened[0];
@@ -82,6 +112,7 @@ final class PackLifecycle {
             if (e instanceof UnreadablePackException && unreadableSince == null) {
                 unreadableSince = config.clock().instant();
             }
+            unwritable = WriteObstacle.causing(e).isPresent() || disk.failure().isPresent();
             notReady = "Cannot read the packs: " + e.getMessage();
             LOG.warn("Cannot read the packs in {}: {}", config.directory(), e.getMessage());
             return false;
@@ -103,7 +134,7 @@ final class PackLifecycle {
         boolean discard = last.isCorrupt
                 || (failedBefore && disk.usableBytes() >= config.limits().bytes());
         failedBefore = !discard;
-        if (discard) {
+        if (discard && disk.failure().isEmpty()) {
             LOG.warn("Rebuilding the index from the packs in {}", config.directory());
             config.rows().discard();
         }

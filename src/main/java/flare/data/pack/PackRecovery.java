@@ -4,6 +4,7 @@ import flare.data.disk.Disk;
 import flare.data.disk.FailStopDisk;
 import flare.data.pack.PackIndex.PackStats;
 import flare.data.pack.PackIndex.State;
+import flare.io.WriteObstacle;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -11,6 +12,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -46,24 +48,39 @@ final class PackRecovery {
     /** Opens the index. If the store closes meanwhile, the recovery is aborted and repeated at the next start. */
     static PackIndex open(FailStopDisk disk, PackFolder folder, IndexRows.Source rows, PackLifecycle lifecycle)
             throws IOException {
+        if (lifecycle.isIndexInMemory()) {
+            return recoverInMemory(disk, folder, rows, lifecycle);
+        }
         try {
-            return recover(disk, folder, rows, lifecycle);
+            return recover(disk, folder, rows.open(), lifecycle);
         } catch (UnreadablePackException e) {
             throw e;
         } catch (IOException e) {
             disk.checkNotFailed();
-            if (lifecycle.isClosing()) {
+            // On a full disk, a rebuilt index might not fit.
+            if (lifecycle.isClosing() || WriteObstacle.causing(e).isPresent()) {
                 throw e;
             }
             LOG.warn("Rebuilding the pack index: {}", e.getMessage());
             rows.discard();
-            return recover(disk, folder, rows, lifecycle);
+            return recover(disk, folder, rows.open(), lifecycle);
         }
     }
 
-    private static PackIndex recover(
+    private static PackIndex recoverInMemory(
             FailStopDisk disk, PackFolder folder, IndexRows.Source rows, PackLifecycle lifecycle) throws IOException {
-        IndexRows opened = rows.open();
+        try {
+            return recover(disk, folder, new OverlayRows(Optional.of(rows.openReadOnly())), lifecycle);
+        } catch (UnreadablePackException e) {
+            throw e;
+        } catch (IOException e) {
+            LOG.warn("Rebuilding the pack index in memory: {}", e.getMessage());
+            return recover(disk, folder, new OverlayRows(Optional.empty()), lifecycle);
+        }
+    }
+
+    private static PackIndex recover(FailStopDisk disk, PackFolder folder, IndexRows opened, PackLifecycle lifecycle)
+            throws IOException {
         try {
             PackIndex index = new PackIndex(opened);
             new PackRecovery(disk, folder, index, lifecycle).run();
@@ -169,6 +186,9 @@ final class PackRecovery {
      */
     private void rewriteTail(long number, PackContents contents) throws IOException {
         if (contents.isClosed() || (contents.isDamaged() && contents.records().isEmpty())) {
+            return;
+        }
+        if (lifecycle.isIndexInMemory() && disk.failure().isPresent()) {
             return;
         }
         try (Disk.DiskFile file = disk.reopen(folder.path(number))) {

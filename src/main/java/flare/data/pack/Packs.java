@@ -281,6 +281,11 @@ public final class Packs implements AutoCloseable {
         reserve.release();
     }
 
+    /** Deletes the reserve file of packs that are not open. */
+    public static void releaseReserve(FailStopDisk disk, Path directory) {
+        new ReserveFile(disk, directory, 0).release();
+    }
+
     private interface IndexQuery<T> {
         T run(PackIndex index) throws IOException;
     }
@@ -312,9 +317,14 @@ public final class Packs implements AutoCloseable {
 
     /** Opens the packs. Runs on the background thread. If it fails, it is called again before the next compaction. */
     private void start() {
+        if (lifecycle.isIndexInMemory()
+                && disk.failure().isEmpty()
+                && disk.usableBytes() >= limits.bytes() / HEADROOM_DIVISOR) {
+            lifecycle.closeIndexInMemory();
+        }
         // Opening may fail because the disk is full, so delete the reserve file and retry.
-        if (!lifecycle.start() && reserve.release()) {
-            lifecycle.start();
+        if (!lifecycle.start() && !(reserve.release() && lifecycle.start())) {
+            lifecycle.startInMemory();
         }
     }
 
@@ -386,7 +396,8 @@ public final class Packs implements AutoCloseable {
 
     private void free(Run run) {
         PackSet set = lifecycle.current();
-        if (set == null || disk.failure().isPresent()) {
+        // A pack may be removed only after its tombstones are in the stored index.
+        if (set == null || disk.failure().isPresent() || lifecycle.isIndexInMemory()) {
             return;
         }
         try {

@@ -66,7 +66,7 @@ public final class RocksRows implements IndexRows {
         static final Cache CACHE = new LRUCache(CACHE_BYTES);
     }
 
-    private RocksRows(Path directory) throws RocksDBException {
+    private RocksRows(Path directory, boolean readOnly) throws RocksDBException {
         BlockBasedTableConfig table = new BlockBasedTableConfig()
                 .setBlockCache(Shared.CACHE)
                 .setCacheIndexAndFilterBlocks(true)
@@ -78,8 +78,10 @@ public final class RocksRows implements IndexRows {
                 .setChecksumType(ChecksumType.kXXH3)
                 .setFilterPolicy(own(new BloomFilter(FILTER_BITS_PER_KEY)));
         Options options = own(new Options());
-        options.setCreateIfMissing(true)
+        options.setCreateIfMissing(!readOnly)
                 .setParanoidChecks(true)
+                // Preallocation would take the last free blocks of a nearly full disk.
+                .setAllowFAllocate(false)
                 .setWriteBufferSize(WRITE_BUFFER_BYTES)
                 .setMemtableWholeKeyFiltering(true)
                 .setMemtablePrefixBloomSizeRatio(MEMORY_FILTER_SHARE)
@@ -93,7 +95,9 @@ public final class RocksRows implements IndexRows {
                 List.of(own(TablePropertiesCollectorFactory.NewCompactOnDeletionCollectorFactory(
                         DELETES_WINDOW, DELETES_TRIGGER, DELETES_SHARE))));
         try {
-            db = RocksDB.open(options, directory.toString());
+            db = readOnly
+                    ? RocksDB.openReadOnly(options, directory.toString())
+                    : RocksDB.open(options, directory.toString());
         } catch (RocksDBException e) {
             owned.forEach(AbstractNativeReference::close);
             throw e;
@@ -115,10 +119,19 @@ public final class RocksRows implements IndexRows {
             @Override
             public IndexRows open() throws IOException {
                 Files.createDirectories(directory);
+                return open(false);
+            }
+
+            @Override
+            public IndexRows openReadOnly() throws IOException {
+                return open(true);
+            }
+
+            private IndexRows open(boolean readOnly) throws IOException {
                 RocksLibrary.load(library);
                 RocksDB.loadLibrary();
                 try {
-                    return new RocksRows(directory);
+                    return new RocksRows(directory, readOnly);
                 } catch (RocksDBException e) {
                     throw failure("open", e);
                 }

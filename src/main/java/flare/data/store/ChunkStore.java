@@ -64,6 +64,9 @@ public interface ChunkStore extends AutoCloseable {
      */
     long quarantinedCount();
 
+    /** Returns the estimated number of free inodes, or -1 if it is unlimited or unknown. Does not block. */
+    long freeInodes();
+
     /** Returns true while the pack index is being rebuilt or cannot be opened. Returns false if the disk has failed. */
     boolean isWaitingForPacks();
 

@@ -123,6 +123,18 @@ public final class FileChunkStore implements ChunkStore {
                 settings);
     }
 
+    /**
+     * Opens an existing data directory without writing to it. The store serves reads, and reports a failed disk.
+     *
+     * @param reason the reason why the directory cannot be written
+     */
+    public static FileChunkStore openReadOnly(
+            Path directory, Optional<UUID> expectedCluster, DataSettings settings, String reason) {
+        Platform platform = new Platform(new LocalDisk(), Clock.systemUTC(), Packing.ON_DISK);
+        return open(
+                platform, directory, new Expected(Optional.empty(), expectedCluster), settings, Optional.of(reason));
+    }
+
     /** The dependencies that tests replace. */
     record Platform(Disk disk, Clock clock, Packing packing) {}
 
@@ -137,9 +149,15 @@ public final class FileChunkStore implements ChunkStore {
     }
 
     static FileChunkStore open(Platform platform, Path root, Expected expected, DataSettings settings) {
+        return open(platform, root, expected, settings, Optional.empty());
+    }
+
+    private static FileChunkStore open(
+            Platform platform, Path root, Expected expected, DataSettings settings, Optional<String> failure) {
         StoreLayout layout = new StoreLayout(root);
         ReadFaults faults = new ReadFaults(settings.readErrorLimit(), settings.readErrorWindow(), System::nanoTime);
         FailStopDisk disk = new FailStopDisk(platform.disk, root, faults);
+        failure.ifPresent(disk::fail);
         StoreDirectory directory = StoreDirectory.open(disk, layout, expected);
         try {
             try {
@@ -306,6 +324,11 @@ public final class FileChunkStore implements ChunkStore {
     @Override
     public long quarantinedCount() {
         return files.quarantinedCount();
+    }
+
+    @Override
+    public long freeInodes() {
+        return space.freeInodes();
     }
 
     private void countQuarantined() {

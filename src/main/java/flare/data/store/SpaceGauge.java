@@ -4,6 +4,7 @@ import flare.data.DataNodeException;
 import flare.data.DataNodeException.Kind;
 import flare.data.disk.Disk;
 import flare.data.disk.Disk.Space;
+import flare.data.disk.FailStopDisk;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.Executor;
@@ -25,6 +26,7 @@ final class SpaceGauge {
     private final Path directory;
     private final double reserve;
     private final Trash trash;
+    private final InodeGauge inodes;
     private final AtomicLong writtenSince = new AtomicLong();
     /** The total size of the writes in flight, including the bytes that they have already written. */
     private final AtomicLong inFlightBytes = new AtomicLong();
@@ -36,7 +38,8 @@ final class SpaceGauge {
     private volatile long measuredAtNanos;
 
     /** @param reserve the fraction of the disk to keep free */
-    SpaceGauge(Disk disk, Path directory, double reserve, Trash trash) throws IOException {
+    SpaceGauge(FailStopDisk disk, Path directory, double reserve, Trash trash) throws IOException {
+        this.inodes = new InodeGauge(disk, directory, reserve);
         this.disk = disk;
         this.directory = directory;
         this.reserve = reserve;
@@ -54,9 +57,13 @@ final class SpaceGauge {
         return System.nanoTime() - measuredAtNanos > MAX_AGE_NANOS;
     }
 
-    /** Returns true if the writes in flight plus the largest rejected write would need reserved space. */
+    /** Returns true if the writes in flight plus the largest rejected write would need reserved space or inodes. */
     boolean isFull() {
-        return isShortOf(largestRejected.get());
+        return isShortOf(largestRejected.get()) || inodes.isShort();
+    }
+
+    long freeInodes() {
+        return inodes.free();
     }
 
     boolean isLow() {
@@ -76,6 +83,11 @@ final class SpaceGauge {
 
     /** Reserves space for a write until {@link #ended} is called. Fails with FULL if too little space is free. */
     void begin(long bytes) {
+        if (inodes.isShort()) {
+            throw new DataNodeException(
+                    Kind.FULL,
+                    "Not enough free inodes in " + directory + ": the remaining " + inodes.free() + " are reserved");
+        }
         inFlightBytes.addAndGet(bytes);
         if (isShortOf(0)) {
             inFlightBytes.addAndGet(-bytes);
@@ -140,6 +152,7 @@ final class SpaceGauge {
                     Kind.REFUSED, "Cannot measure the free space of " + directory + ": " + e.getMessage(), e);
         }
         writtenSince.addAndGet(-counted);
+        inodes.measureIfDue();
         measuredAtNanos = System.nanoTime();
         if (!isFull()) {
             largestRejected.set(0);

@@ -4,6 +4,7 @@ import flare.data.DataNodeException;
 import flare.data.DataNodeException.Kind;
 import flare.data.disk.Disk;
 import flare.data.disk.FailStopDisk;
+import flare.data.pack.Packs;
 import flare.data.store.StoreIdentity.Expected;
 import flare.io.IoReason;
 import java.io.Closeable;
@@ -17,7 +18,7 @@ import java.util.stream.Stream;
 
 /**
  * An exclusively locked data directory. On open, a new directory is formatted, the start count (incarnation) is
- * incremented, and leftover temporary files are removed.
+ * incremented, and leftover temporary files are removed. On a disk that is marked as failed, nothing is changed.
  */
 final class StoreDirectory implements Closeable {
 
@@ -36,13 +37,17 @@ final class StoreDirectory implements Closeable {
     /** Throws {@link DataNodeException} if the directory is in use, corrupt, or belongs to another node or cluster. */
     static StoreDirectory open(FailStopDisk disk, StoreLayout layout, Expected expected) {
         try {
-            Closeable lock = lock(disk, layout);
+            boolean writable = disk.failure().isEmpty();
+            Closeable lock = lock(disk, layout, writable);
             try {
                 if (!disk.exists(layout.identity())) {
                     format(disk, layout, expected);
                 }
                 StoreIdentity found = StoreIdentity.read(disk, layout);
                 expected.check(found, layout.root());
+                if (!writable) {
+                    return new StoreDirectory(disk, layout, lock, found);
+                }
                 empty(layout.temporary(), disk);
                 StoreIdentity now = found.nextIncarnation();
                 writeIdentity(now, disk, layout);
@@ -56,11 +61,13 @@ final class StoreDirectory implements Closeable {
         }
     }
 
-    private static Closeable lock(FailStopDisk disk, StoreLayout layout) throws IOException {
-        createParents(disk, layout.root());
-        disk.createDirectory(layout.root());
+    private static Closeable lock(FailStopDisk disk, StoreLayout layout, boolean writable) throws IOException {
+        if (writable) {
+            createParents(disk, layout.root());
+            disk.createDirectory(layout.root());
+        }
         try {
-            return disk.lock(layout.lock());
+            return writable ? disk.lock(layout.lock()) : disk.lockForReading(layout.lock());
         } catch (Disk.LockedException e) {
             throw new DataNodeException(
                     Kind.REFUSED, layout.root() + " is in use by another data node, in this process or another", e);
@@ -115,7 +122,7 @@ final class StoreDirectory implements Closeable {
     }
 
     /**
-     * Writes the identity file. If the disk is full, empties the trash and retries, because the node must still be able to
+     * Writes the identity file. If the disk is full, frees space and retries, because the node must still be able to
      * start and serve reads and deletes.
      */
     private static void writeIdentity(StoreIdentity identity, FailStopDisk disk, StoreLayout layout)
@@ -127,7 +134,14 @@ final class StoreDirectory implements Closeable {
                 throw e;
             }
             empty(layout.trash(), disk);
-            identity.write(disk, layout);
+            Packs.releaseReserve(disk, layout.packs());
+            try {
+                identity.write(disk, layout);
+            } catch (DataNodeException again) {
+                if (again.kind() != Kind.FULL || !identity.tryOverwrite(disk, layout)) {
+                    throw again;
+                }
+            }
         }
     }
 
@@ -178,8 +192,10 @@ final class StoreDirectory implements Closeable {
             allowing.write(disk, layout);
             identity = allowing;
         }
-        disk.createDirectory(layout.packs());
-        disk.syncDirectory(layout.root());
+        if (disk.failure().isEmpty()) {
+            disk.createDirectory(layout.packs());
+            disk.syncDirectory(layout.root());
+        }
         return identity.salt().orElseThrow();
     }
 

@@ -67,6 +67,22 @@ public record StoreIdentity(UUID node, Optional<UUID> cluster, long incarnation,
         disk.syncDirectory(layout.root());
     }
 
+    /**
+     * Replaces the file in place, which needs no free space. That is atomic because the file fits in one sector, unless
+     * its length changes. Returns false in that case.
+     */
+    boolean tryOverwrite(FailStopDisk disk, StoreLayout layout) throws IOException {
+        ByteBuffer bytes = ByteBuffer.wrap(encode().getBytes(US_ASCII));
+        try (Disk.DiskFile file = disk.reopen(layout.identity())) {
+            if (file.size() != bytes.remaining()) {
+                return false;
+            }
+            file.overwrite(bytes, 0);
+            file.sync();
+            return true;
+        }
+    }
+
     /** Reads the identity file. Throws {@link DataNodeException} if it is corrupt. */
     static StoreIdentity read(Disk disk, StoreLayout layout) throws IOException {
         ByteBuffer bytes = ByteBuffer.allocate(MAX_BYTES);

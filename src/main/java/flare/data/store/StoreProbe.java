@@ -40,6 +40,16 @@ public final class StoreProbe {
         return disk.failure();
     }
 
+    /** Returns true if the directory can be read and still belongs to the node, even if the disk has failed. */
+    public boolean isReadable() {
+        try {
+            return disk.exists(layout.chunks())
+                    && StoreIdentity.read(disk, layout).node().equals(node);
+        } catch (DataNodeException | IOException e) {
+            return false;
+        }
+    }
+
     private void checkIdentity() throws IOException {
         if (!disk.exists(layout.identity()) || !disk.exists(layout.chunks())) {
             disk.fail("the data node's files are missing");
@@ -66,6 +76,10 @@ public final class StoreProbe {
             }
             file.sync();
         }
+    }
+
+    public Optional<String> failure() {
+        return disk.failure();
     }
 
     public long completedSyncs() {

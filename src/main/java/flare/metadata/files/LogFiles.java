@@ -75,6 +75,20 @@ public final class LogFiles {
                 .orElse(OptionalInt.empty());
     }
 
+    /** Returns the sets of voters in a peer's stored configuration: two during a change, and none if it is unknown. */
+    public static List<List<String>> recordedVoterSets(Path root) throws IOException {
+        Optional<Identity> identity = MetaDirectory.readIdentity(root);
+        return identity.isEmpty()
+                ? List.of()
+                : configuration(MetaDirectory.current(root, identity.get())).stream()
+                        .flatMap(conf -> Stream.of(conf.getPeersList(), conf.getOldPeersList()))
+                        .filter(voters -> !voters.isEmpty())
+                        .map(voters -> voters.stream()
+                                .map(voter -> voter.getId().toStringUtf8())
+                                .toList())
+                        .toList();
+    }
+
     /** Returns all members of the stored configuration, or an empty list if it cannot be read. */
     public static List<RaftPeer> recordedPeers(Path directory) throws IOException {
         return configuration(directory).stream()

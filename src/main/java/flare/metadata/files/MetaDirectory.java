@@ -2,6 +2,7 @@ package flare.metadata.files;
 
 import flare.io.DurableFiles;
 import flare.io.LockFile;
+import flare.io.SpaceReserve;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -142,6 +143,11 @@ public final class MetaDirectory implements AutoCloseable {
 
     public Path root() {
         return root;
+    }
+
+    /** Returns the reserve of this directory's disk. A listed disk has it beside the directory. */
+    public SpaceReserve reserve(boolean onListedDisk) {
+        return new SpaceReserve(onListedDisk ? root.resolveSibling("") : root);
     }
 
     public Path raft() {

@@ -1,14 +1,18 @@
 package flare.metadata.peer;
 
+import flare.metadata.Metadata;
+import flare.metadata.raft.RatisNode;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
+import java.util.Optional;
+import java.util.function.Supplier;
 
 /** The metrics for the metadata disk and the snapshots of the peer that serves this process. */
 final class MetadataGauges {
 
     private MetadataGauges() {}
 
-    static void register(MeterRegistry metrics, RaftMetadata source) {
+    static void register(MeterRegistry metrics, Metadata source, Supplier<Optional<RatisNode>> node) {
         Gauge.builder(
                         "flare.metadata.disk.short",
                         source,
@@ -22,14 +26,19 @@ final class MetadataGauges {
                 .description(
                         "1 while writes are rejected because the metadata directory was deleted, moved or replaced")
                 .register(metrics);
-        Gauge.builder("flare.snapshot.index", source, metadata ->
-                        (double) metadata.node().snapshotIndex())
+        Gauge.builder(
+                        "flare.snapshot.index",
+                        source,
+                        metadata -> node.get()
+                                .map(RatisNode::snapshotIndex)
+                                .orElse(-1L)
+                                .doubleValue())
                 .description("Log index of the last snapshot, -1 if there is none")
                 .register(metrics);
         Gauge.builder(
                         "flare.snapshot.failures",
                         source,
-                        metadata -> metadata.node().snapshotFailures())
+                        metadata -> node.get().map(RatisNode::snapshotFailures).orElse(0))
                 .description("Failed snapshots since the last successful one; the Raft log grows until one succeeds")
                 .register(metrics);
     }

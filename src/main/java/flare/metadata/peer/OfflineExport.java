@@ -142,20 +142,24 @@ public final class OfflineExport {
         Path checkpoint = work.resolve("checkpoint");
         copyState(source, copy);
         try (RocksState state = RocksState.open(copy, MEMORY)) {
-            peer.replay(state.applied(), (position, data) -> {
-                if (data.isPresent()) {
-                    EntryCodec.Entry entry = EntryCodec.decode(data.get());
-                    state.apply(position, entry.time(), entry.commands());
-                } else {
-                    state.skip(position);
-                }
-            });
+            applyLog(peer, state);
             state.checkpoint(checkpoint);
         }
         DurableFiles.deleteTree(copy);
         Path notes = Files.createDirectory(work.resolve("notes"));
         return new BackupSource(
                 CheckpointHeader.read(checkpoint, notes, now), checkpoint, () -> DurableFiles.deleteTree(work));
+    }
+
+    static void applyLog(StoppedPeer peer, RocksState state) throws IOException {
+        peer.replay(state.applied(), (position, data) -> {
+            if (data.isPresent()) {
+                EntryCodec.Entry entry = EntryCodec.decode(data.get());
+                state.apply(position, entry.time(), entry.commands());
+            } else {
+                state.skip(position);
+            }
+        });
     }
 
     private static void copyState(Path source, Path target) throws IOException {

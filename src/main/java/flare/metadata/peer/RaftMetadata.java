@@ -27,7 +27,6 @@ import flare.model.ChunkId;
 import flare.model.FlareException;
 import flare.model.text.Durations;
 import flare.rocksdb.RocksLibrary;
-import io.micrometer.core.instrument.MeterRegistry;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.URI;
@@ -181,6 +180,12 @@ public final class RaftMetadata implements Metadata, AutoCloseable {
      */
     public static RaftMetadata start(ActorSystem<?> system, Options options, Clock clock, Consumer<Throwable> onFailure)
             throws IOException {
+        return start(system, options, clock, new ChangeSignal(System::nanoTime), onFailure);
+    }
+
+    static RaftMetadata start(
+            ActorSystem<?> system, Options options, Clock clock, ChangeSignal changes, Consumer<Throwable> onFailure)
+            throws IOException {
         LiveState.Opener opener = directory -> {
             RocksLibrary.load(options.directory.resolve("native"));
             return RocksState.open(
@@ -189,7 +194,11 @@ public final class RaftMetadata implements Metadata, AutoCloseable {
                             Store.Memory.orDefault(options.raft.stateWriteBuffer()),
                             Store.Memory.orDefault(options.raft.stateBlockCache())));
         };
-        return start(system, options, new RatisNode.Replicated(opener, clock, options.transport), onFailure);
+        return start(
+                system,
+                options,
+                new RatisNode.Replicated(opener, clock, options.transport, Optional.empty(), changes),
+                onFailure);
     }
 
     static RaftMetadata start(
@@ -206,7 +215,12 @@ public final class RaftMetadata implements Metadata, AutoCloseable {
      * @param onFailure called once if no peer can or may run any more; the process must then stop
      */
     public static RaftMetadata start(
-            ActorSystem<?> system, Options options, Disks disks, Clock clock, Consumer<Throwable> onFailure)
+            ActorSystem<?> system,
+            Options options,
+            Disks disks,
+            Clock clock,
+            ChangeSignal changes,
+            Consumer<Throwable> onFailure)
             throws IOException {
         RocksLibrary.load(options.directory.resolveSibling("native"));
         Store.SharedCache cache = new Store.SharedCache();
@@ -216,8 +230,8 @@ public final class RaftMetadata implements Metadata, AutoCloseable {
                 Math.max(share, Math.min(total, MIN_WRITE_BUFFER_BYTES)),
                 Store.Memory.orDefault(options.raft.stateBlockCache()),
                 Optional.of(cache));
-        RatisNode.Replicated replicated =
-                new RatisNode.Replicated(directory -> RocksState.open(directory, memory), clock, options.transport);
+        RatisNode.Replicated replicated = new RatisNode.Replicated(
+                directory -> RocksState.open(directory, memory), clock, options.transport, Optional.empty(), changes);
         return start(system, options, disks, replicated, cache, onFailure);
     }
 
@@ -346,10 +360,6 @@ public final class RaftMetadata implements Metadata, AutoCloseable {
         return scans.export();
     }
 
-    public void measure(MeterRegistry metrics) {
-        MetadataGauges.register(metrics, this);
-    }
-
     /** Renews the session now. The renewal also reports this process's abandoned blobs to the leader. */
     public CompletionStage<Void> renewSession() {
         CompletableFuture<Void> renewed = new CompletableFuture<>();
@@ -363,6 +373,12 @@ public final class RaftMetadata implements Metadata, AutoCloseable {
         if (!peers.choose().node().failed()) {
             closeSession();
         }
+        abandon();
+    }
+
+    /** Like {@link #close}, but leaves the session to expire, because closing it needs a log entry. */
+    void abandon() throws IOException {
+        keeper.tell(new SessionKeeper.Stop());
         scans.close();
         commands.tell(new MetadataActor.Stop());
         reads.stop();

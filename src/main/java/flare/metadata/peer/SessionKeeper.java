@@ -38,6 +38,9 @@ final class SessionKeeper extends AbstractBehavior<SessionKeeper.Message> {
     /** Renews immediately to report abandoned blobs. {@code renewed} completes after the next renewal. */
     record RenewNow(CompletableFuture<Void> renewed) implements Message {}
 
+    /** Stops the actor without closing the session. */
+    record Stop() implements Message {}
+
     private record Tick() implements Message {}
 
     private record Opened(long session) implements Message {}
@@ -118,6 +121,7 @@ final class SessionKeeper extends AbstractBehavior<SessionKeeper.Message> {
                 .onMessage(Renewed.class, this::onRenewed)
                 .onMessage(Failed.class, this::onFailed)
                 .onMessage(Close.class, this::onClose)
+                .onMessage(Stop.class, stop -> Behaviors.stopped())
                 .onMessage(Closed.class, this::onClosed)
                 .build();
     }

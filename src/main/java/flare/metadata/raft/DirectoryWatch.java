@@ -1,5 +1,6 @@
 package flare.metadata.raft;
 
+import flare.io.SpaceReserve;
 import flare.metadata.files.MetaDirectory;
 import flare.metadata.files.OpenPeerFiles;
 import java.io.Closeable;
@@ -46,6 +47,7 @@ final class DirectoryWatch implements Closeable {
 
     private final MetaDirectory directory;
     private final OpenPeerFiles files;
+    private final SpaceReserve reserve;
     private final LocalDivision division;
     private final MetadataStateMachine stateMachine;
     private final PeerFailure failure;
@@ -68,6 +70,7 @@ final class DirectoryWatch implements Closeable {
             PeerFailure failure) {
         this.directory = directory;
         this.files = files;
+        this.reserve = directory.reserve(failure.isReplaceable());
         this.division = division;
         this.stateMachine = stateMachine;
         this.failure = failure;
@@ -93,6 +96,8 @@ final class DirectoryWatch implements Closeable {
      * toward a majority until the next periodic check. A sole voter becomes read-only instead.
      */
     void requireLogFiles() throws IOException {
+        // A busy log may need its next segment before the periodic check of the free space.
+        reserve.releaseIfFull();
         Optional<String> cause = findLossBeforeSync();
         if (cause.isPresent() && division.isSoleVoter()) {
             loss.set(new Loss(cause.get(), false));

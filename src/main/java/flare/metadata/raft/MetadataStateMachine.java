@@ -11,6 +11,7 @@ import flare.metadata.files.Snapshots;
 import flare.metadata.raft.CommandLog.Committed;
 import flare.metadata.rows.DamagedStateException;
 import flare.metadata.state.ReplicatedState.Position;
+import flare.model.FlareException;
 import flare.model.text.Durations;
 import flare.telemetry.CrashPoint;
 import java.io.IOException;
@@ -361,7 +362,11 @@ final class MetadataStateMachine extends BaseStateMachine {
      */
     @Override
     public void notifyLogFailed(Throwable cause, @Nullable LogEntryProto entry) {
-        fail(cause);
+        // The message of Ratis's own exception omits the system's error.
+        fail(
+                cause.getCause() instanceof IOException
+                        ? new IOException(cause.getMessage() + ": " + FlareException.rootMessage(cause), cause)
+                        : cause);
     }
 
     private Message apply(Position position, ByteString data) {

@@ -89,6 +89,7 @@ public final class PeerStart {
         }
         MetaDirectory directory = MetaDirectory.open(metaDir);
         try {
+            directory.reserve(replicated.local().isPresent()).releaseIfNeeded();
             return openUninterruptibly(directory, members, enrollment.of(directory));
         } catch (IOException | RuntimeException | Error e) {
             directory.close();

@@ -140,16 +140,18 @@ public final class Store implements AutoCloseable {
         RocksDB.loadLibrary();
     }
 
-    private Store(Path directory, Memory memory, Set<String> existing) throws RocksDBException {
+    private Store(Path directory, Memory memory, Set<String> existing, boolean compacts) throws RocksDBException {
         Cache cache = memory.shared.isPresent()
                 ? memory.shared.get().get(memory.blockCacheBytes)
                 : own(new LRUCache(memory.blockCacheBytes));
-        ColumnFamilyOptions plain = familyOptions(cache, memory, false);
-        queueOptions = familyOptions(cache, memory, true);
+        ColumnFamilyOptions plain = familyOptions(cache, memory, false).setDisableAutoCompactions(!compacts);
+        queueOptions = familyOptions(cache, memory, true).setDisableAutoCompactions(!compacts);
         options = own(new DBOptions()
                 .setCreateIfMissing(true)
                 .setCreateMissingColumnFamilies(true)
                 .setParanoidChecks(true)
+                // Preallocation would take the last free blocks of a nearly full disk.
+                .setAllowFAllocate(false)
                 .setAtomicFlush(true)
                 .setDbWriteBufferSize(memory.writeBufferBytes)
                 .setMaxBackgroundJobs(2)
@@ -215,6 +217,15 @@ public final class Store implements AutoCloseable {
 
     /** Opens or creates the store. Fails if a newer release has added column families. */
     public static Store open(Path directory, Memory memory) throws IOException {
+        return open(directory, memory, true);
+    }
+
+    /** Opens a store that never rewrites its existing table files, so that it needs little space. */
+    public static Store openWithoutCompaction(Path directory, Memory memory) throws IOException {
+        return open(directory, memory, false);
+    }
+
+    private static Store open(Path directory, Memory memory, boolean compacts) throws IOException {
         Files.createDirectories(directory);
         try {
             Set<String> existing = familiesIn(directory);
@@ -228,7 +239,7 @@ public final class Store implements AutoCloseable {
                         + " has column families that this version of Flare does not know: " + unknown
                         + ". Start a newer version on this node.");
             }
-            return new Store(directory, memory, existing);
+            return new Store(directory, memory, existing, compacts);
         } catch (RocksDBException e) {
             IOException failure = failure("Cannot open the metadata in " + directory, e);
             if (failure instanceof DamagedStateException) {
@@ -352,6 +363,15 @@ public final class Store implements AutoCloseable {
             }
         } catch (RocksDBException e) {
             throw failure("Cannot create a metadata checkpoint in " + directory, e);
+        }
+    }
+
+    /** Writes all rows to table files. */
+    public void awaitFlush() throws IOException {
+        try {
+            flush();
+        } catch (RocksDBException e) {
+            throw failure("Cannot flush the metadata", e);
         }
     }
 

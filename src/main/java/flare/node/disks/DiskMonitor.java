@@ -6,10 +6,10 @@ import flare.data.DataNodeException;
 import flare.data.disk.Disk;
 import flare.data.store.FileChunkStore;
 import flare.data.store.StoreFiles;
-import flare.data.store.StoreProbe;
-import flare.io.DiskSet;
 import flare.io.DurableFiles;
 import flare.io.IoReason;
+import flare.io.SpaceReserve;
+import flare.io.WriteObstacle;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -29,8 +29,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Opens, checks and closes the store of one listed directory. All I/O runs on the monitor's own thread, because it may
- * hang. A failed store is closed, so that the operator can unmount the disk, and reopening it recovers it as a restart
- * does (invariant I8).
+ * hang. A failed store serves reads for as long as it can, because it may hold the last copy. It is closed before it
+ * is written again, and reopening it recovers it as a restart does (invariant I8).
  */
 final class DiskMonitor {
 
@@ -52,8 +52,6 @@ final class DiskMonitor {
             BooleanSupplier mayFormat,
             Runnable onChange) {}
 
-    private record OpenStore(FileChunkStore store, StoreProbe probe, DiskContent content) {}
-
     private final int index;
     private final Path path;
     private final Context context;
@@ -61,10 +59,13 @@ final class DiskMonitor {
     private final ScheduledExecutorService thread;
     private final AtomicBoolean checkRequested = new AtomicBoolean();
     private final ReopenBackoff backoff;
+    private final SpaceReserve reserve;
     private final HangDetector hang = new HangDetector();
 
     private volatile DiskState state;
     private volatile @Nullable OpenStore open;
+    private volatile @Nullable OpenStore readOnly;
+    private volatile boolean scheduled;
     private volatile boolean locked;
     private volatile boolean opening;
     private volatile boolean stopping;
@@ -80,11 +81,13 @@ final class DiskMonitor {
     DiskMonitor(int index, Path path, Context context) {
         this.index = index;
         this.path = path;
+        this.reserve = new SpaceReserve(path);
         this.context = context;
         this.registry = context.registry();
         this.thread = ManagedDisks.newThread("disk-monitor-" + (index + 1));
         this.backoff = new ReopenBackoff(context.settings().diskCheckInterval(), System::nanoTime);
-        this.state = new DiskState(path, Optional.empty(), Optional.empty(), Instant.now(), NOT_RESPONDING);
+        this.state = new DiskState(
+                path, Optional.empty(), Optional.empty(), Instant.now(), NOT_RESPONDING, Optional.empty());
     }
 
     Path path() {
@@ -98,11 +101,18 @@ final class DiskMonitor {
                 registry.record().find(path).flatMap(DiskRecord.Entry::node),
                 now.online(),
                 now.since(),
-                now.reason());
+                now.reason(),
+                Optional.ofNullable(readOnly)
+                        .filter(failed -> now.online().isEmpty())
+                        .map(failed -> failed.describe(index, 0)));
     }
 
     boolean isOnline() {
         return state.online().isPresent();
+    }
+
+    boolean servesReads() {
+        return isOnline() || readOnly != null;
     }
 
     boolean isOpening() {
@@ -124,6 +134,7 @@ final class DiskMonitor {
     }
 
     void schedule() {
+        scheduled = true;
         long nanos = context.settings().diskCheckInterval().toNanos();
         var unused = thread.scheduleWithFixedDelay(
                 () -> {
@@ -150,11 +161,12 @@ final class DiskMonitor {
     private void step() {
         try {
             OpenStore current = open;
+            OpenStore failed = readOnly;
             if (stopping) {
                 return;
             } else if (current != null) {
                 check(current);
-            } else if (finishClosing()) {
+            } else if ((failed != null && failed.isReadable()) || closeReadOnly()) {
                 tryOpen();
             }
         } catch (RuntimeException | OutOfMemoryError e) {
@@ -185,6 +197,7 @@ final class DiskMonitor {
             setOffline("the directory is empty or missing, and no other disk of the store is present. Mount the disks");
         } else if (backoff.isLockedOut(content)) {
             setOffline("the disk has failed repeatedly. Restart Flare to try it again. " + DiskContent.REPLACE);
+            openReadOnly(content, "it has failed repeatedly");
         } else if (backoff.isDue(content)) {
             content.node()
                     .flatMap(node -> registry.claim(path, node, content.mount()))
@@ -193,6 +206,14 @@ final class DiskMonitor {
     }
 
     private void open(DiskContent content) {
+        locked = false;
+        if (content.node().isPresent()) {
+            reserve.releaseIfNeeded();
+        }
+        // Do not interrupt the reads for an attempt that cannot succeed.
+        if ((readOnly != null && WriteObstacle.in(path).isPresent()) || !closeReadOnly()) {
+            return;
+        }
         opening = content.node().isPresent();
         FileChunkStore store;
         try {
@@ -208,7 +229,6 @@ final class DiskMonitor {
             failOpen(content, String.valueOf(e.getMessage()));
             return;
         }
-        locked = false;
         if (content.node().isEmpty()) {
             registry.record()
                     .find(path)
@@ -219,8 +239,11 @@ final class DiskMonitor {
                             store.uuid(),
                             old));
         }
+        if (context.settings().reserve() > 0) {
+            reserve.create();
+        }
         registry.place(path, store.uuid(), content.mount());
-        OpenStore opened = new OpenStore(store, store.probe(), examine());
+        OpenStore opened = new OpenStore(path, store, examine());
         written = null;
         open = opened;
         check(opened);
@@ -229,6 +252,7 @@ final class DiskMonitor {
     private void failOpen(DiskContent content, String error) {
         backoff.addOpenFailure(content);
         setOffline("the directory cannot be opened (" + error + "). Check the disk, its mount and its permissions");
+        openReadOnly(content, error);
     }
 
     /** Moves away the files that survived a wipe, typically because they were written during it. Deletes nothing. */
@@ -250,12 +274,12 @@ final class DiskMonitor {
         hang.beginCheck();
         try {
             context.beforeCheck().accept(path);
-            if (isAnotherDirectory(current)) {
-                current.probe.fail("the directory was removed, replaced or unmounted");
-            }
-            failure = current.probe.check();
+            failure = current.check();
             if (failure.isEmpty()) {
-                storeRecord(current.store);
+                storeRecord(current.store());
+                maintainReserve(current.store());
+            } else if (current.isReadable()) {
+                readOnly = current;
             }
         } finally {
             hang.endCheck();
@@ -265,19 +289,47 @@ final class DiskMonitor {
             return;
         }
         open = null;
-        closing = current.store;
+        closing = readOnly == null ? current.store() : null;
         lastContent = null;
         registry.forgetContent(path);
-        backoff.addFailure(current.content);
+        backoff.addFailure(current.content());
         setOffline(failure.get() + ". Check the disk and the kernel log. " + DiskContent.REPLACE);
         finishClosing();
     }
 
-    private boolean isAnotherDirectory(OpenStore current) {
+    /** Serves reads from a disk that cannot be put into service. */
+    private void openReadOnly(DiskContent content, String reason) {
+        if (readOnly != null || locked || content.node().isEmpty() || reason.contains(IoReason.PERMISSION_DENIED)) {
+            return;
+        }
         try {
-            return !DiskContent.fileKey(path).equals(current.content.fileKey());
-        } catch (IOException e) {
-            return true;
+            readOnly = new OpenStore(
+                    path,
+                    FileChunkStore.openReadOnly(path, registry.record().cluster(), context.settings(), reason),
+                    content);
+            context.onChange().run();
+        } catch (DataNodeException e) {
+            locked = e.getCause() instanceof Disk.LockedException;
+            LOG.debug("Cannot read the disk {} either", path, e);
+        }
+    }
+
+    /** Returns false if the store still holds its lock. */
+    private boolean closeReadOnly() {
+        OpenStore failed = readOnly;
+        if (failed != null) {
+            readOnly = null;
+            closing = failed.store();
+            context.onChange().run();
+        }
+        return finishClosing();
+    }
+
+    private void maintainReserve(FileChunkStore store) {
+        if (store.freeInodes() == 0) {
+            reserve.releaseIfNeeded();
+        } else if (scheduled) {
+            reserve.maintain();
         }
     }
 
@@ -332,7 +384,7 @@ final class DiskMonitor {
         boolean changed;
         synchronized (this) {
             changed = current != null
-                    && hang.tick(current.probe.completedSyncs(), othersRespond)
+                    && hang.tick(current.probe().completedSyncs(), othersRespond)
                     && changeToOffline(NOT_RESPONDING);
         }
         if (changed) {
@@ -345,12 +397,18 @@ final class DiskMonitor {
             if (isOnline()) {
                 return;
             }
-            Mount mount = current.content.mount();
-            DiskSet.Disk disk = new DiskSet.Disk(index, path, mount.volume(), ++generation);
-            DiskState.Online online = new DiskState.Online(disk, current.store, mount.rootVolume());
-            state = new DiskState(path, Optional.empty(), Optional.of(online), Instant.now(), "");
+            state = new DiskState(
+                    path,
+                    Optional.empty(),
+                    Optional.of(current.describe(index, ++generation)),
+                    Instant.now(),
+                    "",
+                    Optional.empty());
         }
-        LOG.info("The disk {} is in service as data node {}", path, current.store.uuid());
+        LOG.info(
+                "The disk {} is in service as data node {}",
+                path,
+                current.store().uuid());
         context.onChange().run();
     }
 
@@ -368,7 +426,12 @@ final class DiskMonitor {
             LOG.error("The disk {} is out of service: {}.", path, reason);
         }
         state = new DiskState(
-                path, Optional.empty(), Optional.empty(), isOnline() ? Instant.now() : state.since(), reason);
+                path,
+                Optional.empty(),
+                Optional.empty(),
+                isOnline() ? Instant.now() : state.since(),
+                reason,
+                Optional.empty());
         return true;
     }
 
@@ -377,9 +440,10 @@ final class DiskMonitor {
         stopping = true;
         CompletableFuture<Void> stopped = CompletableFuture.runAsync(
                 () -> {
-                    OpenStore current = open;
+                    OpenStore current = open == null ? readOnly : open;
                     open = null;
-                    closing = current == null ? closing : current.store;
+                    readOnly = null;
+                    closing = current == null ? closing : current.store();
                     finishClosing();
                 },
                 thread);

@@ -74,7 +74,9 @@ final class DiskStartup {
         monitors.stream()
                 .filter(monitor -> !monitor.isOnline())
                 .forEach(monitor -> LOG.error(
-                        "Starting without the disk {}: {}.",
+                        monitor.servesReads()
+                                ? "Using the disk {} only for reads: {}."
+                                : "Starting without the disk {}: {}.",
                         monitor.path(),
                         monitor.state().reason()));
         return Map.copyOf(unlisted);
@@ -95,7 +97,7 @@ final class DiskStartup {
         DiskRules.rejectMistypedPath(record, contents);
         registry.update(current -> current.set().equals(record.set()) ? current : record);
         openAll(contents, true);
-        if (monitors.stream().noneMatch(DiskMonitor::isOnline)) {
+        if (monitors.stream().noneMatch(DiskMonitor::servesReads)) {
             logWaiting(record, found, contents);
             return false;
         }

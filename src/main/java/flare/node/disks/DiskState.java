@@ -16,8 +16,15 @@ import java.util.UUID;
  * @param online present while the disk is in service
  * @param since the time at which the disk was put into or taken out of service
  * @param reason the reason why the disk is out of service, with the remedy; empty while it is in service
+ * @param readOnly present while the disk is out of service, but still serves reads
  */
-public record DiskState(Path path, Optional<UUID> node, Optional<Online> online, Instant since, String reason) {
+public record DiskState(
+        Path path,
+        Optional<UUID> node,
+        Optional<Online> online,
+        Instant since,
+        String reason,
+        Optional<Online> readOnly) {
 
     private static final DateTimeFormatter TIME =
             DateTimeFormatter.ofPattern("HH:mm 'UTC on' yyyy-MM-dd").withZone(ZoneOffset.UTC);
@@ -26,6 +33,7 @@ public record DiskState(Path path, Optional<UUID> node, Optional<Online> online,
     public record Online(DiskSet.Disk disk, FileChunkStore store, boolean rootVolume) {}
 
     public String describeFailure() {
-        return path + " failed at " + TIME.format(since) + ": " + reason;
+        return path + " failed at " + TIME.format(since) + ": " + reason
+                + (readOnly.isPresent() ? ". It still serves reads, so unmounting it needs 'umount -l'" : "");
     }
 }

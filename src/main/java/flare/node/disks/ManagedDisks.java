@@ -1,6 +1,7 @@
 package flare.node.disks;
 
 import flare.config.Settings;
+import flare.data.disk.Disk;
 import flare.io.DiskSet;
 import flare.model.NodeInfo;
 import flare.model.NodeState;
@@ -156,6 +157,14 @@ public final class ManagedDisks implements DiskSet, AutoCloseable {
     public List<Disk> healthy() {
         return states().stream()
                 .flatMap(state -> state.online().stream())
+                .map(DiskState.Online::disk)
+                .toList();
+    }
+
+    @Override
+    public List<Disk> readOnly() {
+        return states().stream()
+                .flatMap(state -> state.readOnly().stream())
                 .map(DiskState.Online::disk)
                 .toList();
     }

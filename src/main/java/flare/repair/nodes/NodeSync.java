@@ -1,5 +1,6 @@
 package flare.repair.nodes;
 
+import flare.data.DataNode;
 import flare.data.DataNode.NodeHealth;
 import flare.metadata.ClusterState;
 import flare.metadata.Command;
@@ -279,7 +280,9 @@ public final class NodeSync implements Worker {
                 && (before.process.equals(response.process())
                         // The node no longer counts as restored once an operator sets it ACTIVE.
                         ? before.restored && node.state() != NodeState.ACTIVE
-                        : response.incarnation() <= before.incarnation);
+                        // A node that has started without writing could not raise its incarnation.
+                        : response.incarnation() <= before.incarnation
+                                && (before.restored || response.health().disk() != DataNode.DiskState.FAILED));
     }
 
     private void handleRestoredDisk(NodeInfo node, Response response) {

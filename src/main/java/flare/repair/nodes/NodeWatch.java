@@ -53,12 +53,23 @@ public final class NodeWatch implements Worker {
      * @param diskFailed true if the node responds and reports a failed disk
      * @param healthy true if the node passes its health checks, even if it is marked DRAINING or LOST
      * @param trusted true if the node's identity is not in doubt
+     * @param reopens true if a failed disk returns to service by itself. It gets as much time as a silent node.
      */
     public record NodeChecks(
             Predicate<NodeId> responding,
             Predicate<NodeId> diskFailed,
             Predicate<NodeId> healthy,
-            Predicate<NodeId> trusted) {}
+            Predicate<NodeId> trusted,
+            Predicate<NodeId> reopens) {
+
+        public NodeChecks(
+                Predicate<NodeId> responding,
+                Predicate<NodeId> diskFailed,
+                Predicate<NodeId> healthy,
+                Predicate<NodeId> trusted) {
+            this(responding, diskFailed, healthy, trusted, node -> false);
+        }
+    }
 
     private record Responding(long incarnation, long sinceNanos) {}
 
@@ -214,7 +225,8 @@ public final class NodeWatch implements Worker {
                 continue;
             }
             long since = before.getOrDefault(node.id(), now);
-            if (now - since <= drainAfterNanos || !drain(node.id(), Duration.ofNanos(now - since))) {
+            long limitNanos = checks.reopens().test(node.id()) ? lostAfterNanos : drainAfterNanos;
+            if (now - since <= limitNanos || !drain(node.id(), Duration.ofNanos(now - since))) {
                 failedSinceNanos.put(node.id(), since);
             }
         }

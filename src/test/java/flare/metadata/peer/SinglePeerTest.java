@@ -126,7 +126,7 @@ public class SinglePeerTest {
         cluster.snapshotEntries = 10;
         RaftMetadata metadata = startReady();
         SimpleMeterRegistry metrics = new SimpleMeterRegistry();
-        metadata.measure(metrics);
+        MetadataGauges.register(metrics, metadata, () -> Optional.of(metadata.node()));
         states().fill(true);
         int before = states().checkpoints();
         for (int i = 1; i <= 100; i++) {

@@ -160,6 +160,18 @@ class NodeSyncTest {
         assertThat(node().state()).isEqualTo(NodeState.DRAINING);
     }
 
+    @Test
+    void aReadOnlyStartIsNotARestoredDisk() {
+        addedHere();
+        sync.step();
+        answer(HERE, NODE, 3, new UUID(8, 2), DiskState.FAILED);
+        sync.step();
+        answer(HERE, NODE, 4, new UUID(8, 3));
+        sync.step();
+        assertThat(distrusted).isEmpty();
+        assertThat(node().state()).isEqualTo(NodeState.ACTIVE);
+    }
+
     /** This happens when TLS is enabled for all nodes and the node is not listed in any setting. */
     @Test
     void reachesANodeWithTheCurrentScheme() {
@@ -280,6 +292,10 @@ class NodeSyncTest {
     }
 
     private void answer(URI url, UUID uuid, long incarnation, UUID process) {
+        answer(url, uuid, incarnation, process, DiskState.OK);
+    }
+
+    private void answer(URI url, UUID uuid, long incarnation, UUID process, DiskState disk) {
         answering.put(
                 url,
                 new NodeHealth(
@@ -289,7 +305,7 @@ class NodeSyncTest {
                         process,
                         1,
                         1,
-                        DiskState.OK,
+                        disk,
                         0,
                         0,
                         0,

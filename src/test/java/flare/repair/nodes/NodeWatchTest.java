@@ -27,6 +27,7 @@ class NodeWatchTest {
     private final World world = new World(6, 2);
     private final Set<NodeId> distrusted = new HashSet<>();
     private final Set<NodeId> sick = new HashSet<>();
+    private final Set<NodeId> listed = new HashSet<>();
     private NodeWatch watch = watch();
 
     private NodeWatch watch() {
@@ -36,7 +37,8 @@ class NodeWatchTest {
                         id -> world.node(id.value()).up,
                         id -> world.node(id.value()).up && sick.contains(id),
                         id -> world.node(id.value()).up && !sick.contains(id),
-                        id -> !distrusted.contains(id)),
+                        id -> !distrusted.contains(id),
+                        listed::contains),
                 Set::of,
                 World.SETTINGS,
                 () -> world.nowNanos,
@@ -293,6 +295,16 @@ class NodeWatchTest {
         world.blockingMetadata.submit(new Command.SetNodeState(new NodeId(2), NodeState.ACTIVE));
         pass(2);
         assertThat(watch.stats().note()).isEmpty();
+    }
+
+    @Test
+    void givesAFailedListedDiskAsMuchTimeAsASilentNode() {
+        listed.add(new NodeId(2));
+        sicken(2);
+        pass(LOST_AFTER_SECONDS);
+        assertThat(state(2)).isEqualTo(NodeState.ACTIVE);
+        pass(4);
+        assertThat(state(2)).isEqualTo(NodeState.DRAINING);
     }
 
     private void lose(int number) {

@@ -1,0 +1,185 @@
+package flare.metadata.peer;
+
+import flare.io.DiskSet;
+import flare.io.IoReason;
+import flare.io.SpaceReserve;
+import flare.io.WriteObstacle;
+import flare.metadata.files.FoundPeer;
+import flare.metadata.files.LogFiles;
+import flare.metadata.files.MetaDirectory;
+import flare.metadata.files.PeerRecord.Origin;
+import flare.metadata.files.RestoreRecord;
+import flare.metadata.files.StoppedPeer;
+import flare.model.FlareException;
+import java.io.IOException;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.BiConsumer;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * The metadata directories of this process at one moment, divided by whether a Raft peer could write to them.
+ *
+ * @param peers the intact peers of the Raft log in use
+ * @param standalone true if no other process is configured
+ */
+record PeerDirectories(
+        List<FoundPeer> peers, List<Path> writable, Map<Path, WriteObstacle> obstacles, boolean standalone) {
+
+    /** The space that a peer needs for its start, most of it for a log segment. */
+    private static final int START_BYTES = 5 << 20;
+
+    /** Examines the directories with a time limit. A disk that hangs occupies only one thread. Not thread-safe. */
+    static final class Examiner {
+        private static final long LIMIT_SECONDS = 5;
+
+        private Future<?> last = CompletableFuture.completedFuture(true);
+
+        /** Also releases reserved space where that is needed. */
+        PeerDirectories examine(RaftMetadata.Options options, Optional<RaftMetadata.Disks> disks) throws IOException {
+            if (!last.isDone()) {
+                throw new IOException("a metadata disk does not respond");
+            }
+            FutureTask<PeerDirectories> task = new FutureTask<>(() -> read(options, disks));
+            last = task;
+            Thread thread = new Thread(task, "peer-directories");
+            thread.setDaemon(true);
+            thread.start();
+            try {
+                return task.get(LIMIT_SECONDS, TimeUnit.SECONDS);
+            } catch (ExecutionException e) {
+                throw new IOException(FlareException.rootMessage(e), e);
+            } catch (TimeoutException e) {
+                throw new IOException("a metadata disk does not respond", e);
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+                throw new IOException("the process is stopping", e);
+            }
+        }
+    }
+
+    private static PeerDirectories read(RaftMetadata.Options options, Optional<RaftMetadata.Disks> disks)
+            throws IOException {
+        Map<Path, WriteObstacle> obstacles = new TreeMap<>();
+        List<Path> writable = new ArrayList<>();
+        BiConsumer<Path, Path> probe = (disk, directory) -> {
+            new SpaceReserve(disk).releaseIfNeeded();
+            WriteObstacle.in(disk, START_BYTES)
+                    .ifPresentOrElse(found -> obstacles.put(directory, found), () -> writable.add(directory));
+        };
+        if (RaftMetadata.isUsed(options.directory())) {
+            probe.accept(options.directory(), options.directory());
+        }
+        disks.map(RaftMetadata.Disks::set).ifPresent(set -> {
+            set.healthy().stream().filter(set::isMounted).forEach(disk -> probe.accept(disk.directory(), metaOn(disk)));
+            set.readOnly().forEach(disk -> obstacles.put(metaOn(disk), WriteObstacle.READ_ONLY));
+        });
+        List<Path> present = Stream.concat(writable.stream(), obstacles.keySet().stream())
+                .distinct()
+                .toList();
+        List<FoundPeer> found = present.stream()
+                .map(FoundPeer::in)
+                .filter(peer -> !peer.isUnused())
+                .toList();
+        Optional<Origin> origin = Ownership.choose(found, disks.flatMap(RaftMetadata.Disks::cluster));
+        List<RestoreRecord> restores = Stream.concat(present.stream(), Stream.of(options.directory()))
+                .flatMap(directory ->
+                        RestoreRecord.findIn(directory.toAbsolutePath().resolveSibling("")).stream())
+                .toList();
+        boolean outdated = disks.isPresent()
+                && origin.filter(own -> !RestoreRecord.replacing(own, restores).isEmpty())
+                        .isPresent();
+        return new PeerDirectories(
+                found.stream()
+                        .filter(peer -> !outdated && PeerRestarts.isIntact(peer, origin))
+                        .toList(),
+                writable,
+                obstacles,
+                options.raft().peers().isEmpty());
+    }
+
+    private static Path metaOn(DiskSet.Disk disk) {
+        return disk.directory().resolve(StoppedDisks.META);
+    }
+
+    /** Returns true if the writable directories suffice. A standalone server needs a majority of its voters. */
+    boolean allowRaft() throws IOException {
+        if (!standalone) {
+            return !writable.isEmpty();
+        }
+        List<FoundPeer> usable = peers.stream()
+                .filter(peer -> writable.contains(peer.directory()))
+                .toList();
+        Set<String> ids = usable.stream().flatMap(peer -> peer.id().stream()).collect(Collectors.toSet());
+        for (FoundPeer peer : usable) {
+            if (isMajority(ids, LogFiles.recordedVoterSets(peer.directory()))) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Returns the obstacle if it keeps Raft from running. */
+    Optional<WriteObstacle> blocking() throws IOException {
+        Optional<WriteObstacle> obstacle = peers.stream()
+                .flatMap(peer -> Stream.ofNullable(obstacles.get(peer.directory())))
+                .findFirst();
+        return obstacle.isEmpty() || allowRaft() ? Optional.empty() : obstacle;
+    }
+
+    /**
+     * Returns a peer that has every acknowledged entry, and can miss none while this process's peers are stopped. It
+     * has the shortest log that could win an election, and so the fewest entries that a later leader may discard.
+     */
+    StoppedPeer findComplete() throws IOException {
+        List<StoppedPeer> logs = new ArrayList<>();
+        List<String> problems = new ArrayList<>();
+        for (FoundPeer found : peers) {
+            try {
+                StoppedPeer peer = StoppedPeer.read(found.directory())
+                        .orElseThrow(
+                                () -> new NoSuchFileException(found.directory().toString()));
+                MetaDirectory.checkExpectedIndex(peer.root(), peer.last().index());
+                peer.damage().ifPresentOrElse(problems::add, () -> logs.add(peer));
+            } catch (IOException e) {
+                problems.add(IoReason.of(e));
+            }
+        }
+        return chooseComplete(logs)
+                .orElseThrow(() -> new IOException("this process cannot read the logs of a majority of the voters"
+                        + (problems.isEmpty() ? "" : ": " + String.join("; ", problems))));
+    }
+
+    static Optional<StoppedPeer> chooseComplete(List<StoppedPeer> logs) {
+        Set<String> supporters = new HashSet<>();
+        for (StoppedPeer peer : logs.stream()
+                .sorted(Comparator.comparing(StoppedPeer::last, StoppedPeer.LOG_ORDER))
+                .toList()) {
+            supporters.add(peer.identity().peer());
+            if (!peer.voters().isEmpty() && isMajority(supporters, peer.voters())) {
+                return Optional.of(peer);
+            }
+        }
+        return Optional.empty();
+    }
+
+    private static boolean isMajority(Set<String> ids, List<List<String>> voterSets) {
+        return voterSets.stream()
+                .allMatch(voters -> 2 * voters.stream().filter(ids::contains).count() > voters.size());
+    }
+}

@@ -1,0 +1,320 @@
+package flare.metadata.peer;
+
+import flare.io.IoReason;
+import flare.io.WriteObstacle;
+import flare.metadata.ChangeSignal;
+import flare.metadata.Metadata;
+import flare.metadata.RaftStatus;
+import flare.metadata.group.RaftMembers;
+import io.micrometer.core.instrument.MeterRegistry;
+import java.io.IOException;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Runs this process's Raft peers while their disks can be written. If a full or read-only disk stops them, it
+ * substitutes {@link SuspendedMetadata}, and starts them again when they can run. Any other failure stops the process.
+ *
+ * <p>The substitute serves reads until the new peers have a session. That is linearizable, because no command of a
+ * caller reaches those peers before.
+ */
+public final class RaftSupervisor implements AutoCloseable {
+
+    private static final Logger LOG = LoggerFactory.getLogger(RaftSupervisor.class);
+    private static final Duration PERIOD = Duration.ofSeconds(1);
+    private static final Duration STOP_LIMIT = Duration.ofSeconds(30);
+
+    /** A restart that fails again within this time is delayed for longer, up to the same time. */
+    private static final Duration MAX_BACKOFF = Duration.ofSeconds(30);
+
+    /** One run of the peers. {@code failure} completes with the reason why they can no longer run. */
+    private record Run(RaftMetadata raft, CompletableFuture<Throwable> failure) {}
+
+    private final ActorSystem<?> system;
+    private final RaftMetadata.Options options;
+    private final Clock clock;
+    private final Consumer<Throwable> onFailure;
+    private final RaftMembers.Member own;
+    private final ChangeSignal changes = new ChangeSignal(System::nanoTime);
+    private final Semaphore wakeUps = new Semaphore(0);
+    private final Thread thread = new Thread(this::supervise, "raft-supervisor");
+    private final PeerDirectories.Examiner examiner = new PeerDirectories.Examiner();
+    private final Metadata metadata = new ForwardingMetadata(this::serving, changes);
+
+    private volatile Optional<RaftMetadata.Disks> disks;
+    private volatile Optional<Run> run = Optional.empty();
+    private volatile @Nullable Metadata serving;
+    private volatile boolean closed;
+
+    // Only the supervisor's thread uses the following fields.
+    private Duration backoff = Duration.ZERO;
+    private long restartedNanos = System.nanoTime() - MAX_BACKOFF.toNanos();
+    private long readAttemptNanos;
+
+    private RaftSupervisor(
+            ActorSystem<?> system,
+            RaftMetadata.Options options,
+            Optional<RaftMetadata.Disks> disks,
+            Clock clock,
+            Consumer<Throwable> onFailure) {
+        this.system = system;
+        this.options = options;
+        this.disks = disks;
+        this.clock = clock;
+        this.onFailure = onFailure;
+        this.own = RaftMembers.of(options.raft(), options.bind(), disks.flatMap(RaftMetadata.Disks::advertise))
+                .own();
+    }
+
+    /** Starts the peers as {@link RaftMetadata#start} does, unless their disks cannot be written. */
+    public static RaftSupervisor start(
+            ActorSystem<?> system,
+            RaftMetadata.Options options,
+            Optional<RaftMetadata.Disks> disks,
+            Clock clock,
+            Consumer<Throwable> onFailure)
+            throws IOException {
+        RaftSupervisor supervisor = new RaftSupervisor(system, options, disks, clock, onFailure);
+        Optional<WriteObstacle> obstacle = supervisor.findObstacle();
+        if (obstacle.isEmpty()) {
+            try {
+                supervisor.serving = supervisor.startRaft();
+            } catch (IOException e) {
+                obstacle = WriteObstacle.causing(e);
+                if (obstacle.isEmpty() || supervisor.examine().peers().isEmpty()) {
+                    throw e;
+                }
+            }
+        }
+        obstacle.ifPresent(supervisor::suspend);
+        supervisor.thread.setDaemon(true);
+        supervisor.thread.start();
+        return supervisor;
+    }
+
+    /** Returns a view that stays valid when the peers stop and start. */
+    public Metadata metadata() {
+        return metadata;
+    }
+
+    /** Records the cluster, so that no later start of the peers can found another one. */
+    public void setCluster(UUID cluster) {
+        disks = disks.map(old -> new RaftMetadata.Disks(
+                old.set(), Optional.of(cluster), old.otherPorts(), old.onStep(), old.advertise()));
+    }
+
+    public String host() {
+        return own.host();
+    }
+
+    public boolean isFounder() {
+        return raft().filter(RaftMetadata::isFounder).isPresent();
+    }
+
+    public boolean hasSettled() {
+        return raft().filter(RaftMetadata::hasSettled).isPresent();
+    }
+
+    public List<String> notReadyReasons() {
+        return suspended()
+                .map(substitute -> List.of(substitute.reason()))
+                .or(() -> raft().map(RaftMetadata::notReadyReasons))
+                .orElse(List.of());
+    }
+
+    /** Returns true if the peers are stopped, and reads are served without them. */
+    public boolean isReadOnly() {
+        return suspended().filter(SuspendedMetadata::servesReads).isPresent();
+    }
+
+    public void measure(MeterRegistry metrics) {
+        MetadataGauges.register(metrics, metadata, () -> raft().map(RaftMetadata::node));
+    }
+
+    private Metadata serving() {
+        return Objects.requireNonNull(serving);
+    }
+
+    private Optional<RaftMetadata> raft() {
+        return run.map(Run::raft);
+    }
+
+    private Optional<SuspendedMetadata> suspended() {
+        return serving instanceof SuspendedMetadata substitute ? Optional.of(substitute) : Optional.empty();
+    }
+
+    private void supervise() {
+        try {
+            while (!closed) {
+                boolean unused = wakeUps.tryAcquire(PERIOD.toMillis(), TimeUnit.MILLISECONDS);
+                Optional<Throwable> fatal = closed ? Optional.empty() : step();
+                if (fatal.isPresent() && !closed) {
+                    onFailure.accept(fatal.get());
+                    return;
+                }
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    /** Returns a failure that must stop the process. */
+    private Optional<Throwable> step() {
+        try {
+            return run.isPresent() ? check(run.get()) : resumeIfPossible();
+        } catch (RuntimeException e) {
+            LOG.warn("Cannot check the Raft peers, retrying", e);
+            return Optional.empty();
+        }
+    }
+
+    private Optional<Throwable> check(Run current) {
+        if (current.failure.isDone()) {
+            return suspendAfter(current.failure.join());
+        }
+        RaftStatus status = current.raft.status();
+        if (suspended().isPresent() && status.sessionLive()) {
+            serve(current.raft);
+            LOG.info("The metadata can be written again");
+        } else if (disks.isPresent()
+                && options.raft().peers().isEmpty()
+                && status.leadingTerm().isEmpty()) {
+            // A minority of the local peers keeps running without reporting a failure.
+            findObstacle().ifPresent(this::suspend);
+        }
+        return Optional.empty();
+    }
+
+    /** Returns the failure unless a full or read-only disk explains it. */
+    private Optional<Throwable> suspendAfter(Throwable failure) {
+        Optional<WriteObstacle> obstacle = WriteObstacle.causing(failure).or(this::findObstacle);
+        if (obstacle.isEmpty() || closed) {
+            return Optional.of(failure);
+        }
+        LOG.warn("The Raft peers of this process have stopped: {}", PeerSlot.describe(failure));
+        suspend(obstacle.get());
+        return Optional.empty();
+    }
+
+    private Optional<Throwable> resumeIfPossible() {
+        suspended()
+                .filter(substitute ->
+                        !substitute.servesReads() && since(readAttemptNanos).compareTo(MAX_BACKOFF) > 0)
+                .ifPresent(substitute -> suspend(substitute.obstacle()));
+        try {
+            if (since(restartedNanos).compareTo(backoff) < 0 || !examine().allowRaft()) {
+                return Optional.empty();
+            }
+        } catch (IOException e) {
+            LOG.debug("Cannot examine the metadata directories", e);
+            return Optional.empty();
+        }
+        boolean repeated = since(restartedNanos).compareTo(backoff.plus(MAX_BACKOFF)) < 0;
+        backoff = repeated ? Collections.min(List.of(backoff.multipliedBy(2).plus(PERIOD), MAX_BACKOFF)) : PERIOD;
+        restartedNanos = System.nanoTime();
+        try {
+            startRaft();
+            return Optional.empty();
+        } catch (IOException | RuntimeException e) {
+            return suspendAfter(e);
+        }
+    }
+
+    private RaftMetadata startRaft() throws IOException {
+        CompletableFuture<Throwable> failure = new CompletableFuture<>();
+        Consumer<Throwable> report = cause -> {
+            failure.complete(cause);
+            wakeUps.release();
+        };
+        RaftMetadata raft = disks.isPresent()
+                ? RaftMetadata.start(system, options, disks.get(), clock, changes, report)
+                : RaftMetadata.start(system, options, clock, changes, report);
+        run = Optional.of(new Run(raft, failure));
+        return raft;
+    }
+
+    /** Stops the peers. Their logs are read only afterward, when no entry can be acknowledged any more. */
+    private void suspend(WriteObstacle obstacle) {
+        if (suspended().isEmpty()) {
+            serve(new SuspendedMetadata(obstacle, own.id(), Optional.empty()));
+        }
+        Optional<RaftMetadata> stopping = raft();
+        run = Optional.empty();
+        try {
+            if (stopping.isPresent()) {
+                stopping.get().abandon();
+            }
+            readAttemptNanos = System.nanoTime();
+            if (!isReadOnly() && options.raft().peers().isEmpty()) {
+                serve(new SuspendedMetadata(
+                        obstacle,
+                        own.id(),
+                        Optional.of(StoppedState.open(examine().findComplete()))));
+            }
+        } catch (IOException e) {
+            LOG.error("Cannot serve reads without the Raft peers: {}", IoReason.of(e));
+        }
+        LOG.error("Writes are suspended: {}.", suspended().orElseThrow().reason());
+    }
+
+    private void serve(Metadata next) {
+        Optional<SuspendedMetadata> before = suspended();
+        serving = next;
+        changes.raise();
+        // Let the queries in flight finish.
+        before.ifPresent(old -> CompletableFuture.delayedExecutor(PERIOD.toMillis(), TimeUnit.MILLISECONDS)
+                .execute(old::close));
+    }
+
+    private Optional<WriteObstacle> findObstacle() {
+        try {
+            return examine().blocking();
+        } catch (IOException e) {
+            LOG.debug("Cannot examine the metadata directories", e);
+            return Optional.empty();
+        }
+    }
+
+    private PeerDirectories examine() throws IOException {
+        return examiner.examine(options, disks);
+    }
+
+    private static Duration since(long nanos) {
+        return Duration.ofNanos(System.nanoTime() - nanos);
+    }
+
+    @Override
+    public void close() throws IOException {
+        closed = true;
+        try {
+            if (!Thread.currentThread().equals(thread)) {
+                wakeUps.release();
+                // A start of the peers may be waiting for disks.
+                if (run.isEmpty()) {
+                    thread.interrupt();
+                }
+                thread.join(STOP_LIMIT.toMillis());
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+        suspended().ifPresent(SuspendedMetadata::close);
+        Optional<RaftMetadata> last = raft();
+        if (last.isPresent()) {
+            last.get().close();
+        }
+    }
+}

@@ -1,0 +1,48 @@
+package flare.metadata.peer;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import flare.metadata.files.MetaDirectory;
+import flare.metadata.files.StoppedPeer;
+import flare.metadata.state.ReplicatedState.Position;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+class PeerDirectoriesTest {
+
+    private static final List<List<String>> FIVE = List.of(List.of("a", "b", "c", "d", "e"));
+
+    @Test
+    void choosesTheShortestLogThatCouldWinAnElection() {
+        assertThat(choose(FIVE, 9, 5, 7, 8, 6)).contains("c");
+        assertThat(choose(FIVE, 9, 5, 7, 8)).contains("d");
+        assertThat(choose(FIVE, 9, 5, 7)).contains("a");
+        assertThat(choose(FIVE, 9, 5)).isEmpty();
+    }
+
+    @Test
+    void needsBothMajoritiesDuringAChangeOfTheVoters() {
+        List<List<String>> joint = List.of(List.of("a"), List.of("a", "b", "c"));
+
+        assertThat(choose(joint, 9)).isEmpty();
+        assertThat(choose(joint, 9, 5, 5)).contains("a");
+    }
+
+    /** The indexes are the ends of the logs of the peers a, b, c and so on. */
+    private static Optional<String> choose(List<List<String>> voters, long... indexes) {
+        List<StoppedPeer> logs = IntStream.range(0, indexes.length)
+                .mapToObj(i -> new StoppedPeer(
+                        Path.of("meta"),
+                        new MetaDirectory.Identity(FIVE.get(0).get(i), new UUID(1, 1)),
+                        new Position(1, indexes[i]),
+                        voters,
+                        Optional.empty(),
+                        Optional.empty()))
+                .toList();
+        return PeerDirectories.chooseComplete(logs).map(peer -> peer.identity().peer());
+    }
+}
