@@ -6,6 +6,7 @@ import flare.admin.json.NodeStatus;
 import flare.admin.json.RecodeStatus;
 import flare.admin.json.Status;
 import flare.admin.json.StripeStatus;
+import flare.admin.json.Survives;
 import flare.admin.json.WorkerStatus;
 import flare.metadata.ClusterState;
 import flare.metadata.Command;
@@ -157,6 +158,7 @@ public final class ClusterStatus implements ProcessStatus {
         int copies = cluster.map(state -> state.settings().wantedCopies()).orElse(1);
         List<WorkerStatus> workers = work.workers();
         int level = cluster.map(ClusterState::featureLevel).orElse(FeatureLevel.SUPPORTED);
+        Survives survives = SurvivalSummary.toJson(stored.survival(), new FailedDisks(nodes, clock).describe());
         return new Status(
                 BuildInfo.version(),
                 cluster.map(SettingsAdministration::toJson).orElse(null),
@@ -172,7 +174,9 @@ public final class ClusterStatus implements ProcessStatus {
                         counts.pending(),
                         counts.repairs() + copiesOnLost(nodes)),
                 SpaceSums.of(stored.space(), nodes, cluster),
-                SurvivalSummary.toJson(stored.survival(), new FailedDisks(nodes, clock).describe()),
+                workers.stream().anyMatch(WorkerStatus::reportsUnreadableData)
+                        ? survives.withUnreadableData()
+                        : survives,
                 stripes(stored.stripes()),
                 stored.recode(),
                 RebuildReport.of(

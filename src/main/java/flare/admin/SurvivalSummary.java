@@ -37,7 +37,7 @@ final class SurvivalSummary {
                 || survival.voters().stream().anyMatch(voter -> !voter.available());
         List<String> notes = new ArrayList<>();
         if (survival.data().isPresent() && survival.spareNodes() < 0) {
-            notes.add("some objects may be unreadable ('flare fsck --disks' lists them)");
+            notes.add(Survives.MAY_BE_UNREADABLE);
         }
         notes.addAll(failedDisks);
         int directories = survival.directories();

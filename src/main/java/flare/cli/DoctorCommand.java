@@ -1,10 +1,9 @@
 package flare.cli;
 
-import flare.admin.doctor.DoctorReport;
+import flare.admin.doctor.Diagnosis;
 import flare.admin.doctor.Finding;
 import flare.admin.doctor.Severity;
 import flare.cli.common.AdminConnection;
-import flare.cli.common.ExitCode;
 import java.io.PrintWriter;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -16,9 +15,9 @@ import picocli.CommandLine.Option;
         mixinStandardHelpOptions = true,
         description = {
             "Diagnose problems and suggest fixes.",
-            "Checks disk sync speed and free space, the Raft peers, each data node and its clock, chunk "
-                    + "copies, open files and the cluster secret. The server writes a small test file to each of its "
-                    + "disks for half a second. A data-only process checks only its own disks."
+            "Checks all machines: disk sync speed and free space, the Raft peers, each data node and its clock, "
+                    + "chunk copies, alarms, open files and the settings that must match. Writes a small test file to "
+                    + "each disk for half a second. A data-only process checks only its own disks."
         },
         footerHeading = "%nExamples:%n",
         footer = {
@@ -26,7 +25,7 @@ import picocli.CommandLine.Option;
             "  flare doctor --all",
             "  flare doctor --admin http://10.0.0.7:8001 --json",
             "",
-            "Exit status: 0 no check failed, 1 a check failed, 2 usage error, 3 server unreachable."
+            "Exit status: 0 no check failed, 1 a check failed, 2 usage error, 3 server or leader unreachable."
         })
 @SuppressWarnings("NullAway.Init") // set by picocli
 final class DoctorCommand implements Callable<Integer> {
@@ -39,11 +38,11 @@ final class DoctorCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        DoctorReport report = server.get("/admin/doctor", DoctorReport.class, this::print);
-        return report.worst() == Severity.FAIL ? ExitCode.FAILURE : 0;
+        return DiagnosisLines.exitCode(server.get("/admin/doctor?scope=cluster", Diagnosis.class, this::print));
     }
 
-    private void print(DoctorReport report, PrintWriter out) {
+    private void print(Diagnosis report, PrintWriter out) {
+        DiagnosisLines.printVerdict(report, out);
         long passed = report.findings().stream()
                 .filter(finding -> finding.severity() == Severity.OK)
                 .count();
@@ -54,8 +53,7 @@ final class DoctorCommand implements Callable<Integer> {
     }
 
     private static void print(Finding finding, PrintWriter out) {
-        String subject = finding.subject().isEmpty() ? "" : ", " + finding.subject();
-        out.println(String.format("%-5s %s%s: %s", finding.severity(), finding.check(), subject, finding.value()));
+        out.println(String.format("%-5s %s", finding.severity(), DiagnosisLines.describe(finding)));
         if (finding.wayOut() != null) {
             out.println("      -> " + finding.wayOut());
         }

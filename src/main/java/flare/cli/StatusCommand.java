@@ -1,5 +1,6 @@
 package flare.cli;
 
+import flare.admin.doctor.Diagnosis;
 import flare.admin.json.CertificateStatus;
 import flare.admin.json.Status;
 import flare.admin.json.WorkerStatus;
@@ -22,8 +23,8 @@ import picocli.CommandLine.Mixin;
         mixinStandardHelpOptions = true,
         description = {
             "Show the cluster, its data nodes and its background work.",
-            "Exits with status 1 if the server cannot accept writes or a worker has raised an alarm. Exits "
-                    + "with status 3 if the leader, which reports the alarms, is unreachable."
+            "The first line is the verdict on the whole cluster, as in 'flare doctor'. Exits with status 1 if there "
+                    + "is a problem, and with status 3 if the server or the leader is unreachable."
         },
         footerHeading = "%nExamples:%n",
         footer = {
@@ -56,10 +57,23 @@ final class StatusCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        byte[] response = server.fetch("/admin/status");
+        byte[] response = server.fetch("/admin/status?scope=cluster");
+        Diagnosis diagnosis = server.read(response, Diagnosis.class);
+        if (diagnosis.verdict() == null) {
+            return showOlderServer(response);
+        }
+        server.show(response, Status.class, (status, out) -> {
+            DiagnosisLines.printVerdict(diagnosis, out);
+            DiagnosisLines.printBriefly(diagnosis, out);
+            printDetails(status, out);
+        });
+        return DiagnosisLines.exitCode(diagnosis);
+    }
+
+    /** An older server reports only on itself, so this command asks the leader for the alarms. */
+    private int showOlderServer(byte[] response) {
         Work work = work(server.read(response, Status.class));
-        Status status =
-                server.show(response, work.fields(), Status.class, (shown, out) -> print(shown, work.workers, out));
+        Status status = server.show(response, work.fields(), Status.class, StatusCommand::printWithoutVerdict);
         work.unknown.ifPresent(why -> {
             server.printText(out -> {
                 out.println();
@@ -80,16 +94,19 @@ final class StatusCommand implements Callable<Integer> {
         return obstacles.isEmpty() && status.problem() != null ? List.of(status.problem()) : obstacles;
     }
 
-    /** @param leaderWorkers the workers of the leader, which may be another process than the one that sent the status */
-    private void print(Status status, List<WorkerStatus> leaderWorkers, PrintWriter out) {
+    private static void printWithoutVerdict(Status status, PrintWriter out) {
         // An alarm of the heal worker means that data is lost or stays unprotected, so it comes first.
-        leaderWorkers.stream()
+        status.workers().stream()
                 .filter(worker -> worker.heals() && worker.alarm() != null)
                 .forEach(heal -> out.println("PROBLEM   " + heal.alarm()));
         problems(status).forEach(problem -> out.println("PROBLEM   " + problem));
         if (status.warnings() != null) {
             status.warnings().forEach(warning -> out.println("WARNING   " + warning));
         }
+        printDetails(status, out);
+    }
+
+    private static void printDetails(Status status, PrintWriter out) {
         out.println("server    flare " + status.version());
         Status.Raft raft = status.raft();
         if (raft == null && status.problem() == null) {
@@ -114,7 +131,7 @@ final class StatusCommand implements Callable<Integer> {
         if (status.space() != null) {
             out.println("space     " + SpaceCommand.line(status.space()));
         }
-        ProtectionLines.print(status, leaderWorkers, out);
+        ProtectionLines.print(status, status.workers(), out);
         Optional.ofNullable(status.recode())
                 .flatMap(RecodeCommand::summary)
                 .ifPresent(line -> out.println("recode    " + line));

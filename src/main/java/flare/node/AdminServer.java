@@ -1,9 +1,12 @@
 package flare.node;
 
 import flare.admin.ApiProcess;
+import flare.admin.ClusterDoctor;
 import flare.admin.LocalProcess;
 import flare.admin.PeerCalls;
+import flare.admin.PeerReports;
 import flare.admin.doctor.Doctor;
+import flare.admin.doctor.SharedSettings;
 import flare.admin.http.AdminAccess;
 import flare.admin.http.AdminBody;
 import flare.admin.http.AdminPort;
@@ -29,6 +32,7 @@ import java.net.InetSocketAddress;
 import java.net.URI;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -44,6 +48,9 @@ import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.javadsl.settings.ServerSettings;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import scala.concurrent.ExecutionContextExecutor;
 
 /**
  * The admin port of this process. The port opens before any startup step that may wait for other processes, so that it
@@ -52,6 +59,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class AdminServer {
 
+    private static final Logger LOG = LoggerFactory.getLogger(AdminServer.class);
     private static final Duration BIND_TIMEOUT = Duration.ofSeconds(20);
     /** A high limit, so that health checks still get through while proxies and monitors keep connections open. */
     private static final int MAX_CONNECTIONS = 2048;
@@ -106,19 +114,44 @@ final class AdminServer {
                         Duration.ZERO,
                         MetricsHistory.SAMPLE_INTERVAL,
                         () -> metrics.history().sample(Instant.now()),
-                        system.dispatchers().lookup(DispatcherSelector.blocking()));
+                        blocking());
         return URI.create("http://" + Hosts.reachable(bind) + ":" + bound.port());
     }
 
-    /** Replaces the startup routes with those of the running API process. */
-    void serve(StartedApi api, Doctor doctor) {
+    /** Replaces the startup routes with those of the running API process, and starts to serve its peers. */
+    void serve(StartedApi api, Doctor checks, Supplier<UUID> cluster, ClusterSecret secret) {
+        PeerCalls peers = new PeerCalls(secret, cluster, api.peer());
+        String rootSecretDigest = api.root()
+                .map(root -> HexFormat.of().formatHex(root.secret().sign("shared-settings", "")))
+                .orElse("");
+        ClusterDoctor doctor = new ClusterDoctor(
+                api.admin().status(),
+                checks,
+                Optional.of(new PeerReports(
+                        api.admin().reader(), peers, new SharedSettings(settings, rootSecretDigest, secret))),
+                blocking());
         serve(api.admin(), api.objectPort(), doctor);
+        peerCalls = peers;
+        if (!settings.raft().peers().isEmpty()) {
+            warnOfDifferentSettings(doctor);
+        }
+    }
+
+    private static void warnOfDifferentSettings(ClusterDoctor doctor) {
+        var unused = doctor.compareSettings().whenComplete((differences, failure) -> {
+            if (failure != null) {
+                LOG.debug("Cannot compare the settings with those of the other machines", failure);
+                return;
+            }
+            differences.forEach(found ->
+                    LOG.warn("{} differs between machines: {}. {}.", found.subject(), found.value(), found.wayOut()));
+        });
     }
 
     /** Serves the admin API during a startup step that precedes the opening of the S3 port. */
     void serveDuring(Runnable step, ApiProcess api, Doctor doctor) {
         AdminPort starting = routes();
-        serve(api, settings.http().port(), doctor);
+        serve(api, settings.http().port(), new ClusterDoctor(api.status(), doctor, Optional.empty(), blocking()));
         try {
             step.run();
         } finally {
@@ -126,7 +159,7 @@ final class AdminServer {
         }
     }
 
-    private void serve(ApiProcess api, int objectPort, Doctor doctor) {
+    private void serve(ApiProcess api, int objectPort, ClusterDoctor doctor) {
         S3Address s3 = new S3Address(
                 objectPort,
                 settings.http().tls().isOn(),
@@ -134,21 +167,23 @@ final class AdminServer {
         port.set(new AdminPort(system, access(), api, s3, doctor, Objects.requireNonNull(exporter)));
     }
 
+    private ExecutionContextExecutor blocking() {
+        return system.dispatchers().lookup(DispatcherSelector.blocking());
+    }
+
     private AdminAccess access() {
         return new AdminAccess(tokens, Hosts.isLoopback(settings.node().bind()));
     }
 
-    /** Starts to serve calls from other API processes and, if it is enabled, the console. */
-    void serveConsole(StartedApi api, Supplier<UUID> cluster, ClusterSecret secret, ShutdownStack shutdown) {
-        PeerCalls peers = new PeerCalls(secret, cluster, api.peer());
-        peerCalls = peers;
+    /** Starts to serve the console, if it is enabled. */
+    void serveConsole(StartedApi api, Supplier<UUID> cluster, ShutdownStack shutdown) {
         if (settings.console().enabled()) {
             Console created = new Console(
                     system,
                     settings,
                     new Console.Server(
                             api.objects(),
-                            new LeaderProxy(system, routes(), peers),
+                            new LeaderProxy(system, routes(), Objects.requireNonNull(peerCalls)),
                             api.admin().identity().ownKeys(),
                             api.logins(),
                             api.providerLogins(),

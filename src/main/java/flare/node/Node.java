@@ -163,8 +163,8 @@ public final class Node implements AutoCloseable {
         started.root().ifPresent(root -> RequiredFiles.addRootSecret(files, settings, root));
         warming.set(true);
         warmUp.accept(metrics);
-        admin.serve(started, declared.addCheck(started.doctor().with(files)));
-        admin.serveConsole(started, cluster::get, secret.secret(), shutdown);
+        admin.serve(started, declared.addCheck(started.doctor().with(files)), cluster::get, secret.secret());
+        admin.serveConsole(started, cluster::get, shutdown);
         shutdown.add("readiness", admin::stopping);
         shutdown.add("stop notice", data::announceStop);
         started.awaitReady();

@@ -37,7 +37,7 @@ class Checks extends Part {
   }
 
   async doctor() {
-    const { findings } = await admin('doctor');
+    const { findings } = await admin('doctor?scope=cluster');
     const bad = findings.filter((/** @type {any} */ each) => each.severity !== 'OK');
     this.result = {
       description: bad.length === 0 ? note(`${count(findings.length, 'check')} passed.`, 'good') : `${count(bad.length, 'finding')}:`,
@@ -45,7 +45,7 @@ class Checks extends Part {
         (
           /** @type {any} */ each,
         ) => html`<li class="finding">${badge(each.severity === 'FAIL' ? 'Failed' : 'Warning', each.severity === 'FAIL' ? 'bad' : 'warn')}
-          <div><strong>${each.subject}</strong>: ${each.value}<br /><span class="muted">${each.wayOut}</span></div></li>`,
+          <div><strong>${each.subject || each.check}</strong>: ${each.value}<br /><span class="muted">${each.wayOut}</span></div></li>`,
       ),
     };
   }

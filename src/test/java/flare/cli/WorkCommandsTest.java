@@ -243,7 +243,7 @@ class WorkCommandsTest extends FlareCommandFixture {
                 {"check":"fsync","subject":"metadata in /x","severity":"OK","value":"1.00 ms","wayOut":null},\
                 {"check":"data node","subject":"3 at u","severity":"FAIL","value":"does not answer","wayOut":"start it"}]}""";
         assertThat(run("doctor")).isEqualTo(1);
-        assertThat(requests).singleElement().asString().startsWith("GET /admin/doctor ");
+        assertThat(requests).singleElement().asString().startsWith("GET /admin/doctor?scope=cluster ");
         assertThat(out.toString()).isEqualTo("""
                         FAIL  data node, 3 at u: does not answer
                               -> start it

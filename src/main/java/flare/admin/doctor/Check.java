@@ -9,4 +9,9 @@ public interface Check {
     String name();
 
     CompletionStage<List<Finding>> run();
+
+    /** Runs the check without measurements that put load on the disks, because scripts may poll the status. */
+    default CompletionStage<List<Finding>> runQuickly() {
+        return run();
+    }
 }

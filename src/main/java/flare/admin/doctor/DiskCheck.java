@@ -36,6 +36,7 @@ public final class DiskCheck implements Check {
     private final Supplier<List<CheckedDirectory>> directories;
     private final Executor executor;
     private final AtomicBoolean measuring = new AtomicBoolean();
+    private final AtomicBoolean readingSpace = new AtomicBoolean();
 
     /** @param executor an executor whose threads may block */
     public DiskCheck(Supplier<List<CheckedDirectory>> directories, Executor executor) {
@@ -50,18 +51,29 @@ public final class DiskCheck implements Check {
 
     @Override
     public CompletionStage<List<Finding>> run() {
-        if (!measuring.compareAndSet(false, true)) {
-            throw new IllegalStateException("an earlier measurement is still running, so a disk is probably hung");
-        }
-        return CompletableFuture.supplyAsync(this::measure, executor)
-                .whenComplete((findings, failure) -> measuring.set(false));
+        return start(measuring, true);
     }
 
-    private List<Finding> measure() {
+    @Override
+    public CompletionStage<List<Finding>> runQuickly() {
+        return start(readingSpace, false);
+    }
+
+    private CompletionStage<List<Finding>> start(AtomicBoolean running, boolean withSyncs) {
+        if (!running.compareAndSet(false, true)) {
+            throw new IllegalStateException("an earlier measurement is still running, so a disk is probably hung");
+        }
+        return CompletableFuture.supplyAsync(() -> measure(withSyncs), executor)
+                .whenComplete((findings, failure) -> running.set(false));
+    }
+
+    private List<Finding> measure(boolean withSyncs) {
         List<Finding> findings = new ArrayList<>();
         for (CheckedDirectory checked : directories.get()) {
             try {
-                findings.add(syncs(checked));
+                if (withSyncs) {
+                    findings.add(syncs(checked));
+                }
                 findings.add(space(checked));
             } catch (IOException | UncheckedIOException e) {
                 findings.add(Finding.fail(

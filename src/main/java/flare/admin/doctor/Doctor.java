@@ -9,17 +9,21 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs all checks concurrently, each with a timeout. Runs never overlap because they would distort each other's
+ * Runs all checks concurrently, each with a timeout. Full runs never overlap because they would distort each other's
  * measurements, so a caller that arrives during a run gets the report of that run.
  */
 public final class Doctor {
 
+    public static final Duration QUICK_TIMEOUT = Duration.ofSeconds(10);
+
     private final List<Check> checks;
     private final Duration timeout;
     private @Nullable CompletableFuture<DoctorReport> currentRun;
+    private @Nullable CompletableFuture<DoctorReport> currentQuickRun;
 
     public Doctor(List<Check> checks, Duration timeout) {
         this.checks = List.copyOf(checks);
@@ -36,16 +40,27 @@ public final class Doctor {
     public synchronized CompletionStage<DoctorReport> run() {
         CompletableFuture<DoctorReport> run = currentRun;
         if (run == null || run.isDone()) {
-            run = runAll();
+            run = runAll(Check::run, timeout);
             currentRun = run;
         }
         return run.copy();
     }
 
-    private CompletableFuture<DoctorReport> runAll() {
+    /** Like {@link #run}, but without the measurements ({@link Check#runQuickly}). */
+    public synchronized CompletionStage<DoctorReport> runQuickly() {
+        CompletableFuture<DoctorReport> run = currentQuickRun;
+        if (run == null || run.isDone()) {
+            run = runAll(Check::runQuickly, QUICK_TIMEOUT);
+            currentQuickRun = run;
+        }
+        return run.copy();
+    }
+
+    private CompletableFuture<DoctorReport> runAll(
+            Function<Check, CompletionStage<List<Finding>>> mode, Duration limit) {
         CompletableFuture<List<Finding>> all = CompletableFuture.completedFuture(new ArrayList<>());
         for (Check check : checks) {
-            all = all.thenCombine(runWithTimeout(check), (list, found) -> {
+            all = all.thenCombine(withTimeout(check, start(check, mode), limit), (list, found) -> {
                 list.addAll(found);
                 return list;
             });
@@ -53,27 +68,28 @@ public final class Doctor {
         return all.thenApply(DoctorReport::of);
     }
 
-    private CompletableFuture<List<Finding>> runWithTimeout(Check check) {
-        return start(check)
-                .toCompletableFuture()
+    private static CompletableFuture<List<Finding>> withTimeout(
+            Check check, CompletionStage<List<Finding>> started, Duration timeout) {
+        return started.toCompletableFuture()
                 .copy()
                 .orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS)
                 .exceptionally(failure -> List.of(Finding.fail(
                         check.name(),
                         "",
-                        reason(failure),
+                        reason(failure, timeout),
                         "This check could not be completed. See the other findings or the log for the cause")));
     }
 
-    private static CompletionStage<List<Finding>> start(Check check) {
+    private static CompletionStage<List<Finding>> start(
+            Check check, Function<Check, CompletionStage<List<Finding>>> mode) {
         try {
-            return check.run();
+            return mode.apply(check);
         } catch (RuntimeException e) {
             return CompletableFuture.failedFuture(e);
         }
     }
 
-    private String reason(Throwable failure) {
+    private static String reason(Throwable failure, Duration timeout) {
         Throwable cause = FlareException.unwrap(failure);
         return cause instanceof TimeoutException
                 ? "timed out after " + Durations.format(timeout)

@@ -53,6 +53,15 @@ public final class NodesCheck implements Check {
 
     @Override
     public CompletionStage<List<Finding>> run() {
+        return check(true);
+    }
+
+    @Override
+    public CompletionStage<List<Finding>> runQuickly() {
+        return check(false);
+    }
+
+    private CompletionStage<List<Finding>> check(boolean measureSyncs) {
         List<DataNodeReport.Node> all = nodes.get().stream()
                 .filter(node -> node.info().state() != NodeState.REMOVED)
                 .toList();
@@ -63,7 +72,7 @@ public final class NodesCheck implements Check {
                     return found;
                 });
         for (DataNodeReport.Node node : all) {
-            findings = findings.thenCombine(checkNode(node), (before, added) -> {
+            findings = findings.thenCombine(checkNode(node, measureSyncs), (before, added) -> {
                 before.addAll(added);
                 return before;
             });
@@ -125,7 +134,7 @@ public final class NodesCheck implements Check {
         return different > 1 && different < machines.size();
     }
 
-    private CompletionStage<List<Finding>> checkNode(DataNodeReport.Node node) {
+    private CompletionStage<List<Finding>> checkNode(DataNodeReport.Node node, boolean measureSyncs) {
         String subject = node.info().id() + " at " + node.info().url();
         if (node.info().state() == NodeState.LOST) {
             return CompletableFuture.completedFuture(List.of(Finding.warn(
@@ -153,7 +162,7 @@ public final class NodesCheck implements Check {
             }
             return findings(node, subject, report, report.clockMillis() - (sentMillis + clock.millis()) / 2);
         });
-        return node.measure().isEmpty()
+        return !measureSyncs || node.measure().isEmpty()
                 ? findings
                 : findings.thenCombine(
                         measureFsync(subject, node.measure().get()),

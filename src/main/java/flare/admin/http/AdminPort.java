@@ -9,6 +9,7 @@ import static org.apache.pekko.http.javadsl.server.Directives.handleRejections;
 import static org.apache.pekko.http.javadsl.server.Directives.reject;
 
 import flare.admin.ApiProcess;
+import flare.admin.ClusterDoctor;
 import flare.admin.LocalProcess;
 import flare.admin.ProcessStatus;
 import flare.admin.doctor.Doctor;
@@ -63,7 +64,7 @@ public final class AdminPort {
             AdminAccess access,
             ApiProcess api,
             S3Address s3,
-            Doctor doctor,
+            ClusterDoctor doctor,
             MetricsExporter metrics) {
         this(system, access, api.status(), doctor, metrics, () -> clusterRoutes(api, s3, system));
     }
@@ -71,14 +72,20 @@ public final class AdminPort {
     /** Creates the admin API of a process without metadata, which rejects every request about the cluster. */
     public AdminPort(
             ActorSystem<?> system, AdminAccess access, LocalProcess local, Doctor doctor, MetricsExporter metrics) {
-        this(system, access, local, doctor, metrics, () -> List.of(new NoMetadataRoute(local)));
+        this(
+                system,
+                access,
+                local,
+                new ClusterDoctor(local, doctor, Optional.empty(), blocking(system)),
+                metrics,
+                () -> List.of(new NoMetadataRoute(local)));
     }
 
     private AdminPort(
             ActorSystem<?> system,
             AdminAccess access,
             ProcessStatus process,
-            Doctor doctor,
+            ClusterDoctor doctor,
             MetricsExporter metrics,
             Supplier<List<AdminRoutes>> cluster) {
         this.system = system;
@@ -88,9 +95,10 @@ public final class AdminPort {
                 () -> toHandler(route(process, doctor, metrics, cluster.get())), blocking(system));
     }
 
-    private Route route(ProcessStatus process, Doctor doctor, MetricsExporter metrics, List<AdminRoutes> cluster) {
+    private Route route(
+            ProcessStatus process, ClusterDoctor doctor, MetricsExporter metrics, List<AdminRoutes> cluster) {
         Route health = mount(new HealthRoutes(process, () -> stopping, request -> verdict(request) == Verdict.GRANTED));
-        Route local = mount(new ProcessRoutes(process, doctor, metrics, blocking(system)));
+        Route local = mount(new ProcessRoutes(process, doctor, metrics));
         Route restricted = cluster.stream().map(AdminPort::mount).reduce(local, Route::orElse);
         Route all = concat(
                 extractRequest(AdminPort::applyGuardHeaders),

@@ -163,6 +163,11 @@ public final class LeaderProxy {
         List<WorkerStatus> workers =
                 new ArrayList<>(read(leaderJson, Status.class).workers());
         status.workers().stream().filter(worker -> worker.alarm() != null).forEach(workers::add);
+        if (status.survives() != null && workers.stream().anyMatch(WorkerStatus::reportsUnreadableData)) {
+            return json(with(
+                    own,
+                    Map.of("workers", workers, "survives", status.survives().withUnreadableData())));
+        }
         return json(with(own, Map.of("workers", workers)));
     }
 

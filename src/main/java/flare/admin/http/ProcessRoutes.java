@@ -1,15 +1,14 @@
 package flare.admin.http;
 
+import flare.admin.ClusterDoctor;
+import flare.admin.PeerReports;
 import flare.admin.ProcessStatus;
-import flare.admin.doctor.Doctor;
-import flare.admin.doctor.DoctorReport;
 import flare.telemetry.Metrics;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Executor;
 import org.apache.pekko.http.javadsl.model.ContentType;
 import org.apache.pekko.http.javadsl.model.ContentTypes;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
@@ -18,22 +17,20 @@ import org.apache.pekko.http.javadsl.server.Route;
 /** The status, disk, audit, doctor and metrics routes. Every process serves them, even without access to the metadata. */
 final class ProcessRoutes extends AdminRoutes {
     private final ProcessStatus process;
-    private final Doctor doctor;
+    private final ClusterDoctor doctor;
     private final MetricsExporter exporter;
-    private final Executor blocking;
 
-    ProcessRoutes(ProcessStatus process, Doctor doctor, MetricsExporter exporter, Executor blocking) {
+    ProcessRoutes(ProcessStatus process, ClusterDoctor doctor, MetricsExporter exporter) {
         this.process = process;
         this.doctor = doctor;
         this.exporter = exporter;
-        this.blocking = blocking;
     }
 
     @Override
     Route route() {
         return concat(
                 at("/metrics", () -> getOrHead(this::metrics)),
-                getJson("/admin/status", process::status),
+                getJson("/admin/status", this::status),
                 getJson("/admin/disks", exporter::disks),
                 getJson("/admin/audit", () -> CompletableFuture.completedStage(exporter.audit())),
                 getJson("/admin/doctor", this::runDoctor),
@@ -47,9 +44,22 @@ final class ProcessRoutes extends AdminRoutes {
                 text -> complete(HttpResponse.create().withEntity(type, text.getBytes(StandardCharsets.UTF_8))));
     }
 
-    /** Starts the doctor on the blocking executor, because some checks read files on the calling thread. */
-    private CompletionStage<DoctorReport> runDoctor() {
-        return CompletableFuture.supplyAsync(doctor::run, blocking).thenCompose(report -> report);
+    private CompletionStage<?> status(QueryParameters query) {
+        return switch (query.get("scope").orElse("process")) {
+            case "process" -> process.status();
+            case "cluster" -> doctor.clusterStatus();
+            case PeerReports.CHECKS_SCOPE -> doctor.reportToPeer(true);
+            case PeerReports.SETTINGS_SCOPE -> doctor.reportToPeer(false);
+            default -> throw query.invalid("scope", "process or cluster");
+        };
+    }
+
+    private CompletionStage<?> runDoctor(QueryParameters query) {
+        return switch (query.get("scope").orElse("process")) {
+            case "process" -> doctor.checkProcess();
+            case "cluster" -> doctor.checkCluster();
+            default -> throw query.invalid("scope", "process or cluster");
+        };
     }
 
     private CompletionStage<?> history(QueryParameters query) {

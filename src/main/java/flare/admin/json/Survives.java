@@ -22,4 +22,23 @@ public record Survives(
         int directories,
         @Nullable Integer dataDisks,
         int metadataDisks,
-        String summary) {}
+        String summary) {
+
+    /** The note in a summary whose numbers already account for unreadable objects. */
+    public static final String MAY_BE_UNREADABLE = "some objects may be unreadable ('flare fsck --disks' lists them)";
+
+    /** Corrects the numbers for data that was found to be unreadable although the metadata records enough copies. */
+    public Survives withUnreadableData() {
+        return summary.contains(MAY_BE_UNREADABLE)
+                ? this
+                : new Survives(
+                        0,
+                        0,
+                        normalDisks,
+                        normalMachines,
+                        0,
+                        0,
+                        metadataDisks,
+                        "no further failure: some objects are already unreadable ('flare fsck --disks' lists them)");
+    }
+}

@@ -29,6 +29,11 @@ public record WorkerStatus(
         return name.equals("heal");
     }
 
+    /** Returns true if the alarm means that objects cannot be read. Older versions use the same words. */
+    public boolean reportsUnreadableData() {
+        return alarm != null && (alarm.contains("no good copy") || alarm.contains("some data cannot be rebuilt"));
+    }
+
     /** Returns true if this is the heal worker and it is not working. No end time can be estimated then. */
     public boolean healsNothing() {
         return heals() && ("idle".equals(state) || "failing".equals(state));

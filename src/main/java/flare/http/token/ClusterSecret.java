@@ -144,6 +144,14 @@ public final class ClusterSecret {
         return HexFormat.of().formatHex(sign(key.clean(), "flare-fingerprint-v1"), 0, FINGERPRINT_BYTES);
     }
 
+    /** Returns a keyed hash of the value for each secret, so that processes can compare values without revealing them. */
+    public List<String> fingerprintsOf(String value) {
+        return keys.stream()
+                .map(key ->
+                        HexFormat.of().formatHex(sign(key.clean(), "flare-setting-v1\n" + value), 0, FINGERPRINT_BYTES))
+                .toList();
+    }
+
     /** Returns the seed of a certificate authority for each secret, in order. */
     public List<NodeCertificate.Seed> authoritySeeds() {
         return keys.stream()

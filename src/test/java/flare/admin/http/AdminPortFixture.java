@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import flare.admin.ApiProcess;
 import flare.admin.BackgroundWork;
+import flare.admin.ClusterDoctor;
 import flare.admin.ClusterNodes;
 import flare.admin.ClusterStatus;
 import flare.admin.IdentityAdministration;
@@ -86,7 +87,12 @@ abstract class AdminPortFixture {
     }
 
     AdminPort port(AdminAccess access) {
-        return new AdminPort(kit.system(), access, process(users), S3_ADDRESS, doctor, exporter());
+        return portOf(access, process(users));
+    }
+
+    AdminPort portOf(AdminAccess access, ApiProcess api) {
+        ClusterDoctor alone = new ClusterDoctor(api.status(), doctor, Optional.empty(), Runnable::run);
+        return new AdminPort(kit.system(), access, api, S3_ADDRESS, alone, exporter());
     }
 
     static IdentityAdministration identity(InMemoryMetadata metadata, Settings settings, InstantSource clock) {

@@ -31,8 +31,7 @@ abstract class IdentityRoutesFixture extends AdminPortFixture {
     final UserService users = new MetadataUserService(stored, Duration.ofSeconds(5));
     final Settings settings = Settings.load("flare.s3 { root-access-key = ROOT, root-secret-key = rootsecret }");
     volatile Instant now = Instant.parse("2030-01-01T00:00:00Z");
-    private final AdminPort port = new AdminPort(
-            kit.system(), LOOPBACK, process(identity(stored, settings, () -> now)), S3_ADDRESS, doctor, exporter());
+    private final AdminPort port = portOf(LOOPBACK, process(identity(stored, settings, () -> now)));
     int status;
 
     int featureLevel() {

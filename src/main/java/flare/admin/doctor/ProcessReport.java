@@ -1,0 +1,57 @@
+package flare.admin.doctor;
+
+import flare.admin.json.Status;
+import flare.admin.json.WorkerStatus;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+
+/**
+ * The contribution of one process to a {@link Diagnosis}.
+ *
+ * @param name the host and port of the process's admin API, by which all other processes know it
+ * @param fingerprints see {@link SharedSettings#fingerprints}
+ */
+public record ProcessReport(String name, Status status, List<Finding> checks, Map<String, List<String>> fingerprints) {
+
+    /** A shorter value, such as "lost", can occur in an unrelated message. */
+    private static final int MIN_DISTINCTIVE_LENGTH = 20;
+
+    public ProcessReport withName(String newName) {
+        return new ProcessReport(newName, status, checks, fingerprints);
+    }
+
+    public boolean isLeader() {
+        return status.raft() != null && status.raft().leading();
+    }
+
+    boolean reportsUnreadableData() {
+        return status.workers().stream().anyMatch(WorkerStatus::reportsUnreadableData);
+    }
+
+    /** Returns the results of the checks, and the alarms and warnings of the status that no check has reported. */
+    List<Finding> findings() {
+        List<Finding> findings = new ArrayList<>();
+        for (WorkerStatus worker : status.workers()) {
+            String alarm = worker.alarm();
+            if (alarm != null && !isReported(alarm, Severity.FAIL)) {
+                findings.add(new Finding("alarm", "worker " + worker.name(), Severity.FAIL, alarm, null));
+            }
+        }
+        for (String warning : Objects.requireNonNullElse(status.warnings(), List.<String>of())) {
+            if (!isReported(warning, Severity.WARN)) {
+                findings.add(new Finding(Diagnosis.STATUS_WARNING, "", Severity.WARN, warning, null));
+            }
+        }
+        findings.addAll(checks);
+        return findings;
+    }
+
+    private boolean isReported(String message, Severity atLeast) {
+        return checks.stream()
+                .filter(finding -> finding.severity().compareTo(atLeast) >= 0)
+                .map(Finding::value)
+                .anyMatch(value -> value.length() >= MIN_DISTINCTIVE_LENGTH && message.contains(value));
+    }
+}
