@@ -141,7 +141,7 @@ public final class UserAdministration {
 
     public CompletionStage<UserStatus> addTrust(UserName name, Trust trust) {
         TrustRule rule = validated(trust::toRule);
-        oidc.trustError(rule.provider()).ifPresent(error -> {
+        oidc.trustError(rule).ifPresent(error -> {
             throw new FlareException(Fault.INVALID_ARGUMENT, error);
         });
         List<String> warnings = oidc.trustWarning(rule.provider()).stream().toList();

@@ -97,8 +97,7 @@ final class UserPlanner {
                     subject(name),
                     "add " + describe(rule),
                     cluster -> cluster.changeTrustRules(name, Change.adding(List.of(rule))),
-                    current.requireLevel(FeatureLevel.IDENTITY, "Trust rules")
-                            .or(() -> oidc.trustError(rule.provider()))));
+                    current.requireLevel(FeatureLevel.IDENTITY, "Trust rules").or(() -> oidc.trustError(rule))));
         }
         if (!isEnabled && wantsEnabled) {
             add(name, "enable", cluster -> cluster.enableUser(name, true));

@@ -8,6 +8,8 @@ import com.typesafe.config.ConfigUtil;
 import flare.config.InvalidSettingException;
 import flare.config.oidc.OidcSettings;
 import flare.config.oidc.ProviderSettings;
+import flare.model.user.TrustRule;
+import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
@@ -89,5 +91,37 @@ class ProviderSettingsTest {
                 .isInstanceOf(InvalidSettingException.class)
                 .hasMessageContaining(message)
                 .hasMessageNotContaining("hidden");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "environment, prod, false",
+        "workflow, deploy, false",
+        "job_workflow_ref, acme/shared/*, false",
+        "sub, repo:*:ref:refs/heads/main, false",
+        "sub, *:ref:refs/heads/main, false",
+        "sub, repo*, false",
+        "sub, repo:acme*, false",
+        "sub, project_path:*/app:*, false",
+        "repository, */app, false",
+        "repository_owner, acm?, false",
+        "email, *example.com, false",
+        "sub, repo:acme/*, true",
+        "sub, system:serviceaccount:db:*, true",
+        "sub, job*, true",
+        "sub, repo, true",
+        "repository, acme/*, true",
+        "repository_owner_id, 42, true",
+        "email, *@example.com, true",
+        "kubernetes.io.namespace, db, true",
+        "team, red, true"
+    })
+    void acceptsOnlyTrustRulesThatIdentifyAWorkload(String claim, String pattern, boolean accepted) {
+        OidcSettings oidc = settings(
+                        "flare.oidc.ci { issuer = \"https://a.example.com\", audience = s3, identifying-claims = team }")
+                .oidc();
+        TrustRule rule = new TrustRule("ci", Map.of("ref", "refs/heads/main", claim, pattern));
+
+        assertThat(oidc.trustError(rule).isEmpty()).isEqualTo(accepted);
     }
 }

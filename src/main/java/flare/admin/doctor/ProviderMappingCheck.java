@@ -5,9 +5,13 @@ import flare.config.oidc.ProviderSettings;
 import flare.iam.UserService;
 import flare.model.user.GroupInfo;
 import flare.model.user.GroupName;
+import flare.model.user.TrustRule;
+import flare.model.user.UserInfo;
+import flare.model.user.UserName;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -15,10 +19,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Collectors;
 
-/** Checks that the groups in the settings of identity providers exist, and that the providers in trust rules exist. */
+/** Checks that mapped groups exist, and that each trust rule has a configured provider and identifies a workload. */
 public final class ProviderMappingCheck implements Check {
 
     private static final int PAGE_SIZE = 100;
+    private static final int MAX_RULE_FINDINGS = 20;
 
     private final OidcSettings settings;
     private final UserService users;
@@ -35,24 +40,17 @@ public final class ProviderMappingCheck implements Check {
 
     @Override
     public CompletionStage<List<Finding>> run() {
-        return users.policies()
-                .listGroups()
-                .thenCombine(findUnknownProviders("", new TreeMap<>()), (groups, unknown) -> {
-                    Set<GroupName> existing =
-                            groups.stream().map(GroupInfo::name).collect(Collectors.toSet());
-                    List<Finding> findings = new ArrayList<>();
-                    settings.providers().forEach((name, provider) -> {
-                        if (!provider.groups().isEmpty()) {
-                            findings.add(checkGroups(name, provider, existing));
-                        }
-                    });
-                    unknown.forEach((provider, user) -> findings.add(Finding.warn(
-                            name(),
-                            provider,
-                            "user " + user + " has a trust rule for this provider, which is not configured",
-                            "Add the provider to flare.oidc, or remove the rule with 'flare user trust remove'")));
-                    return findings;
-                });
+        return users.policies().listGroups().thenCombine(checkRules("", new TreeMap<>()), (groups, ofRules) -> {
+            Set<GroupName> existing = groups.stream().map(GroupInfo::name).collect(Collectors.toSet());
+            List<Finding> findings = new ArrayList<>();
+            settings.providers().forEach((name, provider) -> {
+                if (!provider.groups().isEmpty()) {
+                    findings.add(checkGroups(name, provider, existing));
+                }
+            });
+            findings.addAll(ofRules.values());
+            return findings;
+        });
     }
 
     private Finding checkGroups(String name, ProviderSettings provider, Set<GroupName> existing) {
@@ -72,17 +70,40 @@ public final class ProviderMappingCheck implements Check {
                         "Create each group with 'flare group add', or correct the provider's setting groups (FLARE_OIDC_GROUPS)");
     }
 
-    /** Returns each provider that is not configured, with the first user who has a trust rule for it. */
-    private CompletionStage<Map<String, String>> findUnknownProviders(String after, SortedMap<String, String> found) {
+    /** Returns findings by subject: one for each unknown provider, and one for each user with a rule that is too broad. */
+    private CompletionStage<Map<String, Finding>> checkRules(String after, SortedMap<String, Finding> found) {
         return users.list(after, PAGE_SIZE).thenCompose(page -> {
-            page.users()
-                    .forEach(user -> user.trustRules().stream()
-                            .filter(rule -> !settings.providers().containsKey(rule.provider()))
-                            .forEach(rule -> found.putIfAbsent(
-                                    rule.provider(), user.name().value())));
+            for (UserInfo user : page.users()) {
+                for (TrustRule rule : user.trustRules()) {
+                    if (found.size() < MAX_RULE_FINDINGS) {
+                        checkRule(user.name(), rule)
+                                .ifPresent(finding -> found.putIfAbsent(finding.subject(), finding));
+                    }
+                }
+            }
             return page.next().isEmpty()
                     ? CompletableFuture.completedStage(found)
-                    : findUnknownProviders(page.next().get(), found);
+                    : checkRules(page.next().get(), found);
         });
+    }
+
+    private Optional<Finding> checkRule(UserName user, TrustRule rule) {
+        if (!settings.providers().containsKey(rule.provider())) {
+            return Optional.of(Finding.warn(
+                    name(),
+                    rule.provider(),
+                    "user " + user + " has a trust rule for this provider, which is not configured",
+                    "Add the provider to flare.oidc, or remove the rule with 'flare user trust remove'"));
+        }
+        if (settings.isTooBroad(rule)) {
+            return Optional.of(Finding.warn(
+                    name(),
+                    "user " + user,
+                    "the trust rule " + rule.claims() + " for " + rule.provider()
+                            + " may accept the tokens of strangers",
+                    "Replace the rule with 'flare user trust add' and 'flare user trust remove', then run 'flare user end-sessions "
+                            + user + "'. " + OidcSettings.HOW_TO_NARROW));
+        }
+        return Optional.empty();
     }
 }

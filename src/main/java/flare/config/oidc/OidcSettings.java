@@ -1,6 +1,8 @@
 package flare.config.oidc;
 
+import flare.model.user.TrustRule;
 import java.util.Collections;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -12,6 +14,10 @@ public record OidcSettings(SortedMap<String, ProviderSettings> providers) {
 
     /** A name is short, because it becomes a part of user names. */
     private static final Pattern NAME = Pattern.compile("[a-z][a-z0-9-]{0,19}");
+
+    public static final String HOW_TO_NARROW = "Put all conditions into one rule, and include a claim such as sub or"
+            + " repository with the owner's whole name before any wildcard, as in sub=repo:acme/*. If strangers cannot"
+            + " get a matching token, add the claim to the provider's setting identifying-claims instead";
 
     public OidcSettings {
         providers = Collections.unmodifiableSortedMap(new TreeMap<>(providers));
@@ -44,6 +50,21 @@ public record OidcSettings(SortedMap<String, ProviderSettings> providers) {
                 ? Optional.empty()
                 : Optional.of("The provider '" + provider + "' is not configured. Use one of "
                         + String.join(", ", providers.keySet()) + ", or add it to flare.oidc first");
+    }
+
+    /** Returns the reason to reject a new trust rule. */
+    public Optional<String> trustError(TrustRule rule) {
+        return trustError(rule.provider())
+                .or(() -> isTooBroad(rule)
+                        ? Optional.of("The trust rule " + rule.claims()
+                                + " does not identify a workload, so it may accept the tokens of strangers. "
+                                + HOW_TO_NARROW)
+                        : Optional.empty());
+    }
+
+    public boolean isTooBroad(TrustRule rule) {
+        ProviderSettings provider = providers.get(rule.provider());
+        return !rule.identifiesWorkload(provider == null ? List.of() : provider.identifyingClaims());
     }
 
     public Optional<String> trustWarning(String provider) {

@@ -33,11 +33,13 @@ public record ProviderSettings(
         Optional<String> policyClaim,
         Optional<URI> jwksUrl,
         Optional<Path> caFile,
-        Optional<Path> tokenFile) {
+        Optional<Path> tokenFile,
+        List<String> identifyingClaims) {
 
     public ProviderSettings {
         audience = List.copyOf(audience);
         groups = List.copyOf(groups);
+        identifyingClaims = List.copyOf(identifyingClaims);
         // Scopes are often copied from a request, where spaces separate them.
         scopes = Stream.concat(Stream.of("openid"), scopes.stream().flatMap(text -> Stream.of(text.split("\\s+", -1))))
                 .filter(scope -> !scope.isEmpty())
@@ -64,6 +66,40 @@ public record ProviderSettings(
             throw new IllegalArgumentException("groups is not set, so nobody could log in. Map the provider's groups"
                     + " to Flare's groups, such as \"storage-admins=admins\", or set policy-claim (docs/sso.md).");
         }
+    }
+
+    /** Creates settings without further identifying claims. */
+    public ProviderSettings(
+            Optional<String> name,
+            Optional<String> label,
+            Optional<URI> issuer,
+            List<String> audience,
+            Optional<String> clientId,
+            Optional<String> clientSecret,
+            Optional<Path> clientSecretFile,
+            List<String> scopes,
+            String groupsClaim,
+            List<String> groups,
+            Optional<String> policyClaim,
+            Optional<URI> jwksUrl,
+            Optional<Path> caFile,
+            Optional<Path> tokenFile) {
+        this(
+                name,
+                label,
+                issuer,
+                audience,
+                clientId,
+                clientSecret,
+                clientSecretFile,
+                scopes,
+                groupsClaim,
+                groups,
+                policyClaim,
+                jwksUrl,
+                caFile,
+                tokenFile,
+                List.of());
     }
 
     /** Returns the values of {@code aud} that a token for STS may have. */

@@ -1,5 +1,6 @@
 package flare.model.user;
 
+import java.util.Collection;
 import java.util.Map;
 import java.util.Set;
 
@@ -27,5 +28,17 @@ public record TrustRule(String provider, Map<String, String> claims) {
                         + " has only wildcards, so it would accept any workload. Use a more specific pattern");
             }
         });
+    }
+
+    /**
+     * Returns false if the rule may accept the tokens of strangers. The constructor accepts such a rule, because earlier
+     * versions have stored them.
+     *
+     * @param otherClaims the claims that the operator declares to be identifying, with any pattern
+     */
+    public boolean identifiesWorkload(Collection<String> otherClaims) {
+        return claims.entrySet().stream()
+                .anyMatch(claim -> otherClaims.contains(claim.getKey())
+                        || IdentifyingClaims.identifies(claim.getKey(), claim.getValue()));
     }
 }

@@ -59,4 +59,18 @@ class ProviderMappingCheckTest {
                 .extracting(Finding::subject)
                 .containsExactly("old");
     }
+
+    @Test
+    void warnsOfAStoredTrustRuleThatIdentifiesNoWorkload() {
+        CanonicalId id = new CanonicalId("a".repeat(64));
+        await(users.create(
+                new UserProfile(id, new UserName("ci"), Optional.empty(), Optional.empty()), Optional.empty()));
+        await(users.changeTrustRules(id, Change.adding(List.of(new TrustRule("corp", Map.of("ref", "main"))))));
+
+        assertThat(check())
+                .filteredOn(finding -> finding.subject().equals("user ci"))
+                .singleElement()
+                .asString()
+                .contains("WARN", "{ref=main}", "flare user trust remove");
+    }
 }

@@ -105,6 +105,7 @@ class IdentityRoutesTest extends IdentityRoutesFixture {
                 "POST | /admin/users/anna/trust/add | {} | 400 | needs a provider",
                 "POST | /admin/users/anna/trust/add | {\"provider\":\"k\",\"claims\":{\"sub\":null}} | 400 | a pattern",
                 "POST | /admin/users/anna/trust/add | {\"provider\":\"k\",\"claims\":{\"sub\":\"*\"}} | 400 | wildcards",
+                "POST | /admin/users/anna/trust/add | {\"provider\":\"k\",\"claims\":{\"ref\":\"main\"}} | 400 | strangers",
                 "POST | /admin/users/anna/trust/remove | {\"provider\":\"k\",\"claims\":{\"sub\":\"a\"}} | 404 | no trust rule",
                 "GET | /admin/users/anna/can?action=s3:Get*&resource=abc/d | '' | 400 | Unknown action",
                 "GET | /admin/users/anna/can?action=s3:GetObject&resource=abc | '' | 400 | BUCKET/KEY",
