@@ -36,13 +36,13 @@ public final class ProviderNameCheck implements Check {
         return settings.providers().keySet().stream()
                 .filter(provider -> name.value().endsWith("@" + provider))
                 .findFirst()
-                .map(
-                        provider -> Finding.warn(
-                                NAME,
-                                "user " + name,
-                                "is a local user. A person who logs in through " + provider
-                                        + " gets another name, and none of this user's settings",
-                                "Remove it from the declaration and with 'flare user remove', and change the person's user after the first login. To keep the person out, do so at the provider"));
+                .map(provider -> Finding.warn(
+                        NAME,
+                        "user " + name,
+                        "is a local user, so its settings do not apply to a person who logs in through " + provider
+                                + ". Disabling it blocks only a first login under exactly this name",
+                        "After the person's first login, find their user with 'flare user list' and change that one."
+                                + " Then remove the local user and its declaration"));
     }
 
     @Override
