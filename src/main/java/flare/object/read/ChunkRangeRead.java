@@ -206,14 +206,27 @@ final class ChunkRangeRead {
                         || context.environment().unresponsive().test(copy.node()));
     }
 
-    /** Returns true if the rate limit allows a hedged request to the next copy. */
-    synchronized boolean tryAcquireHedge() {
+    /**
+     * Returns true if a read that has waited since the given time should now send a hedged request to the next copy.
+     *
+     * @param becameOverdue true once per wait, when the hedge delay has passed
+     */
+    synchronized boolean tryHedge(Origin current, long sinceNanos, boolean becameOverdue) {
+        boolean isSilent = current instanceof Origin.Copy copy && hedging().isSilent(copy.node(), sinceNanos);
+        if (!isSilent && !becameOverdue) {
+            return false;
+        }
+        recordSlow(current);
         Origin next = untried.peek();
+        if (next != null && isSilent) {
+            hedging().recordHedgeWithoutToken();
+            return true;
+        }
         return next != null && hedging().tryAcquire(next);
     }
 
     /** Records that a copy has delivered nothing for longer than the hedge delay. */
-    synchronized void recordSlow(Origin origin) {
+    private void recordSlow(Origin origin) {
         if (origin instanceof Origin.Copy copy && recordSlow.add(copy)) {
             hedging().recordTransfer(copy.node(), true);
         }
@@ -229,6 +242,9 @@ final class ChunkRangeRead {
     /** Records that a copy delivered valid bytes, which makes the copy eligible for another retry if it fails. */
     synchronized void recordProgress(Origin origin) {
         retried.remove(origin);
+        if (origin instanceof Origin.Copy copy) {
+            hedging().recordResponse(copy.node());
+        }
     }
 
     /** Records a failed copy, and queues it for a retry unless it is corrupt, missing or already retried. */

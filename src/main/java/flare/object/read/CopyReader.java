@@ -123,6 +123,7 @@ final class CopyReader {
     }
 
     private OpenCopy verify(ChunkRecord chunk, NodeId id, ByteRange wanted, CopyContent content) {
+        hedging.recordResponse(id);
         try {
             if (content.chunkLength() != chunk.length()) {
                 throw new CorruptBlockException(

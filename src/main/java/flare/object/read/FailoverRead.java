@@ -83,6 +83,8 @@ final class FailoverRead extends GraphStage<SourceShape<ByteString>> {
         private long waitingSinceNanos;
         private long longestWaitNanos;
         private boolean hedgeArmed;
+        /** True if the current wait has exceeded the hedge delay. */
+        private boolean overdue;
         /** The offset at which the pending hedged request starts, or -1 if there is none. */
         private long hedgeOffset = -1;
 
@@ -204,17 +206,21 @@ final class FailoverRead extends GraphStage<SourceShape<ByteString>> {
         }
 
         private void armHedge() {
-            if (!hedgeArmed && hedgeOffset < 0) {
-                read.hedgeDelayNanos().ifPresent(delay -> {
-                    hedgeArmed = true;
-                    scheduleOnce(HEDGE, Duration.ofNanos(delay));
-                });
+            boolean wasPolling = overdue;
+            overdue = false;
+            if ((!hedgeArmed || wasPolling) && hedgeOffset < 0) {
+                read.hedgeDelayNanos().ifPresent(this::scheduleHedge);
             }
+        }
+
+        private void scheduleHedge(long delayNanos) {
+            hedgeArmed = true;
+            scheduleOnce(HEDGE, Duration.ofNanos(Math.min(delayNanos, Hedging.POLL_NANOS)));
         }
 
         /**
          * Handles the hedge timer. The timer is not reset for every buffer, so it may fire before the current wait has
-         * reached the hedge delay. In that case it is scheduled again for the remaining time.
+         * reached the hedge delay. It is scheduled again until a hedged request is sent.
          */
         private void hedge() {
             OptionalLong delay = read.hedgeDelayNanos();
@@ -222,15 +228,13 @@ final class FailoverRead extends GraphStage<SourceShape<ByteString>> {
                 return;
             }
             long leftNanos = delay.getAsLong() - (nanos.getAsLong() - waitingSinceNanos);
-            if (leftNanos > 0) {
-                hedgeArmed = true;
-                scheduleOnce(HEDGE, Duration.ofNanos(leftNanos));
+            boolean becameOverdue = leftNanos <= 0 && !overdue;
+            overdue |= becameOverdue;
+            if (read.tryHedge(Objects.requireNonNull(copy).origin(), waitingSinceNanos, becameOverdue)) {
+                hedgeOffset = offset;
+                await(read.openNext(offset));
             } else {
-                read.recordSlow(Objects.requireNonNull(copy).origin());
-                if (read.tryAcquireHedge()) {
-                    hedgeOffset = offset;
-                    await(read.openNext(offset));
-                }
+                scheduleHedge(overdue ? Hedging.POLL_NANOS : leftNanos);
             }
         }
 

@@ -87,23 +87,33 @@ final class HedgedOpening {
         if (opening.isDone()) {
             return;
         }
-        read.hedgeDelayNanos().ifPresent(delay -> {
-            Cancellable armed = read.hedging().schedule(delay, () -> onOverdue(origin, opening));
-            synchronized (this) {
-                timer = armed;
-            }
-            if (opening.isDone()) {
-                armed.cancel();
-            }
-        });
+        read.hedgeDelayNanos()
+                .ifPresent(delay -> watch(origin, opening, read.hedging().nanos(), Math.max(1, delay)));
     }
 
-    private void onOverdue(Origin origin, CompletableFuture<OpenRange> opening) {
-        if (!opening.isDone() && !isDecided()) {
-            read.recordSlow(origin);
-            if (read.tryAcquireHedge()) {
-                tryNext();
+    /**
+     * Checks an attempt periodically until it ends or is hedged.
+     *
+     * @param leftNanos the rest of the hedge delay; not positive if the attempt was already overdue at the last check
+     */
+    private void watch(Origin origin, CompletableFuture<OpenRange> opening, long sinceNanos, long leftNanos) {
+        boolean becomesOverdue = leftNanos > 0 && leftNanos <= Hedging.POLL_NANOS;
+        long pauseNanos = becomesOverdue ? leftNanos : Hedging.POLL_NANOS;
+        Cancellable armed = read.hedging().schedule(pauseNanos, () -> {
+            if (opening.isDone() || isDecided()) {
+                return;
             }
+            if (read.tryHedge(origin, sinceNanos, becomesOverdue)) {
+                tryNext();
+            } else {
+                watch(origin, opening, sinceNanos, leftNanos - pauseNanos);
+            }
+        });
+        synchronized (this) {
+            timer = armed;
+        }
+        if (opening.isDone()) {
+            armed.cancel();
         }
     }
 

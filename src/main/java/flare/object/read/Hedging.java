@@ -10,6 +10,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -22,10 +25,19 @@ import org.apache.pekko.actor.Cancellable;
  * node's 95th percentile latency. The first node's latency is not used, because a node that is always slow would then
  * rarely trigger a hedged request. A token bucket limits the share of hedged reads.
  *
+ * <p>A read that waits for a <i>silent</i> node is hedged without a token. Such a node is unresponsive, or has sent
+ * nothing to any reader for a while. An overloaded node still serves some reads, so the limit applies to it.
+ *
  * <p>A shard has no second copy, so its hedged request is a reconstruction, which is charged for each shard that it
  * reads. Thread-safe.
  */
 final class Hedging {
+
+    /** The interval at which a waiting read checks whether its node is silent. */
+    static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
+
+    private static final long MIN_SILENCE_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final int SILENCES_PER_STALL = 10;
 
     private static final int TOKENS_PER_HEDGE = 100;
     /** Capacity of the token bucket, which limits bursts of hedged requests. */
@@ -36,6 +48,8 @@ final class Hedging {
     private final SlowNodeTracker slowNodes;
     private final long minDelayNanos;
     private final int tokensPerRead;
+    private final long silenceNanos;
+    private final Map<NodeId, Long> lastResponseNanos = new ConcurrentHashMap<>();
     private final ReadLatencies latencies = new ReadLatencies();
     private final AtomicInteger tokens = new AtomicInteger(MAX_TOKENS);
 
@@ -45,6 +59,9 @@ final class Hedging {
         this.slowNodes = environment.slowReadNodes();
         this.minDelayNanos = environment.settings().readHedgeAfter().toNanos();
         this.tokensPerRead = environment.settings().readHedgePercent();
+        this.silenceNanos = Math.max(
+                Math.max(MIN_SILENCE_NANOS, minDelayNanos),
+                environment.settings().readStallTimeout().toNanos() / SILENCES_PER_STALL);
     }
 
     private enum Rank {
@@ -117,6 +134,23 @@ final class Hedging {
         boolean granted = tokens.getAndUpdate(now -> now >= TOKENS_PER_HEDGE ? now - cost : now) >= TOKENS_PER_HEDGE;
         metrics.hedged(granted ? "asked" : "refused");
         return granted;
+    }
+
+    /** Returns true if a read that has waited for the node since the given time should try another source. */
+    boolean isSilent(NodeId node, long sinceNanos) {
+        long now = nanos();
+        long quietNanos = Math.min(now - sinceNanos, now - lastResponseNanos.getOrDefault(node, sinceNanos));
+        return tokensPerRead > 0
+                && (quietNanos >= silenceNanos || environment.unresponsive().test(node));
+    }
+
+    /** Records that the node has opened a copy or delivered data. */
+    void recordResponse(NodeId node) {
+        lastResponseNanos.put(node, nanos());
+    }
+
+    void recordHedgeWithoutToken() {
+        metrics.hedged("asked");
     }
 
     Cancellable schedule(long delayNanos, Runnable action) {

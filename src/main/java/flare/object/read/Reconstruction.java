@@ -28,8 +28,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * A degraded read: computes a range of a data shard from other shards of its stripe. The sources are read in parallel
- * and added into one buffer, and no byte is emitted before the sum is verified (E5). If a source fails, the
- * reconstruction starts again with another set of sources.
+ * and added into one buffer, and no byte is emitted before the sum is verified (E5). If a source fails or is
+ * silent, the reconstruction starts again with another set of sources.
  *
  * <pre>
  *   shard a ──verified──┐
@@ -129,12 +129,13 @@ final class Reconstruction {
         long bytes = decoder.bufferBytes() + chosen.size() * Math.min(SOURCE_BYTES, decoder.bufferBytes());
         return reserve(bytes).thenCompose(reservation -> {
             long startNanos = context.hedging().nanos();
-            return openAll(chosen, decoder).thenCompose(copies -> {
+            SourceWatch watch = new SourceWatch(context.reader(), sources);
+            CompletionStage<Boolean> attempt = openAll(chosen, decoder, watch).thenCompose(copies -> {
                 if (copies.size() < chosen.size() || result.isDone()) {
                     copies.forEach(copy -> copy.discard(context.reader().materializer()));
                     return CompletableFuture.completedFuture(true);
                 }
-                return addAll(chosen, copies, decoder).thenApply(complete -> {
+                return addAll(chosen, copies, decoder, watch).thenApply(complete -> {
                     Optional<ByteString> verified = complete ? verify(chosen, copies, decoder) : Optional.empty();
                     if (verified.isPresent()) {
                         reservation.resize(decoder.bufferBytes());
@@ -146,6 +147,8 @@ final class Reconstruction {
                     return verified.isEmpty();
                 });
             });
+            watch.runUntil(attempt);
+            return attempt;
         });
     }
 
@@ -164,7 +167,7 @@ final class Reconstruction {
     }
 
     /** Opens the sources in parallel, and returns those that could be opened, in order. */
-    private CompletionStage<List<OpenCopy>> openAll(List<ShardCopy> chosen, ShardDecoder decoder) {
+    private CompletionStage<List<OpenCopy>> openAll(List<ShardCopy> chosen, ShardDecoder decoder, SourceWatch watch) {
         CompletionStage<List<OpenCopy>> all = CompletableFuture.completedFuture(new ArrayList<>());
         for (int index = 0; index < chosen.size(); index++) {
             ShardCopy source = chosen.get(index);
@@ -175,7 +178,7 @@ final class Reconstruction {
                         recordFailure(source, failure);
                         return Optional.empty();
                     });
-            all = all.thenCombine(opening, (copies, copy) -> {
+            all = all.thenCombine(watch.watchOpening(source, opening), (copies, copy) -> {
                 copy.ifPresent(copies::add);
                 return copies;
             });
@@ -184,10 +187,11 @@ final class Reconstruction {
     }
 
     /** Streams all sources into the sum. Completes with false if a source has failed. */
-    private CompletionStage<Boolean> addAll(List<ShardCopy> chosen, List<OpenCopy> copies, ShardDecoder decoder) {
+    private CompletionStage<Boolean> addAll(
+            List<ShardCopy> chosen, List<OpenCopy> copies, ShardDecoder decoder, SourceWatch watch) {
         return IntStream.range(0, copies.size())
-                .mapToObj(index -> copies.get(index)
-                        .bytes()
+                .mapToObj(index -> watch.watchBytes(
+                                chosen.get(index), copies.get(index).bytes())
                         .idleTimeout(context.environment().settings().readStallTimeout())
                         .mapError(Throwable.class, failure -> new SourceFailure(chosen.get(index), failure))
                         .map(bytes -> Pair.create(index, bytes)))
@@ -200,7 +204,9 @@ final class Reconstruction {
                 .thenApply(done -> true)
                 .exceptionallyCompose(failure -> {
                     if (FlareException.unwrap(failure) instanceof SourceFailure failed) {
-                        recordFailure(failed.source, failed.failure);
+                        if (!(failed.failure instanceof SourceWatch.AbandonedException)) {
+                            recordFailure(failed.source, failed.failure);
+                        }
                         return CompletableFuture.completedFuture(false);
                     }
                     return CompletableFuture.failedFuture(failure);

@@ -9,6 +9,7 @@ import flare.model.layout.ChunkRecord;
 import flare.model.layout.Stripe;
 import flare.model.text.Plurals;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -29,6 +30,9 @@ final class StripeSources {
     private final ToIntFunction<NodeId> penalty;
     private final Map<Location, Kind> failed = new HashMap<>();
     private final List<String> reasons = new ArrayList<>();
+    /** Silent nodes, which are chosen last. They may only be slow, so they do not count as failed. */
+    private final Set<NodeId> avoided = new HashSet<>();
+
     private Stripe stripe;
     private boolean lookupFailed;
 
@@ -50,7 +54,7 @@ final class StripeSources {
             for (NodeId node : shard.nodes()) {
                 if (!failed.containsKey(new Location(shard.id(), node))) {
                     candidates.add(new ShardCopy(shard, node));
-                    penalties.put(node, penalty.applyAsInt(node));
+                    penalties.put(node, avoided.contains(node) ? Integer.MAX_VALUE : penalty.applyAsInt(node));
                 }
             }
         }
@@ -61,6 +65,13 @@ final class StripeSources {
                 .limit(stripe.dataShards())
                 .toList();
         return chosen.size() == stripe.dataShards() ? Optional.of(chosen) : Optional.empty();
+    }
+
+    /** Ranks the nodes last. Returns true if enough sources are left without any node that is avoided. */
+    synchronized boolean avoid(Collection<NodeId> nodes) {
+        avoided.addAll(nodes);
+        return choose().filter(chosen -> chosen.stream().noneMatch(copy -> avoided.contains(copy.node())))
+                .isPresent();
     }
 
     private List<ChunkRecord> others() {
