@@ -72,7 +72,20 @@ public interface DataNode extends CopyProvider {
                 DataNodeException.Kind.REFUSED, "Data node " + uuid() + " does not support shard reconstruction"));
     }
 
-    /** Lists the stored chunk ids after {@code after}, in id order. A page shorter than {@code limit} is the last. */
+    /**
+     * Returns a deleted or quarantined copy to service if it is intact and as expected. If a copy is already in
+     * service, returns its receipt. Fails with NOT_FOUND if the node has none, and with BUSY if a search is still running
+     * after a short wait. Versions without this operation fail with REFUSED.
+     */
+    default CompletionStage<CopyReceipt> restore(ChunkId chunk, CopyReceipt expected) {
+        return CompletableFuture.failedFuture(new DataNodeException(
+                DataNodeException.Kind.REFUSED, "Data node " + uuid() + " does not support restoring copies"));
+    }
+
+    /**
+     * Lists the stored chunk ids after {@code after}, in id order, except copies that are known to be corrupt. A page
+     * shorter than {@code limit} is the last.
+     */
     CompletionStage<List<ChunkId>> inventory(Optional<ChunkId> after, int limit);
 
     /** Empties the node's trash immediately, without waiting for its contents to expire. */

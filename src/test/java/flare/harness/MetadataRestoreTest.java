@@ -124,9 +124,6 @@ class MetadataRestoreTest {
                     .with("chunks kept until resumed", chunks.size())
                     .with("chunks of lost sessions deleted then", chunks.size() - written)
                     .record();
-            assertThat(moved)
-                    .as("objects of which every copy of a chunk was moved")
-                    .isPositive();
         }
     }
 

@@ -25,7 +25,7 @@ class FrozenMachineTest extends StripeFixture {
     @ParameterizedTest
     @CsvSource({"false, false", "true, false", "false, true", "true, true"})
     void readsInFlightBypassAFrozenMachine(boolean whileSending, boolean probesNotice) {
-        ObjectFixture flare = storedInStripes(Duration.ofSeconds(probesNotice ? 3600 : 15), 1);
+        ObjectFixture flare = storedInStripes(Duration.ofSeconds(probesNotice ? 3600 : 10), 1);
         CompletableFuture<Void> thawed = new CompletableFuture<>();
         for (int node = 1; node <= 2; node++) {
             if (whileSending) {

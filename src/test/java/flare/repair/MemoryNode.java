@@ -39,6 +39,8 @@ public final class MemoryNode implements DataNode {
 
     public final int number;
     public final TreeMap<ChunkId, Copy> copies = new TreeMap<>();
+    /** The copies that {@link #restore} can find. */
+    public final Map<ChunkId, Copy> discarded = new HashMap<>();
     /** The errors that reads of some copies return. */
     public final Map<ChunkId, Kind> readErrors = new HashMap<>();
 
@@ -157,6 +159,16 @@ public final class MemoryNode implements DataNode {
             throw new DataNodeException(error, "chunk " + chunk + " on node " + number);
         }
         return new CopyReceipt(copy.length, copy.crc32c);
+    }
+
+    @Override
+    public CompletionStage<CopyReceipt> restore(ChunkId chunk, CopyReceipt expected) {
+        return !discarded.containsKey(chunk)
+                ? DataNode.super.restore(chunk, expected)
+                : answer("restore", () -> {
+                    copies.put(chunk, discarded.get(chunk));
+                    return receipt(chunk);
+                });
     }
 
     @Override

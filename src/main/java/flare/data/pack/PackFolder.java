@@ -57,6 +57,11 @@ final class PackFolder {
         return Optional.of(Long.parseLong(name, 0, DIGITS, 16));
     }
 
+    /** Parses the pack number at the start of a file name, such as that of a quarantined pack. */
+    static Optional<Long> numberInPrefix(String name) {
+        return number(name.substring(0, Math.min(name.length(), DIGITS + SUFFIX.length())));
+    }
+
     /** Returns the numbers of all packs in ascending order. */
     List<Long> numbers() throws IOException {
         List<Long> numbers = new ArrayList<>();

@@ -236,6 +236,10 @@ public final class Packs implements AutoCloseable {
         return record.slice(PackFile.RECORD_HEADER_BYTES, record.capacity() - PackFile.RECORD_HEADER_BYTES);
     }
 
+    public DeadRecords deadRecords() {
+        return queryIndex(index -> new DeadRecords(disk, folder, index.packs(), this::find));
+    }
+
     /** Writes a chunk. Completes once the chunk is durable and has superseded the {@code replaced} copy, if any. */
     public CompletionStage<Void> write(PackedChunk chunk, Optional<LiveRecord> replaced) {
         return append(chunk.record(replaced.map(LiveRecord::location)), chunk.body(), replaced);

@@ -43,6 +43,24 @@ final class ChunkFiles {
         return ChunkReader.open(disk, layout.file(chunk), directory.cluster(), chunk);
     }
 
+    /** Reads and verifies a file in the trash or in quarantine. */
+    IncomingCopy verifyDiscarded(ChunkId chunk, Path file) throws IOException, CorruptChunkException {
+        try (ChunkReader reader = ChunkReader.open(disk, file, directory.cluster(), chunk)) {
+            reader.verify();
+            return new IncomingCopy(
+                    new ChunkFile.Header(directory.cluster(), chunk, reader.generation()),
+                    reader.receipt(),
+                    reader.crcs());
+        }
+    }
+
+    /** Updates the count after a file was moved back into service. Ignores files that were not in quarantine. */
+    void onRestored(Path file) {
+        if (StoreLayout.isQuarantined(file.toString())) {
+            quarantined.updateAndGet(count -> Math.max(0, count - 1));
+        }
+    }
+
     boolean exists(ChunkId chunk) {
         return disk.hasFile(layout.file(chunk));
     }

@@ -51,6 +51,9 @@ public interface ChunkStore extends AutoCloseable {
 
     CompletionStage<Boolean> delete(ChunkId chunk, long freedIndex);
 
+    /** See {@link flare.data.DataNode#restore}. */
+    CompletionStage<CopyReceipt> restore(ChunkId chunk, CopyReceipt expected);
+
     CompletionStage<List<ChunkId>> inventory(Optional<ChunkId> after, int limit);
 
     /** Counts the chunks by listing all directories. */

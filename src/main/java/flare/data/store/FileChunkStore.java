@@ -72,6 +72,8 @@ public final class FileChunkStore implements ChunkStore {
     private final DiskThreads threads;
     private final ChunkWrites writes;
     private final ChunkReads reads;
+    private final DiscardedCopies discarded;
+    private final ChunkRestores restores;
     private final DataSettings settings;
     private final AtomicLong names = new AtomicLong();
     private final AtomicBoolean measuring = new AtomicBoolean();
@@ -107,6 +109,8 @@ public final class FileChunkStore implements ChunkStore {
                 settings,
                 chunk -> layout.temporary().resolve(StoreLayout.name(chunk) + "-" + uniqueName()));
         this.reads = new ChunkReads(files, copies, threads);
+        this.discarded = new DiscardedCopies(disk, layout, copies, threads, () -> closed);
+        this.restores = new ChunkRestores(discarded, files, trash, copies, reads, writes, threads);
         this.listing = new ChunkListing(layout.root(), directory, inventory, copies, threads);
     }
 
@@ -165,6 +169,7 @@ public final class FileChunkStore implements ChunkStore {
                 if (directory.identity().salt().isPresent()) {
                     store.openPacks();
                 }
+                store.trash.postponeExpiry();
                 store.threads.execute(store::countQuarantined);
                 store.scheduleHousekeeping();
                 return store;
@@ -259,6 +264,11 @@ public final class FileChunkStore implements ChunkStore {
                     return copies.delete(chunk, freedIndex);
                 })
                 .thenCompose(Function.identity());
+    }
+
+    @Override
+    public CompletionStage<CopyReceipt> restore(ChunkId chunk, CopyReceipt expected) {
+        return restores.restore(chunk, expected);
     }
 
     @Override
@@ -376,6 +386,7 @@ public final class FileChunkStore implements ChunkStore {
                     if (!closed) {
                         threads.execute(this::expireTrash);
                         copies.packs().ifPresent(Packs::compact);
+                        discarded.evictIfIdle();
                         opening.set(false);
                         scheduleHousekeeping();
                     }

@@ -170,6 +170,11 @@ public final class LocalDataNode implements DataNode, AutoCloseable {
     }
 
     @Override
+    public CompletionStage<CopyReceipt> restore(ChunkId chunk, CopyReceipt expected) {
+        return store.restore(chunk, expected);
+    }
+
+    @Override
     public CompletionStage<List<ChunkId>> inventory(Optional<ChunkId> after, int limit) {
         return store.inventory(after, limit);
     }

@@ -91,6 +91,11 @@ record StoreLayout(Path root) {
         return (int) (((mixed ^ (mixed >>> 29)) * GOLDEN_RATIO) >>> 56);
     }
 
+    /** Parses the chunk id at the start of a file name. */
+    static Optional<ChunkId> parsePrefix(String name) {
+        return parse(name.substring(0, Math.min(name.length(), BLOB_DIGITS + 1 + ORDINAL_DIGITS)));
+    }
+
     /** Parses the chunk id from a file name, or returns empty for quarantined and unrelated files. */
     static Optional<ChunkId> parse(String name) {
         if (name.length() != BLOB_DIGITS + 1 + ORDINAL_DIGITS || name.charAt(BLOB_DIGITS) != '-') {

@@ -48,6 +48,8 @@ final class Trash {
     /** The pending request to empty the trash. Later callers share this request until a thread starts to run it. */
     private final AtomicReference<@Nullable CompletableFuture<TrashUsage>> pendingEmpty = new AtomicReference<>();
 
+    private volatile long keepAllUntilMillis = Long.MIN_VALUE;
+
     Trash(FailStopDisk disk, Path directory, Clock clock, Duration ttl, Supplier<String> uniqueNames)
             throws IOException {
         this.disk = disk;
@@ -72,6 +74,24 @@ final class Trash {
         disk.syncDirectory(directory);
     }
 
+    /** Updates the usage after a file was moved back into service. Ignores files that were not in the trash. */
+    void onRestored(Path file, long size) {
+        if (file.startsWith(directory)) {
+            files.decrementAndGet();
+            bytes.addAndGet(-size);
+        }
+    }
+
+    /** Keeps all files for one more time to live, so that repair can restore those that the metadata refers to. */
+    void postponeExpiry() {
+        keepAllUntilMillis = clock.millis() + ttl.toMillis();
+    }
+
+    /** Returns the name that a file had before it was moved to the trash, followed by a unique suffix. */
+    static String originalName(String name) {
+        return name.substring(Math.min(name.length(), TIME_DIGITS + 1));
+    }
+
     /** Returns the highest pack number in the trash. New packs must not reuse that number. */
     long newestPack() throws IOException {
         AtomicLong newest = new AtomicLong();
@@ -90,6 +110,9 @@ final class Trash {
 
     /** Removes the files older than the time to live, unless another thread is already removing files. */
     void expire() {
+        if (clock.millis() < keepAllUntilMillis) {
+            return;
+        }
         long limit = clock.millis() - ttl.toMillis();
         removeUnlessBusy(since -> since <= limit, () -> {});
     }

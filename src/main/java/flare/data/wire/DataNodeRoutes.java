@@ -58,6 +58,7 @@ import org.apache.pekko.util.ByteString;
  * DELETE /chunks/{blob}/{ordinal}?freed=   delete the copy if its generation is lower
  * POST   /chunks/{blob}/{ordinal}/pull?…   fetch the copy from another node
  * POST   /chunks/{blob}/{ordinal}/reconstruct?…   compute the shard from shards on other nodes
+ * POST   /chunks/{blob}/{ordinal}/restore?…   take the copy back from the trash or from quarantine
  * GET    /chunks?after=&amp;limit=         list chunk ids
  * GET    /health                           report identity, free space and disk state
  * DELETE /trash                            empty the trash
@@ -131,6 +132,7 @@ final class DataNodeRoutes extends AllDirectives {
                 path(
                         CHUNK.slash("reconstruct"),
                         (blob, ordinal) -> post(() -> reconstruct(NodeTarget.chunkId(blob, ordinal)))),
+                path(CHUNK.slash("restore"), (blob, ordinal) -> post(() -> restore(NodeTarget.chunkId(blob, ordinal)))),
                 path("chunks", () -> get(() -> inventory)),
                 path("health", () -> get(() -> health)),
                 path("trash", () -> delete(() -> emptyTrash)),
@@ -153,6 +155,13 @@ final class DataNodeRoutes extends AllDirectives {
                 "length",
                 "crc32c",
                 "generation");
+    }
+
+    private Route restore(ChunkId chunk) {
+        return serve(
+                (request, target) -> node.restore(chunk, target.expectedCopy()).thenApply(DataNodeRoutes::receipt),
+                "length",
+                "crc32c");
     }
 
     private Route reconstruct(ChunkId shard) {

@@ -225,6 +225,11 @@ final class HttpDataNode implements DataNode {
     }
 
     @Override
+    public CompletionStage<CopyReceipt> restore(ChunkId chunk, CopyReceipt expected) {
+        return fetch(NodeCall.restore(chunk, expected));
+    }
+
+    @Override
     public CompletionStage<List<ChunkId>> inventory(Optional<ChunkId> after, int limit) {
         NodeCall call = NodeCall.inventory(after, limit);
         return caller.translateErrors(

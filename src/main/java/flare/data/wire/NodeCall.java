@@ -1,5 +1,6 @@
 package flare.data.wire;
 
+import flare.data.DataNode.CopyReceipt;
 import flare.data.DataNode.PullRequest;
 import flare.data.DataNode.ReconstructRequest;
 import flare.model.ChunkId;
@@ -50,6 +51,13 @@ record NodeCall(String method, String target) {
                 path(shard) + "/reconstruct?length=" + request.length() + "&crc32c="
                         + String.format("%08x", request.crc32c()) + "&generation=" + request.generation()
                         + "&sources=" + encode(sources));
+    }
+
+    static NodeCall restore(ChunkId chunk, CopyReceipt expected) {
+        return new NodeCall(
+                "POST",
+                path(chunk) + "/restore?length=" + expected.length() + "&crc32c="
+                        + String.format("%08x", expected.crc32c()));
     }
 
     static NodeCall inventory(Optional<ChunkId> after, int limit) {

@@ -2,6 +2,7 @@ package flare.data.wire;
 
 import flare.chunk.BlockCrcs;
 import flare.config.ObjectSettings;
+import flare.data.DataNode.CopyReceipt;
 import flare.data.DataNode.PullRequest;
 import flare.data.DataNode.ReconstructRequest;
 import flare.data.DataNode.ShardSource;
@@ -90,6 +91,10 @@ record NodeTarget(String path, Map<String, String> query) {
         } catch (IllegalArgumentException e) {
             throw malformed("Parameter 'from' must be a UUID, and 'url' must be a URL");
         }
+    }
+
+    CopyReceipt expectedCopy() {
+        return new CopyReceipt(positive("length"), crc32c());
     }
 
     ReconstructRequest reconstructRequest() {

@@ -26,6 +26,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * Compares the chunk records with the disks in both directions, finding recorded copies that are missing and stored
@@ -38,7 +39,8 @@ import java.util.function.Supplier;
  * compared; verifying the contents of all copies is the job of scrub.
  *
  * <p>In repair mode, a missing copy is rebuilt if another copy of the chunk is verified to be good. A missing
- * shard is rebuilt if enough other shards are.
+ * shard is rebuilt if enough other shards are. Chunks that cannot be rebuilt are restored from the trash or from
+ * quarantine if possible.
  */
 public final class DiskFsck {
 
@@ -158,13 +160,16 @@ public final class DiskFsck {
         Map<ChunkId, SeenChunk> page = new LinkedHashMap<>();
         records.forEach(chunk -> page.put(chunk.id(), new SeenChunk(chunk)));
         walks.forEach(walk -> compare(walk, page, last));
-        findings.countPage(page.values());
+        List<SeenStripe> stripes = new ArrayList<>();
         for (Stripe stripe : Stripe.allOf(records)) {
             List<SeenChunk> shards = stripe.shards().stream()
                     .map(shard -> Objects.requireNonNull(page.get(shard.id())))
                     .toList();
-            count(new SeenStripe(stripe, shards, lostNodes));
+            stripes.add(new SeenStripe(stripe, shards, lostNodes));
         }
+        repair.ifPresent(repairer -> recover(repairer, page, stripes));
+        findings.countPage(page.values());
+        stripes.forEach(this::count);
         repair.ifPresent(repairer -> repair(
                 repairer,
                 page.values().stream()
@@ -292,6 +297,22 @@ public final class DiskFsck {
             statuses.put(ids.get(i), results.get(i));
         }
         return statuses;
+    }
+
+    private void recover(DiskRepair repairer, Map<ChunkId, SeenChunk> page, List<SeenStripe> stripes) {
+        List<ChunkRecord> lost = Stream.concat(
+                        page.values().stream()
+                                .filter(observed -> observed.chunk.shard().isEmpty()),
+                        stripes.stream().filter(SeenStripe::isLost).flatMap(stripe -> stripe.shards().stream()))
+                .filter(observed -> observed.isUnavailable(lostNodes))
+                .map(observed -> observed.chunk)
+                .toList();
+        withRetry(() -> repairer.recover(lost)).forEach((chunk, nodes) -> {
+            SeenChunk observed = Objects.requireNonNull(page.get(chunk));
+            observed.gone.removeAll(nodes);
+            observed.seen += nodes.size();
+            findings.add("chunk " + chunk + ": recovered on nodes " + nodes);
+        });
     }
 
     private void repair(DiskRepair repairer, List<SeenChunk> lacking) {

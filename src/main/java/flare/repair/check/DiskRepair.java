@@ -33,6 +33,11 @@ public final class DiskRepair {
     /** The number of missing copies removed from their records, and the chunks without a good copy. */
     record Outcome(int repaired, Set<ChunkId> damaged) {}
 
+    /** Searches for lost chunks, and returns the nodes on which each was found. Safe to retry. */
+    Map<ChunkId, List<NodeId>> recover(List<ChunkRecord> lost) {
+        return badCopies.recover(lost);
+    }
+
     /** Repairs the chunks. {@code missing} maps each chunk to the nodes that lack their copy. Safe to retry. */
     Outcome repair(Map<ChunkRecord, List<NodeId>> missing) {
         long bytes = 0;

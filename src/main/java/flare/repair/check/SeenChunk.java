@@ -4,6 +4,7 @@ import flare.model.NodeId;
 import flare.model.layout.ChunkRecord;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 
 /** The findings of {@link DiskFsck} about the copies of one chunk. */
 final class SeenChunk {
@@ -21,6 +22,11 @@ final class SeenChunk {
     }
 
     boolean isGone() {
-        return gone.size() == chunk.nodes().size();
+        return seen == 0 && gone.size() == chunk.nodes().size();
+    }
+
+    /** Returns true if every recorded copy is missing or is on a LOST node. */
+    boolean isUnavailable(Set<NodeId> lostNodes) {
+        return seen == 0 && chunk.nodes().stream().allMatch(node -> gone.contains(node) || lostNodes.contains(node));
     }
 }

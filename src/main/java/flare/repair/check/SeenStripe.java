@@ -2,7 +2,6 @@ package flare.repair.check;
 
 import flare.model.ChunkId;
 import flare.model.NodeId;
-import flare.model.layout.ChunkRecord;
 import flare.model.layout.Stripe;
 import java.util.List;
 import java.util.Set;
@@ -31,9 +30,9 @@ record SeenStripe(Stripe stripe, List<SeenChunk> shards, Set<NodeId> lostNodes) 
 
     /** Returns the shards that have no recorded location, and are therefore queued for healing. */
     List<ChunkId> withoutLocation() {
-        return stripe.shards().stream()
-                .filter(shard -> shard.nodes().isEmpty())
-                .map(ChunkRecord::id)
+        return shards.stream()
+                .filter(shard -> shard.chunk.nodes().isEmpty() && shard.seen == 0)
+                .map(shard -> shard.chunk.id())
                 .toList();
     }
 
@@ -63,7 +62,6 @@ record SeenStripe(Stripe stripe, List<SeenChunk> shards, Set<NodeId> lostNodes) 
     }
 
     private boolean isUnavailable(SeenChunk shard) {
-        return shard.seen == 0
-                && shard.chunk.nodes().stream().allMatch(node -> shard.gone.contains(node) || lostNodes.contains(node));
+        return shard.isUnavailable(lostNodes);
     }
 }

@@ -11,6 +11,7 @@ import flare.model.layout.ChunkRecord;
 import flare.repair.copies.CopyVerifier.Verdict;
 import flare.worker.BlockingMetadata;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -18,6 +19,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -27,6 +29,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p>A bad shard without another good copy is removed only if enough other shards of its stripe have just been verified
  * to reconstruct it (invariant E6). Otherwise the whole stripe is left unchanged.
+ *
+ * <p>No chunk is reported as damaged before {@link CopyRecovery} has searched for it.
  */
 public final class BadCopyHandler {
 
@@ -35,11 +39,13 @@ public final class BadCopyHandler {
     private final BlockingMetadata metadata;
     private final CopyVerifier verifier;
     private final CopyRemoval removal;
+    private final CopyRecovery recovery;
 
     public BadCopyHandler(BlockingMetadata metadata, CopyVerifier verifier) {
         this.metadata = metadata;
         this.verifier = verifier;
         this.removal = new CopyRemoval(metadata);
+        this.recovery = new CopyRecovery(metadata, verifier);
     }
 
     /** @param unreadable true if a copy had a read error, so that the chunk needs another check */
@@ -55,12 +61,55 @@ public final class BadCopyHandler {
 
     /** Verifies the chunks' copies and drops bad ones. Copies on {@code lost} nodes are left to healing. */
     public List<Result> check(List<ChunkRecord> chunks, Set<NodeId> lost) {
+        Round first = verify(chunks, lost);
+        Set<ChunkId> recovered = recover(findUnavailable(chunks, first)).keySet();
+        if (recovered.isEmpty()) {
+            return resolve(first);
+        }
+        List<ChunkRecord> current = chunks.stream()
+                .flatMap(chunk ->
+                        recovered.contains(chunk.id()) ? lookUp(List.of(chunk.id())).stream() : Stream.of(chunk))
+                .toList();
+        return resolve(verify(current, lost));
+    }
+
+    /** See {@link CopyRecovery#recover}. */
+    public Map<ChunkId, List<NodeId>> recover(Collection<ChunkRecord> chunks) {
+        return recovery.recover(chunks);
+    }
+
+    private Round verify(List<ChunkRecord> chunks, Set<NodeId> lost) {
         long checkedAt = metadata.appliedIndex();
         List<ChunkRecord> reachable =
                 chunks.stream().map(chunk -> without(lost, chunk)).toList();
-        Map<ChunkId, Map<NodeId, Verdict>> verdicts = verifier.verify(reachable);
-        Round round = new Round(checkedAt, lost, new HashSet<>(reachable), new HashMap<>(verdicts));
-        return reachable.stream()
+        return new Round(
+                reachable, checkedAt, lost, new HashSet<>(reachable), new HashMap<>(verifier.verify(reachable)));
+    }
+
+    /** Returns the chunks that lack a good copy and cannot be rebuilt, including other such shards of their stripes. */
+    private Collection<ChunkRecord> findUnavailable(List<ChunkRecord> chunks, Round round) {
+        Map<ChunkId, ChunkRecord> unavailable = new HashMap<>();
+        for (ChunkRecord chunk : chunks) {
+            if (!round.lacksGoodCopy(chunk) || unavailable.containsKey(chunk.id())) {
+                continue;
+            }
+            if (chunk.shard().isPresent()) {
+                checkStripe(chunk, round)
+                        .filter(check -> check.sourcesFor(chunk.id()).isEmpty())
+                        .stream()
+                        .flatMap(check -> check.stripe().shards().stream())
+                        .filter(round::lacksGoodCopy)
+                        .forEach(shard -> unavailable.put(shard.id(), shard));
+            } else if (!chunk.nodes().isEmpty()) {
+                unavailable.put(chunk.id(), chunk);
+            }
+        }
+        return unavailable.values();
+    }
+
+    private List<Result> resolve(Round round) {
+        Map<ChunkId, Map<NodeId, Verdict>> verdicts = Map.copyOf(round.verdicts);
+        return round.chunks.stream()
                 .map(chunk -> {
                     Map<NodeId, Verdict> byNode = verdicts.getOrDefault(chunk.id(), Map.of());
                     return new Result(
@@ -75,7 +124,20 @@ public final class BadCopyHandler {
      * @param verified the records, without their LOST nodes, whose results are in {@code verdicts}
      */
     private record Round(
-            long checkedAt, Set<NodeId> lost, Set<ChunkRecord> verified, Map<ChunkId, Map<NodeId, Verdict>> verdicts) {}
+            List<ChunkRecord> chunks,
+            long checkedAt,
+            Set<NodeId> lost,
+            Set<ChunkRecord> verified,
+            Map<ChunkId, Map<NodeId, Verdict>> verdicts) {
+
+        /** Returns true if no copy is good, unless that is only because none could be checked. */
+        boolean lacksGoodCopy(ChunkRecord chunk) {
+            Collection<Verdict> found =
+                    verdicts.getOrDefault(chunk.id(), Map.of()).values();
+            return !found.contains(Verdict.GOOD)
+                    && (found.isEmpty() || found.stream().anyMatch(Verdict::isKnown));
+        }
+    }
 
     /** Returns the chunks whose copy on the node is missing, corrupt or could not be verified. */
     public List<ChunkRecord> withoutGoodCopy(NodeId node, List<ChunkRecord> chunks) {

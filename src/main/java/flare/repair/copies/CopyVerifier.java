@@ -3,6 +3,7 @@ package flare.repair.copies;
 import flare.data.DataNode;
 import flare.data.DataNode.CopyReceipt;
 import flare.data.DataNodeException;
+import flare.data.DataNodeException.Kind;
 import flare.data.DataNodes;
 import flare.model.ChunkId;
 import flare.model.FlareException;
@@ -17,6 +18,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -55,6 +57,13 @@ public final class CopyVerifier {
         }
     }
 
+    /** A node waits a few seconds for its search in each call, so this allows several minutes for a large disk. */
+    private static final int MAX_RESTORE_CALLS = 150;
+
+    private interface Call {
+        CompletionStage<CopyReceipt> send(DataNode node, ChunkRecord chunk);
+    }
+
     private record Check(ChunkRecord chunk, Map<NodeId, Verdict> verdicts) {}
 
     private final DataNodes dataNodes;
@@ -77,6 +86,33 @@ public final class CopyVerifier {
 
     /** Like {@link #verify}, but does not block. */
     public CompletableFuture<Map<ChunkId, Map<NodeId, Verdict>>> start(List<ChunkRecord> chunks) {
+        return callAll(chunks, (node, chunk) -> withTimeout(node.verify(chunk.id())));
+    }
+
+    /** Like {@link #verify}, but a node without a good copy first tries to restore one from its trash or quarantine. */
+    Map<ChunkId, Map<NodeId, Verdict>> restore(List<ChunkRecord> chunks) {
+        return callAll(chunks, (node, chunk) -> restoreOn(node, chunk, MAX_RESTORE_CALLS))
+                .join();
+    }
+
+    private CompletionStage<CopyReceipt> restoreOn(DataNode node, ChunkRecord chunk, int callsLeft) {
+        return withTimeout(node.restore(chunk.id(), new CopyReceipt(chunk.length(), chunk.crc32c())))
+                .exceptionallyCompose(failure -> {
+                    if (!(FlareException.unwrap(failure) instanceof DataNodeException error)
+                            || error.kind() != Kind.BUSY) {
+                        return CompletableFuture.failedStage(failure);
+                    }
+                    return callsLeft > 1
+                            ? restoreOn(node, chunk, callsLeft - 1)
+                            : CompletableFuture.failedStage(new TimeoutException());
+                });
+    }
+
+    private CompletionStage<CopyReceipt> withTimeout(CompletionStage<CopyReceipt> call) {
+        return call.toCompletableFuture().copy().orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS);
+    }
+
+    private CompletableFuture<Map<ChunkId, Map<NodeId, Verdict>>> callAll(List<ChunkRecord> chunks, Call call) {
         Map<ChunkId, Map<NodeId, Verdict>> verdicts = new TreeMap<>();
         Map<NodeId, List<Check>> byNode = new HashMap<>();
         for (ChunkRecord chunk : chunks) {
@@ -93,7 +129,7 @@ public final class CopyVerifier {
                 CompletableFuture<Void> chain = CompletableFuture.completedFuture(null);
                 for (int i = first; i < onNode.size(); i += perNode) {
                     Check check = onNode.get(i);
-                    chain = chain.thenCompose(done -> verify(check.chunk, node, unreachable))
+                    chain = chain.thenCompose(done -> callOne(call, check.chunk, node, unreachable))
                             .thenAccept(verdict -> check.verdicts.put(node, verdict));
                 }
                 chains.add(chain);
@@ -102,14 +138,13 @@ public final class CopyVerifier {
         return CompletableFuture.allOf(chains.toArray(CompletableFuture[]::new)).thenApply(done -> verdicts);
     }
 
-    private CompletableFuture<Verdict> verify(ChunkRecord chunk, NodeId id, Set<NodeId> unreachable) {
+    private CompletableFuture<Verdict> callOne(Call call, ChunkRecord chunk, NodeId id, Set<NodeId> unreachable) {
         Optional<DataNode> node = dataNodes.find(id);
         if (node.isEmpty() || unreachable.contains(id) || !mayRespond.test(id)) {
             return CompletableFuture.completedFuture(Verdict.NO_RESPONSE);
         }
         return CompletableFuture.completedFuture(node.get())
-                .thenCompose(dataNode -> dataNode.verify(chunk.id()))
-                .orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS)
+                .thenCompose(dataNode -> call.send(dataNode, chunk))
                 .handle((receipt, failure) -> {
                     Verdict verdict = verdict(chunk, receipt, failure);
                     if (verdict == Verdict.NO_RESPONSE) {

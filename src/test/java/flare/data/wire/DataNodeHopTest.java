@@ -200,6 +200,12 @@ class DataNodeHopTest {
     }
 
     @Test
+    void passesOnARestoreRequest() {
+        CopyReceipt expected = new CopyReceipt(77, 0x80000001);
+        assertThat(get(node.restore(CHUNK, expected))).isEqualTo(expected);
+    }
+
+    @Test
     void acceptsAnIdenticalRewriteAndRejectsDifferentContent() {
         ByteString bytes = random(100_000);
         put(CHUNK, bytes, 10_000, true);

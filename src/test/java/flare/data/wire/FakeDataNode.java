@@ -129,6 +129,11 @@ final class FakeDataNode implements DataNode {
     }
 
     @Override
+    public CompletionStage<CopyReceipt> restore(ChunkId chunk, CopyReceipt expected) {
+        return CompletableFuture.completedFuture(expected);
+    }
+
+    @Override
     public CompletionStage<CopyContent> get(ChunkId chunk, int firstBlock, int blocks) {
         CompletionStage<CopyContent> prevented = prevented();
         if (prevented != null) {

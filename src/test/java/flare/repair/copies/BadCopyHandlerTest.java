@@ -39,4 +39,34 @@ class BadCopyHandlerTest {
         assertThat(found.damaged()).isZero();
         assertThat(found.kept()).as("no other copy is known to be good").isEqualTo(1);
     }
+
+    @Test
+    void adoptsADiscardedCopyFromANodeOutsideTheRecord() {
+        world.put("key", 1, 2, 1, 2);
+        world.metadata.renew();
+        world.node(3).discarded.putAll(world.node(1).copies);
+        world.node(1).copies.clear();
+        world.node(2).copies.clear();
+
+        ScrubPass found =
+                world.badCopyHandler().check(world.records(), Set.of()).get(0).found();
+
+        assertThat(found.damaged()).isZero();
+        assertThat(world.records().get(0).nodes()).containsExactly(new NodeId(3));
+    }
+
+    @Test
+    void restoresNothingOfAnObjectThatWasDeletedDuringTheCheck() {
+        world.put("key", 1, 2, 1, 2);
+        List<ChunkRecord> read = world.records();
+        world.node(1).discarded.putAll(world.node(1).copies);
+        world.put("key", 1, 2, 2, 3);
+        World.untilIdle(world.reclaim(world.metadata));
+        world.node(1).copies.clear();
+        world.node(2).copies.remove(read.get(0).id());
+
+        world.badCopyHandler().check(read, Set.of());
+
+        assertThat(world.node(1).copies).isEmpty();
+    }
 }
