@@ -27,22 +27,16 @@ record ServerDifferences(ImportContext context) {
                         + ". Set flare.s3.region to the region that your clients use"));
     }
 
-    /** No listing shows a hidden key, or when it was written. Only a scan after the last write can count it. */
+    /** No API finds hidden keys reliably: with several drives, even MinIO's scanner skips them. */
     private void reportScan(MinioAdmin minio) {
         if (!minio.revealsUsage()) {
             add("Cannot read MinIO's admin API. The import may overlook quotas, keys that MinIO does not"
                     + " list, and buckets that the credentials may not use. Use MinIO's root credentials, and a URL"
                     + " that does not block /minio/admin");
-        } else if (context.options().has(ImportOptions.Flag.FINAL)) {
-            add(
-                    "MinIO does not list a key such as a/b if an object a exists. Only its count of objects reveals such hidden keys, and "
-                            + minio.scanTime()
-                                    .map(time ->
-                                            "that count is from " + time + ". If clients have written since then, keep")
-                                    .orElse("it has not counted them yet. Keep")
-                            + " MinIO's data, and repeat this command after its next scan, or search its drives as"
-                            + " docs/from-minio.md describes");
         }
+        add("MinIO does not list a key such as a/b if an object a exists, so the import cannot rule out such hidden keys."
+            + minio.scanTime().map(time -> " MinIO's count from " + time + " includes them only if it has one drive.").orElse("")
+            + " Keep MinIO's data until you have searched its drives, as docs/from-minio.md describes");
     }
 
     private void reportRootCredentials() {

@@ -94,7 +94,7 @@ enum Setting {
                 && switch (failure.status()) {
                     case 400 -> ABSENT_CODE.matcher(failure.code()).find();
                     // Garage sends no body.
-case 404 -> response.isBlank() || isFromStore(response);
+                    case 404 -> response.isBlank() || isFromStore(response);
                     default -> UNSUPPORTED_STATUSES.contains(failure.status());
                 };
     }

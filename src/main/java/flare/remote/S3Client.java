@@ -281,7 +281,7 @@ public final class S3Client {
     /** Releases the connection of a request, even if its response has just arrived. */
     private static void abandon(CompletableFuture<HttpResponse<ByteStream>> response) {
         response.cancel(true);
-        var unused = response.thenAccept(late -> late.body().close());
+        var unused = response.thenAccept(late -> Optional.ofNullable(late.body()).ifPresent(ByteStream::close));
     }
 
     /**
@@ -318,7 +318,12 @@ public final class S3Client {
 
     private HttpResponse<ByteStream> await(CompletableFuture<HttpResponse<ByteStream>> response) {
         try {
-            return response.get(retries.stallTimeout().toNanos(), TimeUnit.NANOSECONDS);
+HttpResponse<ByteStream> result = response.get(retries.stallTimeout().toNanos(), TimeUnit.NANOSECONDS);
+// The JDK returns no body if a proxy rejects the credentials for a tunnel.
+if (result.body() == null) {
+throw RemoteException.connection(server, "Cannot connect to " + server + describeProxy() + ": the proxy returned " + result.statusCode() + ". Check the proxy's user and password", null);
+}
+return result;
         } catch (ExecutionException e) {
             throw connectionFailure(e.getCause() == null ? e : e.getCause());
         } catch (TimeoutException e) {
