@@ -1,5 +1,6 @@
 package flare.migrate;
 
+import flare.remote.S3Client;
 import java.util.List;
 import java.util.Optional;
 
@@ -34,22 +35,21 @@ record ServerDifferences(ImportContext context) {
                     + " list, and buckets that the credentials may not use. Use MinIO's root credentials, and a URL"
                     + " that does not block /minio/admin");
         }
-        add("MinIO does not list a key such as a/b if an object a exists, so the import cannot rule out such hidden keys."
-            + minio.scanTime().map(time -> " MinIO's count from " + time + " includes them only if it has one drive.").orElse("")
-            + " Keep MinIO's data until you have searched its drives, as docs/from-minio.md describes");
+        add(
+                "MinIO does not list a key such as a/b if an object a exists, so the import cannot rule out such hidden keys."
+                        + minio.scanTime()
+                                .map(time -> " MinIO's count from " + time + " includes them only if it has one drive.")
+                                .orElse("")
+                        + " Keep MinIO's data until you have searched its drives, as docs/from-minio.md describes");
     }
 
     private void reportRootCredentials() {
-        context.source()
-                .credentials()
-                .ifPresent(
-                        source -> context.target()
-                                .credentials()
-                                .filter(root -> !root.accessKey().equals(source.accessKey())
-                                        || !root.secretKey().isSameAs(source.secretKey()))
-                                .ifPresent(
-                                        root -> add(
-                                                "MinIO's root credentials are not imported. Applications that use them need other credentials, unless Flare has the same root credentials")));
+        Optional<S3Client.Credentials> source = context.source().credentials();
+        Optional<S3Client.Credentials> root = context.target().credentials();
+        if (source.isPresent() && root.isPresent() && !root.get().hasSameKeysAs(source.get())) {
+            add("MinIO's root credentials are not imported. Applications that use them need other credentials,"
+                    + " unless Flare has the same root credentials");
+        }
     }
 
     private void add(String message) {

@@ -54,6 +54,10 @@ public final class S3Client {
             this(accessKey, secretKey, Optional.empty());
         }
 
+        public boolean hasSameKeysAs(Credentials other) {
+            return accessKey.equals(other.accessKey) && secretKey.isSameAs(other.secretKey);
+        }
+
         private Signer signer(String region) {
             Signer signer = new Signer(accessKey, secretKey, region);
             return token.map(value -> value.addTo(signer)).orElse(signer);
@@ -281,7 +285,8 @@ public final class S3Client {
     /** Releases the connection of a request, even if its response has just arrived. */
     private static void abandon(CompletableFuture<HttpResponse<ByteStream>> response) {
         response.cancel(true);
-        var unused = response.thenAccept(late -> Optional.ofNullable(late.body()).ifPresent(ByteStream::close));
+        var unused =
+                response.thenAccept(late -> Optional.ofNullable(late.body()).ifPresent(ByteStream::close));
     }
 
     /**
@@ -318,12 +323,17 @@ public final class S3Client {
 
     private HttpResponse<ByteStream> await(CompletableFuture<HttpResponse<ByteStream>> response) {
         try {
-HttpResponse<ByteStream> result = response.get(retries.stallTimeout().toNanos(), TimeUnit.NANOSECONDS);
-// The JDK returns no body if a proxy rejects the credentials for a tunnel.
-if (result.body() == null) {
-throw RemoteException.connection(server, "Cannot connect to " + server + describeProxy() + ": the proxy returned " + result.statusCode() + ". Check the proxy's user and password", null);
-}
-return result;
+            HttpResponse<ByteStream> result =
+                    response.get(retries.stallTimeout().toNanos(), TimeUnit.NANOSECONDS);
+            // The JDK returns no body if a proxy rejects the credentials for a tunnel.
+            if (result.body() == null) {
+                throw RemoteException.connection(
+                        server,
+                        "Cannot connect to " + server + describeProxy() + ": the proxy returned " + result.statusCode()
+                                + ". Check the proxy's user and password",
+                        null);
+            }
+            return result;
         } catch (ExecutionException e) {
             throw connectionFailure(e.getCause() == null ? e : e.getCause());
         } catch (TimeoutException e) {

@@ -87,12 +87,23 @@ class S3ClientTest {
         try (ServerSocket proxy = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             proxy.setSoTimeout(60_000);
             Proxies proxies = new Proxies(Map.of("HTTPS_PROXY", "127.0.0.1:" + proxy.getLocalPort()));
-            S3Client client = new S3Client(new S3Client.Connection(Endpoint.parse("https://store.invalid"), Optional.empty(), Optional.empty(), false, proxies), RetryPolicy.DEFAULT, Clock.systemUTC());
+            S3Client client = new S3Client(
+                    new S3Client.Connection(
+                            Endpoint.parse("https://store.invalid"),
+                            Optional.empty(),
+                            Optional.empty(),
+                            false,
+                            proxies),
+                    RetryPolicy.DEFAULT,
+                    Clock.systemUTC());
             FutureTask<RemoteResponse> request = new FutureTask<>(() -> client.sendOnce(RemoteRequest.of("GET", "/")));
             new Thread(request).start();
             try (Socket connection = proxy.accept()) {
-                assertThat(connection.getInputStream().readNBytes(25)).asString().isEqualTo("CONNECT store.invalid:443");
-                String response = "HTTP/1.1 407 No\r\nProxy-Authenticate: Basic realm=\"a\"\r\nContent-Length: 0\r\n\r\n";
+                assertThat(connection.getInputStream().readNBytes(25))
+                        .asString()
+                        .isEqualTo("CONNECT store.invalid:443");
+                String response =
+                        "HTTP/1.1 407 No\r\nProxy-Authenticate: Basic realm=\"a\"\r\nContent-Length: 0\r\n\r\n";
                 connection.getOutputStream().write(response.getBytes(StandardCharsets.UTF_8));
                 assertThatThrownBy(request::get).hasMessageContainingAll("HTTPS_PROXY", "the proxy returned 407");
             }
