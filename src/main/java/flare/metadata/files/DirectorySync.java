@@ -13,17 +13,6 @@ import org.slf4j.LoggerFactory;
  */
 final class DirectorySync {
 
-    /** The possible results of setting the attribute, from best to worst. */
-    enum Outcome {
-        SET,
-        NOT_SUPPORTED,
-        NO_PROGRAM;
-
-        Outcome and(Outcome other) {
-            return compareTo(other) >= 0 ? this : other;
-        }
-    }
-
     private static final Logger LOG = LoggerFactory.getLogger(DirectorySync.class);
     private static final long LIMIT_SECONDS = 5;
 
@@ -33,10 +22,10 @@ final class DirectorySync {
         this.program = program;
     }
 
-    /** Sets the attribute. A directory that does not exist counts as a success. */
-    Outcome set(Path directory) {
+    /** Returns true if the attribute was set. A directory that does not exist counts as a success. */
+    boolean set(Path directory) {
         if (!Files.isDirectory(directory)) {
-            return Outcome.SET;
+            return true;
         }
         try {
             Process process = new ProcessBuilder(program, "+D", directory.toString())
@@ -45,15 +34,15 @@ final class DirectorySync {
                     .start();
             if (!process.waitFor(LIMIT_SECONDS, TimeUnit.SECONDS)) {
                 process.destroyForcibly();
-                return Outcome.NOT_SUPPORTED;
+                return false;
             }
-            return process.exitValue() == 0 ? Outcome.SET : Outcome.NOT_SUPPORTED;
+            return process.exitValue() == 0;
         } catch (IOException e) {
             LOG.debug("Cannot run {}", program, e);
-            return Outcome.NO_PROGRAM;
+            return false;
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            return Outcome.NOT_SUPPORTED;
+            return false;
         }
     }
 }

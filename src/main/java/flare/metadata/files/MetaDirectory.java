@@ -55,7 +55,7 @@ public final class MetaDirectory implements AutoCloseable {
 
     private final Path root;
     private final LockFile lock;
-    private volatile DirectorySync.Outcome renames = DirectorySync.Outcome.NO_PROGRAM;
+    private volatile boolean renamesDurable;
 
     private MetaDirectory(Path root, LockFile lock) {
         this.root = root;
@@ -138,7 +138,7 @@ public final class MetaDirectory implements AutoCloseable {
 
     /** Returns true if renames in the Ratis directories survive a power loss. */
     public boolean renamesDurable() {
-        return renames == DirectorySync.Outcome.SET;
+        return renamesDurable;
     }
 
     public Path root() {
@@ -365,29 +365,16 @@ public final class MetaDirectory implements AutoCloseable {
 
     /**
      * Sets the D attribute, which makes renames in a directory and its new subdirectories synchronous. Ratis 3.3.0
-     * renames its vote file without syncing the directory, so after a power loss a peer could vote twice in a term.
+     * renames its vote file without syncing the directory, so without the attribute each vote needs {@link VoteFile#sync}.
      */
     private void makeRenamesDurable() throws IOException {
         DirectorySync attribute = new DirectorySync("chattr");
-        DirectorySync.Outcome outcome = attribute.set(raft());
+        boolean isSet = attribute.set(raft());
         try (Stream<Path> groups = Files.list(raft())) {
             for (Path group : groups.filter(Files::isDirectory).toList()) {
-                outcome = outcome.and(attribute.set(group)).and(attribute.set(group.resolve("current")));
+                isSet = isSet && attribute.set(group) && attribute.set(group.resolve("current"));
             }
         }
-        renames = outcome;
-    }
-
-    /** Returns a warning if a power loss could undo this peer's vote. This matters only if there are other voters. */
-    public Optional<String> voteWarning() {
-        if (renamesDurable()) {
-            return Optional.empty();
-        }
-        return Optional.of(
-                raft() + " has no D attribute (synchronous directory updates). After a power loss, this peer may"
-                        + " forget a vote, and two leaders may be elected in one term. "
-                        + (renames == DirectorySync.Outcome.NO_PROGRAM
-                                ? "Install chattr (package e2fsprogs) and restart."
-                                : "This file system does not support D: use ext4, or mount with dirsync or wsync."));
+        renamesDurable = isSet;
     }
 }

@@ -340,11 +340,6 @@ public final class RaftMetadata implements Metadata, AutoCloseable {
         return peers.choose().node().peers();
     }
 
-    /** Returns true if renames in the directory are durable, so that a vote survives a power loss. */
-    public boolean renamesDurable() {
-        return node().renamesDurable();
-    }
-
     @Override
     public CompletionStage<FsckReport> fsck() {
         return scans.fsck();

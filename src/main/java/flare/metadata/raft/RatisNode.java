@@ -358,11 +358,6 @@ public final class RatisNode implements CommandLog, AutoCloseable {
         }
     }
 
-    /** Returns true if this peer's vote is guaranteed to survive a power loss. */
-    public boolean renamesDurable() {
-        return directory.renamesDurable();
-    }
-
     public GroupAdmin peers() {
         return peers;
     }

@@ -9,19 +9,11 @@ import org.junit.jupiter.api.io.TempDir;
 class DirectorySyncTest {
 
     @Test
-    void distinguishesAMissingProgramFromAnUnsupportedFileSystem(@TempDir Path directory) {
-        assertThat(new DirectorySync("no-such-program").set(directory)).isEqualTo(DirectorySync.Outcome.NO_PROGRAM);
-        assertThat(new DirectorySync("false").set(directory)).isEqualTo(DirectorySync.Outcome.NOT_SUPPORTED);
-        assertThat(new DirectorySync("true").set(directory)).isEqualTo(DirectorySync.Outcome.SET);
+    void reportsWhetherTheAttributeIsSet(@TempDir Path directory) {
+        assertThat(new DirectorySync("no-such-program").set(directory)).isFalse();
+        assertThat(new DirectorySync("false").set(directory)).isFalse();
+        assertThat(new DirectorySync("true").set(directory)).isTrue();
         assertThat(new DirectorySync("no-such-program").set(directory.resolve("missing")))
-                .isEqualTo(DirectorySync.Outcome.SET);
-    }
-
-    @Test
-    void combinesOutcomesToTheWorst() {
-        assertThat(DirectorySync.Outcome.SET.and(DirectorySync.Outcome.NOT_SUPPORTED))
-                .isEqualTo(DirectorySync.Outcome.NOT_SUPPORTED);
-        assertThat(DirectorySync.Outcome.NO_PROGRAM.and(DirectorySync.Outcome.SET))
-                .isEqualTo(DirectorySync.Outcome.NO_PROGRAM);
+                .isTrue();
     }
 }
