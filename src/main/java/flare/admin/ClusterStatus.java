@@ -46,13 +46,13 @@ public final class ClusterStatus implements ProcessStatus {
     private final KeyAdministration keys;
     private final Supplier<Optional<CertificateStatus>> certificate;
     private final Supplier<List<String>> localReasons;
-    private final Function<List<NodeStatus>, List<String>> diskWarnings;
+    private final Function<List<NodeStatus>, List<String>> localWarnings;
     private final boolean listedDisks;
     private final ServingCheck serving;
 
     /**
      * @param localReasons the reasons why other parts of this process, such as its data nodes, are not ready
-     * @param diskWarnings returns warnings about this process's disks, except for problems that are already visible in
+     * @param localWarnings returns warnings about this process and its disks, except for problems that are visible in
      *     the given node statuses
      * @param listedDisks true if this process has {@code flare.disks}
      */
@@ -63,7 +63,7 @@ public final class ClusterStatus implements ProcessStatus {
             KeyAdministration keys,
             Supplier<Optional<CertificateStatus>> certificate,
             Supplier<List<String>> localReasons,
-            Function<List<NodeStatus>, List<String>> diskWarnings,
+            Function<List<NodeStatus>, List<String>> localWarnings,
             boolean listedDisks,
             ServingCheck serving) {
         this.metadata = reader.metadata();
@@ -74,7 +74,7 @@ public final class ClusterStatus implements ProcessStatus {
         this.keys = keys;
         this.certificate = certificate;
         this.localReasons = localReasons;
-        this.diskWarnings = diskWarnings;
+        this.localWarnings = localWarnings;
         this.listedDisks = listedDisks;
         this.serving = serving;
     }
@@ -223,7 +223,7 @@ public final class ClusterStatus implements ProcessStatus {
                         shortage.stream(),
                         keys.warnings().stream(),
                         diskLoss.stream(),
-                        diskWarnings.apply(nodes).stream())
+                        localWarnings.apply(nodes).stream())
                 .flatMap(Function.identity())
                 .toList();
     }

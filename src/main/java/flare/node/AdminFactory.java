@@ -43,7 +43,8 @@ final class AdminFactory {
             Declarations declarations,
             KeyAdministration keys,
             ObjectLocator locator,
-            Supplier<ReplicationAdministration> replication) {}
+            Supplier<ReplicationAdministration> replication,
+            List<String> startupWarnings) {}
 
     private final ActorSystem<?> system;
     private final Settings settings;
@@ -85,7 +86,8 @@ final class AdminFactory {
                         parts.keys(),
                         https::status,
                         localReasons,
-                        disks::warnings,
+                        known -> Stream.concat(parts.startupWarnings().stream(), disks.warnings(known).stream())
+                                .toList(),
                         !settings.node().disks().isEmpty(),
                         servingCheck(opened.metadata(), localReasons, disks)),
                 nodes,

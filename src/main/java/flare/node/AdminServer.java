@@ -12,11 +12,14 @@ import flare.admin.http.AdminBody;
 import flare.admin.http.AdminPort;
 import flare.admin.http.LeaderProxy;
 import flare.admin.http.MetricsExporter;
+import flare.admin.json.AdminJson;
+import flare.admin.json.ErrorBody;
 import flare.admin.json.S3Address;
 import flare.config.Settings;
 import flare.console.Console;
 import flare.console.UnreadableRequests;
 import flare.http.AuditAttribute;
+import flare.http.ProxySigns;
 import flare.http.server.AuditedHandler;
 import flare.http.server.HttpServer;
 import flare.http.server.OptionalTls;
@@ -44,8 +47,10 @@ import java.util.function.Supplier;
 import org.apache.pekko.actor.Cancellable;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.DispatcherSelector;
+import org.apache.pekko.http.javadsl.model.ContentTypes;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
+import org.apache.pekko.http.javadsl.model.StatusCodes;
 import org.apache.pekko.http.javadsl.settings.ServerSettings;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -79,6 +84,7 @@ final class AdminServer {
     private volatile @Nullable MetricsExporter exporter;
     private volatile @Nullable Console console;
     private volatile @Nullable PeerCalls peerCalls;
+    private volatile boolean rejectsProxied;
 
     AdminServer(
             ActorSystem<?> system, Settings settings, Metrics metrics, AuditLog audit, Supplier<List<String>> tokens) {
@@ -207,6 +213,12 @@ final class AdminServer {
             AdminBody.discard(request, system);
             return CompletableFuture.completedStage(rejection.get());
         }
+        if (rejectsProxied && ProxySigns.isProxied(request)) {
+            AdminBody.discard(request, system);
+            return CompletableFuture.completedStage(HttpResponse.create()
+                    .withStatus(StatusCodes.FORBIDDEN)
+                    .withEntity(ContentTypes.APPLICATION_JSON, AdminJson.bytes(new ErrorBody(ProxySigns.REJECTION))));
+        }
         Console open = console;
         if (open == null && settings.console().enabled() && settings.node().isApi() && Console.handles(request)) {
             request.discardEntityBytes(system);
@@ -217,6 +229,11 @@ final class AdminServer {
 
     private AdminPort routes() {
         return Objects.requireNonNull(port.get());
+    }
+
+    /** Rejects requests with {@link ProxySigns} from now on, except the signed calls of other API processes. */
+    void rejectProxiedRequests() {
+        rejectsProxied = true;
     }
 
     /** Makes the admin port report this process as not ready from now on. */

@@ -33,6 +33,7 @@ import flare.s3.wire.Services;
 import flare.telemetry.Metrics;
 import flare.telemetry.audit.AuditLog;
 import java.time.Clock;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -119,6 +120,12 @@ final class ApiRole {
                 users,
                 providers);
         S3Server s3 = new S3Server(system, settings, metrics, audit, services, root);
+        boolean credentialsMissing = RootCredentialsFlag.recordOrDetectMissing(settings, metadata);
+        if (credentialsMissing) {
+            s3.endpoint().rejectProxiedRequests();
+            adminPort.rejectProxiedRequests();
+        }
+        List<String> warnings = credentialsMissing ? List.of(RootCredentialsFlag.WARNING) : List.of();
         LocalClient operator = LocalClient.forOperator(system, s3.endpoint());
         Declarations declarations = declared.start(
                 system,
@@ -141,7 +148,8 @@ final class ApiRole {
                         declarations,
                         new KeyAdministration(objects.keys(), secret.secret()),
                         objects.locator(),
-                        replication::administration));
+                        replication::administration,
+                        warnings));
         coding.start(system, admin.settings(), shutdown);
         Runnable refreshNodes = () -> {
             // An earlier refresh could report a ready cluster that lacks nodes or storage formats.
@@ -184,7 +192,8 @@ final class ApiRole {
                 () -> Redundancy.of(nodes, metadata),
                 opened::hasInitialLevel,
                 refreshNodes,
-                opened.createdCluster());
+                opened.createdCluster(),
+                warnings);
     }
 
     /** Logs the numbers of the nodes whose disks are no longer listed, which only the metadata knows. */

@@ -28,6 +28,7 @@ final class Banner {
         } else {
             printDisks(out, node);
         }
+        node.warnings().forEach(warning -> out.printf("  WARNING     %s%n", warning));
         // Prefer the public URL, because a certificate is valid for the public name and not for the bind address.
         node.objectPort()
                 .filter(url -> node.createdCluster())

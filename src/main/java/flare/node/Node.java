@@ -57,6 +57,7 @@ public final class Node implements AutoCloseable {
     private final Supplier<Optional<Redundancy>> redundancy;
     private final RequiredFilesCheck requiredFiles;
     private final boolean createdCluster;
+    private final List<String> warnings;
 
     private Node(
             ShutdownStack shutdown,
@@ -65,7 +66,8 @@ public final class Node implements AutoCloseable {
             DataRole data,
             Supplier<Optional<Redundancy>> redundancy,
             RequiredFilesCheck requiredFiles,
-            boolean createdCluster) {
+            boolean createdCluster,
+            List<String> warnings) {
         this.shutdown = shutdown;
         this.objectPort = objectPort;
         this.adminPort = adminPort;
@@ -73,6 +75,7 @@ public final class Node implements AutoCloseable {
         this.redundancy = redundancy;
         this.requiredFiles = requiredFiles;
         this.createdCluster = createdCluster;
+        this.warnings = warnings;
     }
 
     /**
@@ -149,7 +152,7 @@ public final class Node implements AutoCloseable {
             URI adminPort = admin.open(process, doctor, data.disks(), Optional.empty());
             shutdown.add("readiness", admin::stopping);
             shutdown.add("stop notice", data::announceStop);
-            return new Node(shutdown, Optional.empty(), adminPort, data, Optional::empty, files, false);
+            return new Node(shutdown, Optional.empty(), adminPort, data, Optional::empty, files, false, List.of());
         }
         ApiRole api = new ApiRole(system, settings, disks, metrics, audit, tls, shutdown);
         AtomicBoolean warming = new AtomicBoolean();
@@ -177,7 +180,8 @@ public final class Node implements AutoCloseable {
                 data,
                 () -> Optional.of(started.redundancy().get()),
                 files,
-                started.createdCluster());
+                started.createdCluster(),
+                started.bannerWarnings());
     }
 
     private static SSLContext readAuditTrust(Path path) {
@@ -275,6 +279,11 @@ public final class Node implements AutoCloseable {
     /** Returns true if this start created the cluster. */
     boolean createdCluster() {
         return createdCluster;
+    }
+
+    /** Returns the warnings that belong in the banner. */
+    List<String> warnings() {
+        return warnings;
     }
 
     List<URI> dataPorts() {

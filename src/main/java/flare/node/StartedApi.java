@@ -35,7 +35,8 @@ record StartedApi(
         Supplier<Redundancy> redundancy,
         BooleanSupplier level,
         Runnable refreshNodes,
-        boolean createdCluster) {
+        boolean createdCluster,
+        List<String> bannerWarnings) {
 
     private static final Logger LOG = LoggerFactory.getLogger(StartedApi.class);
     private static final Duration READ_LIMIT = Duration.ofSeconds(60);

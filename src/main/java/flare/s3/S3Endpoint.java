@@ -6,6 +6,7 @@ import flare.http.AuditAttribute;
 import flare.http.ClientAddressResolver;
 import flare.http.GuardHeaders;
 import flare.http.Headers;
+import flare.http.ProxySigns;
 import flare.http.RawTarget;
 import flare.http.server.AuditedHandler;
 import flare.http.server.HttpServer;
@@ -101,6 +102,7 @@ public final class S3Endpoint implements Function<HttpRequest, CompletionStage<H
     private final ObjectApiRoute objectApi;
     private final WebsiteRoute websites;
     private volatile @Nullable MinioAdminApi minioAdminApi;
+    private volatile boolean rejectsProxied;
 
     /** @param root the root credentials; if empty, all requests are allowed without authentication */
     public S3Endpoint(
@@ -146,6 +148,11 @@ public final class S3Endpoint implements Function<HttpRequest, CompletionStage<H
         minioAdminApi = api;
     }
 
+    /** Rejects requests with {@link ProxySigns} from now on. */
+    public void rejectProxiedRequests() {
+        rejectsProxied = true;
+    }
+
     /** Selects the operation of a request. The S3 route table is {@link Router#route}. */
     @FunctionalInterface
     interface Routing {
@@ -189,6 +196,11 @@ public final class S3Endpoint implements Function<HttpRequest, CompletionStage<H
     public CompletionStage<HttpResponse> apply(HttpRequest received) {
         HttpRequest request = ConsoleCookies.removeFrom(received);
         Headers headers = Headers.of(request.getHeaders());
+        if (rejectsProxied && ProxySigns.isProxied(request)) {
+            FlareException error = new FlareException(Fault.ACCESS_DENIED, ProxySigns.REJECTION);
+            return respond(
+                    request, headers, exchange -> CompletableFuture.completedStage(errorResponse(exchange, error)));
+        }
         if (websites.matches(headers)) {
             return respond(
                     request,

@@ -1,0 +1,54 @@
+package flare.node;
+
+import flare.config.Settings;
+import flare.metadata.Command;
+import flare.metadata.Metadata;
+import flare.metadata.Query;
+import java.time.Duration;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Remembers that a store has run with root credentials, so that a start without them does not go unnoticed. The flag is
+ * the pause flag of a worker that does not exist. Every feature level can store it, and older versions ignore it.
+ */
+final class RootCredentialsFlag {
+
+    static final String WARNING = "this store had root credentials, but was started without them: every program on this"
+            + " machine has full access, and requests through a proxy are rejected. Restart it with"
+            + " FLARE_ROOT_ACCESS_KEY and FLARE_ROOT_SECRET_KEY, or with the MinIO variables that it used before";
+
+    private static final Logger LOG = LoggerFactory.getLogger(RootCredentialsFlag.class);
+    private static final String NAME = "root-credentials";
+    private static final Duration READ_LIMIT = Duration.ofSeconds(60);
+    private static final Duration WRITE_WAIT = Duration.ofSeconds(5);
+
+    private RootCredentialsFlag() {}
+
+    /** Sets the flag if this process has credentials. Returns true if it has none although the flag is set. */
+    static boolean recordOrDetectMissing(Settings settings, Metadata metadata) {
+        boolean isSet = Await.started("Reading the metadata", metadata.readStale(new Query.GetWorker(NAME)), READ_LIMIT)
+                .paused();
+        if (!settings.s3().hasCredentials()) {
+            return isSet;
+        }
+        if (!isSet) {
+            set(metadata);
+        }
+        return false;
+    }
+
+    /** A store that cannot write must still start, so a failure is left to the next start. */
+    private static void set(Metadata metadata) {
+        metadata.submit(new Command.ControlWorker(NAME, Command.WorkerAction.PAUSE))
+                .toCompletableFuture()
+                .copy()
+                .orTimeout(WRITE_WAIT.toMillis(), TimeUnit.MILLISECONDS)
+                .exceptionally(failure -> {
+                    LOG.info("Cannot record yet that this store has root credentials: {}", failure.toString());
+                    return new Command.Done();
+                })
+                .join();
+    }
+}
