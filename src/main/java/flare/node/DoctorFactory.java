@@ -21,6 +21,7 @@ import flare.admin.doctor.ProviderMappingCheck;
 import flare.admin.doctor.ProviderNameCheck;
 import flare.admin.doctor.RaftCheck;
 import flare.admin.doctor.ReadyCheck;
+import flare.admin.doctor.RemovedUsersCheck;
 import flare.admin.doctor.SecretCheck;
 import flare.admin.doctor.SecretCopiesCheck;
 import flare.admin.doctor.WeightsCheck;
@@ -163,6 +164,8 @@ final class DoctorFactory {
         services.providers().all().forEach(provider -> checks.add(new ProviderCheck(provider)));
         if (!settings.oidc().providers().isEmpty()) {
             checks.add(new ProviderMappingCheck(settings.oidc(), services.users()));
+            checks.add(new RemovedUsersCheck(
+                    services.metadata(), settings.oidc().providers().keySet()));
             checks.add(new ProviderNameCheck(settings.oidc(), services.users()));
         }
         if (settings.s3().minioApi() || settings.s3().minioSessionPolicies()) {

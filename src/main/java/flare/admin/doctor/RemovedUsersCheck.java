@@ -1,0 +1,85 @@
+package flare.admin.doctor;
+
+import flare.access.Policy;
+import flare.metadata.Metadata;
+import flare.metadata.Query;
+import flare.model.BucketInfo;
+import flare.model.BucketInfo.DocumentKind;
+import flare.model.BucketName;
+import flare.model.user.UserName;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
+
+/**
+ * Finds bucket policies that name a removed user of an identity provider. The name of a user who was removed below
+ * feature level 12 is not reserved, so another person could log in under that name.
+ */
+public final class RemovedUsersCheck implements Check {
+
+    private static final int PAGE_SIZE = 100;
+    private static final int MAX_FINDINGS = 20;
+
+    private final Metadata metadata;
+    private final Set<String> providers;
+
+    public RemovedUsersCheck(Metadata metadata, Set<String> providers) {
+        this.metadata = metadata;
+        this.providers = Set.copyOf(providers);
+    }
+
+    @Override
+    public String name() {
+        return "removed users";
+    }
+
+    @Override
+    public CompletionStage<List<Finding>> run() {
+        return scan("", List.of());
+    }
+
+    private CompletionStage<List<Finding>> scan(String after, List<Finding> earlier) {
+        return metadata.read(new Query.ListBuckets(Set.of(), "", after, PAGE_SIZE))
+                .thenCompose(page -> {
+                    CompletionStage<List<Finding>> all = CompletableFuture.completedStage(earlier);
+                    for (BucketInfo bucket : page.buckets()) {
+                        all = all.thenCombine(
+                                check(bucket.name()),
+                                (found, next) -> Stream.concat(found.stream(), next.stream())
+                                        .limit(MAX_FINDINGS)
+                                        .toList());
+                    }
+                    return page.next().isEmpty()
+                            ? all
+                            : all.thenCompose(found -> scan(page.next().get(), found));
+                });
+    }
+
+    private CompletionStage<List<Finding>> check(BucketName bucket) {
+        return metadata.read(new Query.GetBucket(bucket)).thenCompose(info -> {
+            List<UserName> named = info.flatMap(found -> found.document(DocumentKind.POLICY)).stream()
+                    .flatMap(json -> Policy.ofBucket(json, bucket).userNames().stream())
+                    .filter(user -> providers.stream().anyMatch(provider -> user.endsWith("@" + provider)))
+                    .map(UserName::new)
+                    .toList();
+            if (named.isEmpty()) {
+                return CompletableFuture.completedStage(List.of());
+            }
+            return metadata.read(new Query.FindUserNames(Set.copyOf(named)))
+                    .thenApply(existing -> named.stream()
+                            .filter(user -> !existing.contains(user))
+                            .map(user -> warning(bucket, user))
+                            .toList());
+        });
+    }
+
+    private Finding warning(BucketName bucket, UserName user) {
+        return Finding.warn(
+                name(),
+                "bucket " + bucket,
+                "the policy names the removed user " + user + ", and would apply to a new user with that name",
+                "Remove the user from the bucket policy");
+    }
+}
