@@ -3,6 +3,9 @@ package flare.replicator.transfer;
 import flare.model.PercentCode;
 import flare.model.text.EncodedWords;
 import java.nio.charset.StandardCharsets;
+import java.time.DateTimeException;
+import java.time.Instant;
+import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
@@ -46,6 +49,8 @@ final class HeaderValues {
      */
     static List<String> findChanged(Map<String, String> source, Map<String, String> copy) {
         return source.entrySet().stream()
+                .filter(header -> !header.getKey().equals("expires")
+                        || !normalizeDate(header.getValue()).isEmpty())
                 .filter(header -> !NOT_COMPARED.contains(header.getKey()))
                 .filter(header -> !normalize(header.getKey(), header.getValue())
                         .equals(normalize(header.getKey(), copy.getOrDefault(header.getKey(), ""))))
@@ -84,9 +89,22 @@ final class HeaderValues {
         if (name.startsWith(USER_METADATA)) {
             // The first pass undoes toAscii, and the second the client's own encoding.
             return EncodedWords.decode(EncodedWords.decode(value)).strip().replaceAll("\\s+", " ");
+        } else if (name.equals("expires")) {
+            return normalizeDate(value);
         }
         String ascii = toAscii(name, value).strip().replaceAll(" +", " ").replaceAll(" ?([,;]) ?", "$1");
         return name.equals("content-type") ? ascii.replace("\"", "").toLowerCase(Locale.ROOT) : ascii;
+    }
+
+    /** Returns an empty string for a nonstandard date. It is not compared, because MinIO drops or rewrites it. */
+    private static String normalizeDate(String value) {
+        try {
+            return DateTimeFormatter.RFC_1123_DATE_TIME
+                    .parse(value.strip(), Instant::from)
+                    .toString();
+        } catch (DateTimeException invalid) {
+            return "";
+        }
     }
 
     private static boolean isAscii(String text) {

@@ -27,6 +27,15 @@ class HeaderValuesTest {
     }
 
     @Test
+    void comparesExpiresAsADate() {
+        Map<String, String> source = Map.of("expires", "Wed, 1 Jan 2031 00:00:00 GMT");
+        assertThat(HeaderValues.findChanged(source, Map.of("expires", "Wed, 01 Jan 2031 00:00:00 GMT")))
+                .isEmpty();
+        assertThat(HeaderValues.findChanged(source, Map.of())).containsExactly("expires");
+        assertThat(HeaderValues.findChanged(Map.of("expires", "0"), Map.of())).isEmpty();
+    }
+
+    @Test
     void convertsALongValue() {
         assertThat(HeaderValues.toAscii("content-disposition", "a=\"" + "é\\x".repeat(20_000) + "\""))
                 .endsWith("%C3%A9x");
