@@ -142,7 +142,7 @@ final class EventReader {
     }
 
     private int readChanges() {
-        // Replayed events get the number of the known end of the log, so they must precede all later changes.
+        // Replayed events get the sequencer of the known end of the log, so they must precede all later changes.
         int limit = replay.isPresent() ? (int) Math.min(pageSize, countUnreadChanges()) : pageSize;
         List<BucketChange> changes = metadata.readLocal(
                         new ChangeQuery.ListChanges(saved.id().bucket(), nextSequence, limit))
@@ -166,7 +166,7 @@ final class EventReader {
         int consumed = 0;
         while (consumed < page.objects().size() && window.hasCapacity()) {
             ObjectInfo object = page.objects().get(consumed++);
-            addIfSelected(PendingEvent.ofReplay(object, saved.endNumber(), position()));
+            addIfSelected(PendingEvent.ofReplay(object, saved.endSequencer(), position()));
             after = Optional.of(object.key());
             replay = Optional.of(new ScanProgress(start.request(), after, start.scanned() + consumed, false));
         }

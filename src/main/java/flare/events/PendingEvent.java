@@ -38,6 +38,7 @@ record PendingEvent(String id, BucketChange change, boolean replayed, Position b
                 ChangeSource.CLIENT,
                 object.key(),
                 object.mark().idVisible() ? Optional.of(object.versionId()) : Optional.empty(),
+                object.version(),
                 sequencer,
                 object.lastModified(),
                 object.lastModified(),

@@ -13,6 +13,7 @@ import flare.model.target.TargetName;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 
 /**
  * The commands for targets, change logs and subscriptions (decision 0077). They all need {@link FeatureLevel#CHANGES}. An
@@ -42,18 +43,30 @@ public sealed interface ChangeCommand<R> extends Command.Changes<R> {
      * @param document the rules, which the state machine does not interpret
      * @param destinations the destinations of the rules, each listed once
      * @param narrowing the notification targets whose backlog is counted as discarded, although their cursor stays
+     * @param expectedRevision fails the command with CONFLICT unless the stored rules have this revision, where 0 means no
+     *     rules. It is ignored below {@link FeatureLevel#CONDITIONAL_RULES}.
      */
     record SetRules(
             BucketId bucket,
             Purpose purpose,
             Document document,
             List<Destination> destinations,
-            Optional<Narrowing> narrowing)
+            Optional<Narrowing> narrowing,
+            OptionalLong expectedRevision)
             implements ChangeCommand<Command.Done> {
         public static final int MAX_DOCUMENT_BYTES = 512 * 1024;
 
         public SetRules {
             destinations = List.copyOf(destinations);
+        }
+
+        public SetRules(
+                BucketId bucket,
+                Purpose purpose,
+                Document document,
+                List<Destination> destinations,
+                Optional<Narrowing> narrowing) {
+            this(bucket, purpose, document, destinations, narrowing, OptionalLong.empty());
         }
 
         public SetRules(BucketId bucket, Purpose purpose, Document document, List<Destination> destinations) {
@@ -78,7 +91,12 @@ public sealed interface ChangeCommand<R> extends Command.Changes<R> {
     }
 
     /** Removes the rules, if any, with their subscriptions and backlog. This also works for a deleted bucket. */
-    record RemoveRules(BucketId bucket, Purpose purpose) implements ChangeCommand<Command.Done> {}
+    record RemoveRules(BucketId bucket, Purpose purpose, OptionalLong expectedRevision)
+            implements ChangeCommand<Command.Done> {
+        public RemoveRules(BucketId bucket, Purpose purpose) {
+            this(bucket, purpose, OptionalLong.empty());
+        }
+    }
 
     /** Sets the retention of the bucket's change feed, or turns the feed off. */
     record SetFeed(BucketId bucket, Optional<Duration> retention) implements ChangeCommand<Command.Done> {}

@@ -420,10 +420,22 @@ public sealed interface Command<R> {
      * version is locked.
      *
      * @param bypass true if the caller is permitted to bypass governance retention and asked to do so
+     * @param sourceStamp the origin of a replicated deletion, which a new delete marker stores. It is dropped below
+     *     {@link FeatureLevel#STAMPED_MARKERS}.
      */
     record DeleteObject(
-            BucketId bucket, ObjectKey key, Optional<VersionId> version, WriteCondition condition, boolean bypass)
+            BucketId bucket,
+            ObjectKey key,
+            Optional<VersionId> version,
+            WriteCondition condition,
+            boolean bypass,
+            Optional<String> sourceStamp)
             implements Command<Deletion> {
+
+        public DeleteObject(
+                BucketId bucket, ObjectKey key, Optional<VersionId> version, WriteCondition condition, boolean bypass) {
+            this(bucket, key, version, condition, bypass, Optional.empty());
+        }
 
         public DeleteObject(BucketId bucket, ObjectKey key, Optional<VersionId> version, WriteCondition condition) {
             this(bucket, key, version, condition, false);

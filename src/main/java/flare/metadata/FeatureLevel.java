@@ -20,6 +20,7 @@ import java.util.stream.Collectors;
  * condition keys in policies. Level 10 adds replica writes, version ids of any form, the import mark of a bucket, and
  * the action {@code flare:Replicate}. Level 11 adds change logs, targets, notifications and replication.
  * Level 12 adds the source of a login, the records of withdrawn grants and removed users, and key serial numbers.
+ * It also adds sequencers that follow the time, conditional changes of rules, and source stamps on delete markers.
  */
 public final class FeatureLevel {
 
@@ -55,6 +56,15 @@ public final class FeatureLevel {
 
     /** The level from which withdrawn grants, removed users and the serial numbers of access keys are recorded. */
     public static final int REVOCATIONS = 12;
+
+    /** The level from which the sequencers of events follow the time. */
+    public static final int TIME_SEQUENCERS = 12;
+
+    /** The level from which a change of rules can require their revision. */
+    public static final int CONDITIONAL_RULES = 12;
+
+    /** The level from which a delete marker can store the origin of a replicated deletion. */
+    public static final int STAMPED_MARKERS = 12;
 
     /** The remedy for a level that is too low. It names the highest level, so that one command enables every feature. */
     public static final String HOW_TO_RAISE =

@@ -19,9 +19,18 @@ public record ObjectAttributes(
     /** The user metadata in which replication to another S3 store records the source version of a copy. */
     public static final String SOURCE_STAMP = "flare-source";
 
+    /** The header that carries the stamp in a DELETE request, where S3 has no user metadata. */
+    public static final String DELETION_STAMP_HEADER = "x-" + SOURCE_STAMP;
+
     public ObjectAttributes {
         Objects.requireNonNull(contentType);
         headers = java.util.Collections.unmodifiableMap(new TreeMap<>(headers));
         userMetadata = java.util.Collections.unmodifiableMap(new TreeMap<>(userMetadata));
+    }
+
+    public static ObjectAttributes ofDeleteMarker(Optional<String> sourceStamp) {
+        return sourceStamp
+                .map(stamp -> new ObjectAttributes(Optional.empty(), Map.of(), Map.of(SOURCE_STAMP, stamp)))
+                .orElse(NONE);
     }
 }

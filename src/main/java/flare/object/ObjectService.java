@@ -91,6 +91,10 @@ public interface ObjectService {
     /** Deletes an object, optionally bypassing governance retention. Fails with ACCESS_DENIED for a locked version. */
     CompletionStage<Deletion> delete(VersionRef object, WriteCondition condition, boolean bypass);
 
+    /** Deletes a key for another site's replication. A new delete marker stores the stamp of the original deletion. */
+    CompletionStage<Deletion> deleteWithStamp(
+            BucketRef bucket, ObjectKey key, WriteCondition condition, String sourceStamp);
+
     /** Deletes a key, and completes with true if it existed. */
     default CompletionStage<Boolean> delete(BucketName bucket, ObjectKey key, WriteCondition condition) {
         return delete(new VersionRef(BucketRef.named(bucket), key, Optional.empty()), condition)

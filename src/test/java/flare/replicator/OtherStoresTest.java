@@ -2,6 +2,8 @@ package flare.replicator;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -42,6 +44,31 @@ class OtherStoresTest extends TwoSitesFixture {
         gateway.repair();
         run(0, "add", bucket);
         replicate("--flare " + west.url, "");
+    }
+
+    @Test
+    void delayedDeletionThatIsPassedOnDoesNotHideALaterUpload() {
+        west.put(path("key"), "old");
+        addTarget(west, bucket, "--s3 " + east.url);
+        west.run(0, "replication add " + bucket + " " + bucket);
+        west.run(0, "replication wait " + bucket);
+        replicate("--s3 " + gateway.url(), "--no-existing");
+        // The upload waits at east, while the deletion arrives late at west and is sent back.
+        CompletableFuture<Boolean> release = new CompletableFuture<>();
+        gateway.intercept(
+                request -> request.path().equals(path("key")),
+                request -> request.method().equals("PUT") || !release.isDone()
+                        ? FaultyGateway.error(503, "SlowDown")
+                        : gateway.forward(request));
+        east.send("DELETE", path("key"), "");
+        east.put(path("key"), "new");
+        release.completeOnTimeout(true, 1, TimeUnit.SECONDS);
+        eventually(() -> assertThat(west.get(path("key")).status()).isEqualTo(404));
+        west.run(0, "replication wait " + bucket + " --ignore-failed");
+        assertThat(east.get(path("key")).text()).isEqualTo("new");
+
+        gateway.repair();
+        eventually(() -> assertThat(west.get(path("key")).text()).isEqualTo("new"));
     }
 
     @Test

@@ -251,6 +251,12 @@ public final class MemoryObjectService implements ObjectService {
     }
 
     @Override
+    public CompletionStage<Deletion> deleteWithStamp(
+            BucketRef bucket, ObjectKey key, WriteCondition condition, String sourceStamp) {
+        return delete(new VersionRef(bucket, key, Optional.empty()), condition);
+    }
+
+    @Override
     public CompletionStage<Deletion> delete(VersionRef object, WriteCondition condition, boolean bypass) {
         bypassed = bypass;
         if (failDeletes.isPresent()) {

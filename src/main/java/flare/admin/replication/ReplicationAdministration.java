@@ -18,7 +18,6 @@ import flare.model.target.Target;
 import flare.remote.RemoteException;
 import flare.replication.rules.Destination;
 import flare.replication.rules.ReplicationRule;
-import flare.replication.rules.ReplicationRules;
 import flare.replicator.LogRepair;
 import flare.replicator.ReplicationHealth;
 import flare.replicator.transfer.DestinationBucket;
@@ -31,7 +30,6 @@ import flare.replicator.transfer.TargetClient;
 import flare.replicator.transfer.Verification;
 import flare.worker.BlockingMetadata;
 import java.time.Clock;
-import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Locale;
@@ -39,7 +37,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
-import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -64,6 +61,7 @@ public final class ReplicationAdministration {
     private final BlockingMetadata metadata;
     private final Clock clock;
     private final RemoteCalls remoteCalls = new RemoteCalls(MAX_REMOTE_CALLS);
+    private final RuleEditor editor;
     private final TargetClients clients;
     private final IdentityCheck identityCheck;
 
@@ -71,6 +69,7 @@ public final class ReplicationAdministration {
         this.store = store;
         this.metadata = store.metadata();
         this.clock = clock;
+        this.editor = new RuleEditor(metadata);
         this.clients = new TargetClients(metadata, target -> new TargetClient(target, clock));
         this.identityCheck = new IdentityCheck(store, clock);
     }
@@ -105,7 +104,7 @@ public final class ReplicationAdministration {
             remoteCalls.run(
                     () -> DestinationCheck.run(local, clients.get(target).open(local, remote, bytes -> {}), checked));
         }
-        changeRules(bucket.id(), rules -> putRule(rules, destination, rule));
+        editor.change(bucket.id(), rules -> putRule(rules, destination, rule));
         return status(new Selector(selector.bucket(), selector.target(), Optional.of(remote)));
     }
 
@@ -195,7 +194,7 @@ public final class ReplicationAdministration {
                                 id -> new Destination(
                                         id.target(), id.remoteBucket().orElseThrow()),
                                 Collectors.toSet())))
-                .forEach((bucket, destinations) -> changeRules(
+                .forEach((bucket, destinations) -> editor.change(
                         bucket, rules -> rules.removeIf(rule -> destinations.contains(rule.destination()))));
         return report;
     }
@@ -203,21 +202,6 @@ public final class ReplicationAdministration {
     private boolean keepsOtherDestinations(Selector selector, BucketId bucket) {
         return metadata.read(new ChangeQuery.GetSubscriptions(bucket)).stream()
                 .anyMatch(each -> each.id().purpose() == Purpose.REPLICATION && !selector.matches(each));
-    }
-
-    private synchronized void changeRules(BucketId bucket, Consumer<List<ReplicationRule>> change) {
-        List<ReplicationRule> rules = new ArrayList<>();
-        metadata.read(new ChangeQuery.GetRules(bucket, Purpose.REPLICATION))
-                .ifPresent(stored -> rules.addAll(
-                        ReplicationRules.parse(stored.document().bytes()).rules()));
-        change.accept(rules);
-        if (rules.isEmpty()) {
-            metadata.submit(new ChangeCommand.RemoveRules(bucket, Purpose.REPLICATION));
-        } else {
-            ReplicationRules all = new ReplicationRules(rules);
-            metadata.submit(new ChangeCommand.SetRules(
-                    bucket, Purpose.REPLICATION, new BucketInfo.Document(all.toXml()), all.subscriptions()));
-        }
     }
 
     public ReplicationReport setPaused(Selector selector, boolean paused) {

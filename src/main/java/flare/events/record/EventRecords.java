@@ -82,7 +82,7 @@ public final class EventRecords {
             object.put("eTag", change.etag());
         }
         if (addsOrRemoves) {
-            object.put("sequencer", HEX.toHexDigits(change.number()));
+            object.put("sequencer", HEX.toHexDigits(change.sequencer()));
         }
         return record;
     }
@@ -103,7 +103,7 @@ public final class EventRecords {
         if (!isRemoval(change)) {
             addMinioContent(object, change);
         }
-        object.put("sequencer", HEX.toHexDigits(change.number()));
+        object.put("sequencer", HEX.toHexDigits(change.sequencer()));
         String agent = change.source() == ChangeSource.LIFECYCLE ? "Internal: [ILM-Expiry]" : cause.userAgent();
         record.putObject("source").put("host", cause.address()).put("port", "").put("userAgent", agent);
         return record;

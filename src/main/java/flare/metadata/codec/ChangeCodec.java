@@ -214,6 +214,7 @@ public final class ChangeCodec {
                 ObjectKey.of(row.getKey().toByteArray()),
                 nonEmpty(row.getVersionId()).map(VersionId::parse),
                 row.getNumber(),
+                row.getSequencer() == 0 ? row.getNumber() : row.getSequencer(),
                 Instant.ofEpochMilli(row.getTimeMillis()),
                 Instant.ofEpochMilli(row.getTimeMillis() - row.getAgeMillis()),
                 row.getDeleteMarker(),

@@ -7,6 +7,7 @@ import flare.metadata.FeatureLevel;
 import flare.metadata.codec.CommandSpec.Trait;
 import flare.metadata.wire.Operation;
 import flare.metadata.wire.Operation.CommandCase;
+import flare.metadata.wire.RemoveRulesOrder;
 import flare.metadata.wire.SetRulesOrder;
 import flare.metadata.wire.WithCauseOrder;
 import flare.model.BucketInfo.Document;
@@ -23,6 +24,7 @@ import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 
 /**
@@ -54,16 +56,17 @@ final class ChangeSpecs {
                             (set, to) -> to.setSetRules(encode(set)),
                             from -> decode(from.getSetRules()))
                     .checked(ChangeSpecs::check)
+                    .since(set -> levelWith(set.expectedRevision()))
+                    .withFallback(set -> new ChangeCommand.SetRules(
+                            set.bucket(), set.purpose(), set.document(), set.destinations(), set.narrowing()))
                     .with(Trait.GROWS),
             spec(
-                    ChangeCommand.RemoveRules.class,
-                    CommandCase.REMOVE_RULES,
-                    (remove, to) -> to.getRemoveRulesBuilder()
-                            .setBucket(remove.bucket().value())
-                            .setPurpose(remove.purpose().name()),
-                    from -> new ChangeCommand.RemoveRules(
-                            Field.bucket(from.getRemoveRules().getBucket()),
-                            Purpose.valueOf(from.getRemoveRules().getPurpose()))),
+                            ChangeCommand.RemoveRules.class,
+                            CommandCase.REMOVE_RULES,
+                            (remove, to) -> to.setRemoveRules(encodeRemoval(remove)),
+                            from -> decodeRemoval(from.getRemoveRules()))
+                    .since(remove -> levelWith(remove.expectedRevision()))
+                    .withFallback(remove -> new ChangeCommand.RemoveRules(remove.bucket(), remove.purpose())),
             spec(
                             ChangeCommand.SetFeed.class,
                             CommandCase.SET_FEED,
@@ -165,6 +168,8 @@ final class ChangeSpecs {
                                         CommandSpecs.read(from.getWithCause().getOperation())))
                 .since(with -> Math.max(
                         FeatureLevel.CHANGES, CommandSpecs.of(with.command()).level(with.command())))
+                .withFallback(with -> new ChangeCommand.WithCause<>(
+                        with.cause(), CommandSpecs.of(with.command()).allowedAt(FeatureLevel.CHANGES, with.command())))
                 .checked(ChangeSpecs::check);
     }
 
@@ -180,6 +185,7 @@ final class ChangeSpecs {
                 .setDocument(ByteString.copyFrom(set.document().bytes()))
                 .addAllDestinations(
                         set.destinations().stream().map(ChangeCodec::encode).toList());
+        set.expectedRevision().ifPresent(message::setExpectedRevision);
         set.narrowing()
                 .ifPresent(narrowing -> message.getNarrowingBuilder()
                         .setBaseRevision(narrowing.baseRevision())
@@ -200,7 +206,27 @@ final class ChangeSpecs {
                 Purpose.valueOf(message.getPurpose()),
                 new Document(message.getDocument().toByteArray()),
                 message.getDestinationsList().stream().map(ChangeCodec::decode).toList(),
-                message.hasNarrowing() ? Optional.of(narrowing) : Optional.empty());
+                message.hasNarrowing() ? Optional.of(narrowing) : Optional.empty(),
+                message.hasExpectedRevision() ? OptionalLong.of(message.getExpectedRevision()) : OptionalLong.empty());
+    }
+
+    private static RemoveRulesOrder encodeRemoval(ChangeCommand.RemoveRules remove) {
+        RemoveRulesOrder.Builder message = RemoveRulesOrder.newBuilder()
+                .setBucket(remove.bucket().value())
+                .setPurpose(remove.purpose().name());
+        remove.expectedRevision().ifPresent(message::setExpectedRevision);
+        return message.build();
+    }
+
+    private static ChangeCommand.RemoveRules decodeRemoval(RemoveRulesOrder message) throws MalformedEntryException {
+        return new ChangeCommand.RemoveRules(
+                Field.bucket(message.getBucket()),
+                Purpose.valueOf(message.getPurpose()),
+                message.hasExpectedRevision() ? OptionalLong.of(message.getExpectedRevision()) : OptionalLong.empty());
+    }
+
+    private static int levelWith(OptionalLong expectedRevision) {
+        return expectedRevision.isPresent() ? FeatureLevel.CONDITIONAL_RULES : FeatureLevel.CHANGES;
     }
 
     private static void check(ChangeCommand.WithCause<?> with) {

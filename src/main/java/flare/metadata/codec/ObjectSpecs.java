@@ -23,9 +23,11 @@ import flare.model.WriteCondition;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.regex.Pattern;
 
 /** Specs of the commands for objects and their versions. */
 final class ObjectSpecs {
+    private static final Pattern SOURCE_STAMP = Pattern.compile("[!-~]{1,1024}");
 
     static final List<CommandSpec<?, ?>> ALL = List.of(
             CommandSpec.of(
@@ -61,8 +63,15 @@ final class ObjectSpecs {
                             CommandCase.DELETE_OBJECT,
                             ObjectSpecs::write,
                             from -> read(from.getDeleteObject()))
-                    .checked(delete -> CommandCheck.condition(delete.condition()))
-                    .since(delete -> levelWithId(delete.version(), delete.bypass() ? 3 : 1))
+                    .checked(delete -> {
+                        CommandCheck.condition(delete.condition());
+                        delete.sourceStamp()
+                                .ifPresent(stamp -> CommandCheck.require(
+                                        SOURCE_STAMP.matcher(stamp).matches(), "source stamp", stamp));
+                    })
+                    .since(delete -> delete.sourceStamp().isPresent()
+                            ? FeatureLevel.STAMPED_MARKERS
+                            : levelWithId(delete.version(), delete.bypass() ? 3 : 1))
                     .withFallback(delete -> new Command.DeleteObject(
                             delete.bucket(), delete.key(), delete.version(), delete.condition())),
             CommandSpec.of(
@@ -249,6 +258,7 @@ final class ObjectSpecs {
                 .setKey(ValueCodec.bytes(delete.key()))
                 .setBypass(delete.bypass())
                 .setCondition(write(delete.condition()));
+        delete.sourceStamp().ifPresent(message::setSourceStamp);
         delete.version().ifPresent(id -> message.setVersion(ValueCodec.encode(id)));
     }
 
@@ -258,7 +268,8 @@ final class ObjectSpecs {
                 Field.key(delete.getKey()),
                 version(delete.hasVersion(), delete.getVersion()),
                 read(delete.getCondition()),
-                delete.getBypass());
+                delete.getBypass(),
+                delete.hasSourceStamp() ? Optional.of(delete.getSourceStamp()) : Optional.empty());
     }
 
     // ---- values shared with UploadSpecs -----------------------------------------------------------------------------

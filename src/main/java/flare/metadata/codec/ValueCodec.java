@@ -215,7 +215,10 @@ public final class ValueCodec {
             row.setExtras(encode(info.extras()));
         }
         if (info.mark().deleteMarker()) {
-            row.setDeleteMarker(true).clearAttributes();
+            row.setDeleteMarker(true);
+            if (!info.attributes().userMetadata().containsKey(ObjectAttributes.SOURCE_STAMP)) {
+                row.clearAttributes();
+            }
         }
         VersionId id = info.versionId();
         if (!id.isNull() && (id.number() != info.version() || !id.text().isEmpty())) {

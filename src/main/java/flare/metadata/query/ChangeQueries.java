@@ -190,7 +190,7 @@ public final class ChangeQueries {
                 ChangeRows.revision(log, id.purpose()),
                 row.getCursor(),
                 unsent.map(ChangeRow::getNumber).orElse(nextNumber) - 1,
-                nextNumber - 1,
+                endSequencer(nextNumber),
                 row.getPaused(),
                 new Subscription.Backlog(log.getNext() - row.getCursor(), unsentBytes, unsent.map(ChangeQueries::time)),
                 new Subscription.Losses(row.getLost(), row.getSkipped(), loss),
@@ -217,6 +217,11 @@ public final class ChangeQueries {
     private long nextNumber() {
         PositionRow position = reader.read(Family.META, Keys.POSITION, PositionRow.parser());
         return position == null ? 0 : (position.getIndex() + 1) * EntryCodec.MAX_COMMANDS;
+    }
+
+    private long endSequencer(long nextNumber) {
+        CountersRow counters = reader.read(Family.META, Keys.COUNTERS, CountersRow.parser());
+        return counters == null || counters.getLastSequencer() == 0 ? nextNumber - 1 : counters.getLastSequencer() + 1;
     }
 
     private static Instant time(ChangeRow change) {

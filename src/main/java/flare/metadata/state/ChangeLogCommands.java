@@ -23,6 +23,7 @@ import flare.model.change.SubscriptionId;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.stream.Collectors;
 
@@ -60,6 +61,7 @@ final class ChangeLogCommands {
 
     private Command.Done setRules(ChangeCommand.SetRules set) {
         BucketRow.Builder bucket = buckets.get(set.bucket());
+        requireRevision(set.bucket(), set.purpose(), set.expectedRevision());
         ApplyContext.require(
                 set.purpose() != Purpose.REPLICATION || BucketRows.versioning(bucket) == Versioning.ENABLED,
                 Fault.INVALID_REQUEST,
@@ -115,7 +117,17 @@ final class ChangeLogCommands {
                         + ". An operator can set it up with 'flare target add'.");
     }
 
+    private void requireRevision(BucketId bucket, Purpose purpose, OptionalLong expected) {
+        long stored =
+                rows.log(bucket).map(log -> ChangeRows.revision(log, purpose)).orElse(0L);
+        ApplyContext.require(
+                expected.orElse(stored) == stored,
+                Fault.CONFLICT,
+                () -> "Another client has changed the " + purpose.label() + " rules at the same time. Try again");
+    }
+
     private Command.Done removeRules(ChangeCommand.RemoveRules remove) {
+        requireRevision(remove.bucket(), remove.purpose(), remove.expectedRevision());
         if (rows.log(remove.bucket()).isEmpty()) {
             buckets.get(remove.bucket());
         } else {

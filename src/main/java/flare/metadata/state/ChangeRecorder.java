@@ -50,6 +50,7 @@ final class ChangeRecorder {
                                 ? ""
                                 : ValueCodec.id(version).toString())
                 .setNumber(entry.version())
+                .setSequencer(Sequencers.issue(entry))
                 .setObjectBytesBefore(log.getObjectBytes())
                 .build();
         batch.put(Family.CHANGE, ChangeRows.changeKey(id.value(), log.getNext()), change);

@@ -213,11 +213,15 @@ final class ObjectCommands {
 
     private Deletion deleteKey(BucketRow.Builder bucket, Command.DeleteObject delete) {
         checkCondition(delete.condition(), versions.rows().current(delete.bucket(), delete.key()), delete.key());
-        return deleteKey(bucket, delete.key());
+        return deleteKey(bucket, delete.key(), ObjectAttributes.ofDeleteMarker(delete.sourceStamp()));
     }
 
     /** Deletes the object, or adds a delete marker if the bucket is versioned. */
     Deletion deleteKey(BucketRow.Builder bucket, ObjectKey key) {
+        return deleteKey(bucket, key, ObjectAttributes.NONE);
+    }
+
+    private Deletion deleteKey(BucketRow.Builder bucket, ObjectKey key, ObjectAttributes ofMarker) {
         ObjectRow current = versions.rows().current(new BucketId(bucket.getId()), key);
         if (BucketRows.versioning(bucket) == Versioning.UNVERSIONED) {
             if (current != null) {
@@ -227,7 +231,7 @@ final class ObjectCommands {
         }
         VersionId id = versions.newId(bucket);
         ObjectInfo marker = new ObjectInfo(
-                        key, entry.version(), 0, "", Instant.ofEpochMilli(entry.nowMillis()), ObjectAttributes.NONE)
+                        key, entry.version(), 0, "", Instant.ofEpochMilli(entry.nowMillis()), ofMarker)
                 .withMark(new VersionMark(id, true, true));
         versions.add(bucket, key, ValueCodec.encode(versions.tracker().orderAsNewest(bucket, marker)));
         return new Deletion(current != null, Optional.of(id), true);

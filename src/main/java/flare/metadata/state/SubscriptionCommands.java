@@ -185,6 +185,8 @@ final class SubscriptionCommands {
                 !log.getBucketDeleted(),
                 Fault.NO_SUCH_BUCKET,
                 () -> "Cannot scan bucket " + log.getBucketName() + " because it has been deleted");
+        // A replay needs a current sequencer, even if no change has been logged since an import or an earlier replay.
+        Sequencers.issue(entry);
         restartScan(row).setExisting(true).setOptions(request.options());
         // Only a requested scan covers all versions, so only that scan is certain to find the failures again.
         save(row.clearUnlistedFailures());

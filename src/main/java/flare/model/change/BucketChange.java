@@ -20,6 +20,7 @@ import java.util.Optional;
  * @param versionId empty if versioning was never enabled on the bucket
  * @param number the version number of the command that made the change. It never decreases, even after a restore. The
  *     changes of one lifecycle command share a number.
+ * @param sequencer the value by which consumers order the events of a key. It never decreases.
  * @param time the time of the change
  * @param modified the version's modification time
  * @param deleteMarker true if the version is a delete marker
@@ -32,6 +33,7 @@ public record BucketChange(
         ObjectKey key,
         Optional<VersionId> versionId,
         long number,
+        long sequencer,
         Instant time,
         Instant modified,
         boolean deleteMarker,
@@ -69,6 +71,19 @@ public record BucketChange(
 
     public BucketChange withDetails(Details other) {
         return new BucketChange(
-                sequence, kind, source, key, versionId, number, time, modified, deleteMarker, size, etag, other, cause);
+                sequence,
+                kind,
+                source,
+                key,
+                versionId,
+                number,
+                sequencer,
+                time,
+                modified,
+                deleteMarker,
+                size,
+                etag,
+                other,
+                cause);
     }
 }

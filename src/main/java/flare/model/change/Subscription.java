@@ -16,7 +16,7 @@ import java.util.Optional;
  *     every change with a higher number that the cursor has passed.
  * @param cursor the sequence number of the oldest change that has not been acknowledged
  * @param passedNumber the cursor has passed every change whose {@link BucketChange#number} is at most this value
- * @param endNumber a version number between those of all logged changes and those of all future changes
+ * @param endSequencer a sequencer between those of all logged changes and those of all future changes
  * @param scan the scan that is requested or running
  * @param existingScanned true if a scan of the existing objects has finished, even under earlier rules
  * @param lacksReplicas true if the latest scan has left out a replica that the destination lacks
@@ -33,7 +33,7 @@ public record Subscription(
         long rulesRevision,
         long cursor,
         long passedNumber,
-        long endNumber,
+        long endSequencer,
         boolean paused,
         Backlog backlog,
         Losses losses,

@@ -8,6 +8,7 @@ import flare.model.BucketRef;
 import flare.model.ByteRange;
 import flare.model.Deletion;
 import flare.model.ObjectInfo;
+import flare.model.ObjectKey;
 import flare.model.ObjectPart;
 import flare.model.VersionLock.Retention;
 import flare.model.WriteCondition;
@@ -109,6 +110,14 @@ public final class StreamingObjectService implements ObjectService {
                                 .metadata()
                                 .read(new Query.ListObjectParts(id, object.key(), object.version(), after, limit))))
                 .thenApply(parts -> new PartsPage(parts.info(), parts.parts(), parts.truncated()));
+    }
+
+    @Override
+    public CompletionStage<Deletion> deleteWithStamp(
+            BucketRef bucket, ObjectKey key, WriteCondition condition, String sourceStamp) {
+        return submit(
+                bucket,
+                id -> new Command.DeleteObject(id, key, Optional.empty(), condition, false, Optional.of(sourceStamp)));
     }
 
     @Override

@@ -66,7 +66,7 @@ record S3Decision(Histories histories, ObjectInfo version, Transfer transfer) {
         } else if (object.hasDataOf(version)
                 && object.route().contains(version.versionId().toString())) {
             return Action.SKIP;
-        } else if (histories.cameFromDestination(version)) {
+        } else if (!version.mark().deleteMarker() && histories.cameFromDestination(version)) {
             return decideForReturningCopy(object);
         } else if (supersedes(object) || isRolledBack(object)) {
             return Action.WRITE;
@@ -129,18 +129,20 @@ record S3Decision(Histories histories, ObjectInfo version, Transfer transfer) {
     /**
      * Returns true if the version is a delete marker and another bucket is known to replicate the key to this one. The
      * marker may then be a delayed copy of an earlier deletion, so its time cannot justify hiding an upload.
+     * A stamp gives a marker its original time, but a site with an older release or feature level stores none.
      */
     private boolean mayBeCopiedMarker() {
         return version.mark().deleteMarker()
                 && histories
                         .findNewestLocal(
                                 version.key(),
-                                each -> !SourceStamp.listEarlierIds(each).isEmpty())
+                                each -> !each.mark().deleteMarker()
+                                        && !SourceStamp.listEarlierIds(each).isEmpty())
                         .isPresent();
     }
 
     /**
-     * Returns true if the destination may already have applied a later delete marker, which cannot carry a stamp. A new
+     * Returns true if the destination may already have applied a later delete marker, which shows no stamp. A new
      * version from the log is sent before its marker, unless the log is being repeated after a leader change.
      */
     private boolean wouldUndoDeletion() {

@@ -5,6 +5,7 @@ import flare.mirror.FlareSink;
 import flare.mirror.ListingPage;
 import flare.mirror.ObjectFields;
 import flare.mirror.Version;
+import flare.model.ObjectAttributes;
 import flare.model.ObjectInfo;
 import flare.model.ObjectKey;
 import flare.model.VersionId;
@@ -61,7 +62,7 @@ record S3Destination(
                 current.map(object -> ifMatch(object, isQuoted)).orElse(IF_ABSENT);
         try {
             if (version.mark().deleteMarker()) {
-                delete(version.key(), condition);
+                delete(version, condition);
             } else {
                 write(version, condition);
             }
@@ -144,15 +145,19 @@ record S3Destination(
         return new S3Writer(remote, version, clock.instant());
     }
 
-    private void delete(ObjectKey key, Map<String, String> condition) {
-        RemoteRequest request = remote.request("DELETE", key);
+    /** The stamp lets a Flare destination pass the deletion on with its original time. Other stores ignore it. */
+    private void delete(ObjectInfo marker, Map<String, String> condition) {
+        RemoteRequest request = remote.request("DELETE", marker.key())
+                .header(
+                        ObjectAttributes.DELETION_STAMP_HEADER,
+                        SourceStamp.of(marker).encode());
         RemoteResponse response =
                 remote.client().sendOnce(options.conditionalWrites() ? request.headers(condition) : request);
         // Some stores support conditions only for uploads.
         new WriteProof(
                         remote.client(),
                         response.status() == 501 ? remote.client().sendOnce(request) : response)
-                .requireAcknowledgmentOr(() -> head(key).isEmpty());
+                .requireAcknowledgmentOr(() -> head(marker.key()).isEmpty());
     }
 
     private static Map<String, String> ifMatch(StoreObject current, boolean isQuoted) {

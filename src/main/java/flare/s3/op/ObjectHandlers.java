@@ -9,11 +9,13 @@ import flare.model.Checksum;
 import flare.model.Deletion;
 import flare.model.Fault;
 import flare.model.FlareException;
+import flare.model.ObjectAttributes;
 import flare.model.ObjectInfo;
 import flare.model.ObjectKey;
 import flare.model.ObjectPart;
 import flare.model.VersionId;
 import flare.model.VersionLock;
+import flare.model.WriteCondition;
 import flare.object.Encryption;
 import flare.object.ObjectService;
 import flare.object.ObjectService.ObjectRead;
@@ -228,10 +230,15 @@ public final class ObjectHandlers {
     }
 
     public CompletionStage<HttpResponse> delete(BucketRef bucket, ObjectKey key, AuthorizedRequest request) {
-        return objects.delete(
-                        ref(bucket, key, request),
-                        Conditions.of(request.head().headers()).forWrite(),
-                        ObjectLockHandler.bypassesGovernance(request, key.text()))
+        ObjectService.VersionRef object = ref(bucket, key, request);
+        WriteCondition condition = Conditions.of(request.head().headers()).forWrite();
+        return request.head()
+                .headers()
+                .first(ObjectAttributes.DELETION_STAMP_HEADER)
+                .filter(any -> object.version().isEmpty())
+                .map(stamp -> objects.deleteWithStamp(bucket, key, condition, stamp))
+                .orElseGet(() ->
+                        objects.delete(object, condition, ObjectLockHandler.bypassesGovernance(request, key.text())))
                 .thenApply(ObjectHandlers::deleted);
     }
 

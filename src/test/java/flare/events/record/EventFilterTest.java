@@ -95,6 +95,7 @@ class EventFilterTest {
                 ObjectKey.of(key),
                 Optional.empty(),
                 1,
+                1,
                 Instant.EPOCH,
                 Instant.EPOCH,
                 false,

@@ -51,6 +51,7 @@ enum Golden {
     IMPORTED("level-10-imported", GoldenReplicaWrites::accepted),
     CHANGES("level-11-changes", GoldenChanges::entry),
     REPLICATION("level-11-replication", GoldenReplication::entry),
+    CHANGES_UPGRADE("level-12-changes", GoldenChanges::upgrade),
     REVOCATIONS("level-12-revocations", GoldenRevocations::entry);
 
     /** The log position of every entry except the first. */

@@ -22,10 +22,13 @@ import flare.model.target.TargetSecret;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
+import java.util.UUID;
 
 /** A golden entry with all {@link ChangeCommand}s (feature level 11), in a new bucket. It follows {@link GoldenEntry}. */
 final class GoldenChanges {
@@ -75,6 +78,41 @@ final class GoldenChanges {
         return new EntryCodec.Entry(
                 GoldenEntry.STAMP_MILLIS + 1,
                 commands.stream().map(command -> new Envelope(0, 0, 0, command)).toList());
+    }
+
+    /** Returns an entry that logs a change, raises the feature level to 12, and then uses the additions of that level. */
+    static EntryCodec.Entry upgrade() {
+        List<Command<?>> commands = new ArrayList<>(List.of(
+                new Command.CloseSession(1),
+                new Command.OpenSession(new UUID(61, 62), Optional.empty(), 12),
+                new Command.CreateBucket(NAME, "", Map.of(), true),
+                new ChangeCommand.SetTarget(target(SITE, TargetKind.S3), true),
+                new ChangeCommand.WatchBucket(BUCKET)));
+        for (int level = 2; level <= 11; level++) {
+            commands.add(new Command.RaiseFeatureLevel(level));
+        }
+        commands.add(new Command.DeleteObject(BUCKET, KEY, WriteCondition.NONE));
+        commands.add(new Command.RaiseFeatureLevel(12));
+        commands.addAll(commandsWith(OptionalLong.of(0), Optional.of("5:null")));
+        return new EntryCodec.Entry(
+                GoldenEntry.STAMP_MILLIS + 1,
+                commands.stream().map(command -> new Envelope(0, 0, 0, command)).toList());
+    }
+
+    static List<Command<?>> commandsWith(OptionalLong revision, Optional<String> stamp) {
+        Command.DeleteObject delete =
+                new Command.DeleteObject(BUCKET, KEY, Optional.empty(), WriteCondition.NONE, false, stamp);
+        return List.of(
+                new ChangeCommand.SetRules(
+                        BUCKET,
+                        Purpose.REPLICATION,
+                        new Document(new byte[1]),
+                        List.of(Destination.replication(SITE, REMOTE, false)),
+                        Optional.empty(),
+                        revision),
+                new ChangeCommand.RemoveRules(BUCKET, Purpose.REPLICATION, revision),
+                delete,
+                new ChangeCommand.WithCause<>(new Cause("ann", "192.0.2.1", "REQUEST", "DeleteObject", ""), delete));
     }
 
     private static ChangeCommand.Progress progress() {

@@ -145,7 +145,7 @@ class ChangeRulesTest extends VersionRulesFixture {
         accept(notifications("rules"));
         assertThat(subscription())
                 .usingRecursiveComparison()
-                .ignoringFields("endNumber")
+                .ignoringFields("endSequencer")
                 .isEqualTo(old);
         List<ChangeCommand.Progress> progress = List.of(new ChangeCommand.Progress(NOTIFIED, old.rulesRevision(), 2));
         reject(Fault.CONFLICT, new ChangeCommand.AdvanceSubscriptions(progress, TERM - 1));

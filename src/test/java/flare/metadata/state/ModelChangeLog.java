@@ -72,6 +72,7 @@ final class ModelChangeLog {
                         entry.origin, kind, info.key(), ValueCodec.encode(info), entry.nowMillis())
                 .setVersionId(id.map(VersionId::toString).orElse(""))
                 .setNumber(entry.version())
+                .setSequencer(entry.issueSequencer())
                 .setObjectBytesBefore(objectBytes)
                 .build();
         storedBytesBefore.add(storedBytesBefore.get(changes.size()) + ChangeRows.storedBytes(stored));
@@ -83,6 +84,7 @@ final class ModelChangeLog {
                 info.key(),
                 id,
                 entry.version(),
+                Math.max(entry.sequencer, entry.version()),
                 entry.now(),
                 info.lastModified(),
                 info.mark().deleteMarker(),
@@ -174,6 +176,7 @@ final class ModelChangeLog {
 
         void requestScan(String options) {
             ModelEntry.require(!deleted, Fault.NO_SUCH_BUCKET, "deleted");
+            entry.issueSequencer();
             lacksReplicas = false;
             unlistedFailures = false;
             scan = Optional.of(new Subscription.Scan(entry.version(), true, options, Optional.empty(), 0));
@@ -253,7 +256,7 @@ final class ModelChangeLog {
                     revision(id.purpose()),
                     cursor,
                     unsent.map(BucketChange::number).orElse(nextNumber) - 1,
-                    nextNumber - 1,
+                    entry.sequencer == 0 ? nextNumber - 1 : entry.sequencer + 1,
                     paused,
                     new Subscription.Backlog(from(cursor).count(), bytes, unsent.map(BucketChange::time)),
                     new Subscription.Losses(lost, skipped, loss),

@@ -10,6 +10,8 @@ import java.time.Instant;
 /** The model's current log position and time, which all parts of the model use while applying a command. */
 final class ModelEntry {
     ChangeOrigin origin = ChangeOrigin.of(Envelope.NO_EFFECT);
+    int featureLevel;
+    long sequencer;
 
     private Position position = new Position(0, 0);
     private long nowMillis;
@@ -61,6 +63,13 @@ final class ModelEntry {
     /** Returns the version number for the current command. */
     long version() {
         return position.index() * 65536 + place;
+    }
+
+    long issueSequencer() {
+        if (featureLevel >= 12) {
+            sequencer = Math.max(sequencer + 2, Math.max(nowMillis * 1_000_000, version()));
+        }
+        return sequencer;
     }
 
     void requireTerm(long term) {

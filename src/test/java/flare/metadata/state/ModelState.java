@@ -98,6 +98,7 @@ public final class ModelState implements ReplicatedState {
             CommandSpecs.of(command).check(command);
             List<String> places = nodes.places();
             entry.origin = ChangeOrigin.of(command);
+            entry.featureLevel = cluster.state == null ? 1 : cluster.state.featureLevel();
             Object result = execute(entry.origin.command());
             if (!places.equals(nodes.places())) {
                 workers.nodesChanged();

@@ -2,6 +2,7 @@ package flare.metadata.state;
 
 import flare.metadata.ClusterSettings;
 import flare.metadata.Command;
+import flare.metadata.FeatureLevel;
 import flare.metadata.Metadata;
 import flare.metadata.Query;
 import flare.metadata.RaftStatus;
@@ -20,6 +21,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -52,6 +54,14 @@ public final class StoredMetadata implements Metadata, AutoCloseable {
             return CompletableFuture.completedFuture(execute(command));
         } catch (FlareException rejected) {
             return CompletableFuture.failedFuture(rejected);
+        }
+    }
+
+    /** Raises the feature level from its initial value to the highest. */
+    public void finishUpgrade() {
+        execute(new Command.OpenSession(new UUID(0, 2), Optional.empty()));
+        for (int level = 2; level <= FeatureLevel.SUPPORTED; level++) {
+            execute(new Command.RaiseFeatureLevel(level));
         }
     }
 

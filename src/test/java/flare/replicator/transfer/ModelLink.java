@@ -20,6 +20,7 @@ final class ModelLink implements S3Decision.Histories {
     final ModelBucket destination;
     final List<Transfer> failed = new ArrayList<>();
     boolean overwrites;
+    boolean stampsMarkers = true;
 
     private int cursor;
 
@@ -75,7 +76,9 @@ final class ModelLink implements S3Decision.Histories {
             failed.add(transfer);
         } else if (action == S3Decision.Action.WRITE) {
             String stamp = SourceStamp.of(version).encode();
-            destination.put(version.etag(), isMarker ? Map.of() : Map.of(ObjectAttributes.SOURCE_STAMP, stamp));
+            destination.put(
+                    version.etag(),
+                    isMarker && !stampsMarkers ? Map.of() : Map.of(ObjectAttributes.SOURCE_STAMP, stamp));
         } else if (version.mark().latest() && !isMarker) {
             assertThat(destination.findNewest(each -> each.etag().equals(version.etag())))
                     .as("the data of a confirmed version")

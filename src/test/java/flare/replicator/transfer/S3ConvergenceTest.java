@@ -91,8 +91,10 @@ class S3ConvergenceTest {
         }
 
         void run() {
-            // A bucket detects a cycle only after it has received a copy from its destination.
-            boolean protectsUploads = workload == Workload.UPLOADS || !topology.isCycle();
+            boolean stampsMarkers = random.nextBoolean();
+            links.forEach(link -> link.stampsMarkers = stampsMarkers);
+            // Without stamps, a bucket detects a cycle only after it has received a copy from its destination.
+            boolean protectsUploads = stampsMarkers || workload == Workload.UPLOADS || !topology.isCycle();
             if (workload == Workload.DELETES && topology.isCycle() && random.nextBoolean()) {
                 exchangeUploads();
                 protectsUploads = true;
