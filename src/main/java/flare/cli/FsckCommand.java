@@ -165,7 +165,8 @@ final class FsckCommand implements Callable<Integer> {
                     + ". Try again when all nodes are reachable.");
         }
         if (result.missing() > 0 && !repair) {
-            out.println("Run 'flare fsck --disks --repair' to heal missing copies from good ones.");
+            out.println(
+                    "Run 'flare fsck --disks --repair' to heal missing copies from good ones. It also searches the trash.");
         }
     }
 

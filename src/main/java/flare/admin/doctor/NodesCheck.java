@@ -201,11 +201,13 @@ public final class NodesCheck implements Check {
         findings.add(state(node, subject, report));
         findings.add(ClockFinding.of(subject, offsetMillis));
         if (report.quarantined() > 0) {
-            findings.add(Finding.warn(
-                    NAME,
-                    subject,
-                    Plurals.count(report.quarantined(), "corrupt copy is", "corrupt copies are") + " quarantined",
-                    "Check the disk (smartctl). Delete the node's .corrupt files after repair has finished"));
+            findings.add(
+                    Finding.warn(
+                            NAME,
+                            subject,
+                            Plurals.count(report.quarantined(), "corrupt copy is", "corrupt copies are")
+                                    + " quarantined",
+                            "Check the disk (smartctl). Delete the node's .corrupt files after a full scrub has found no damage"));
         }
         return findings;
     }
