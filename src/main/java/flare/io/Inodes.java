@@ -29,7 +29,7 @@ public record Inodes(long total, long free) {
                             "-c",
                             "%c %d",
                             directory.toAbsolutePath().toString())
-                    .redirectError(ProcessBuilder.Redirect.DISCARD)
+                    .redirectErrorStream(true)
                     .start();
             try {
                 return process.waitFor(LIMIT_SECONDS, TimeUnit.SECONDS)

@@ -26,7 +26,7 @@ public final class SpaceReserve {
     static final long FIRST_BYTES = 8 << 20;
 
     private static final Logger LOG = LoggerFactory.getLogger(SpaceReserve.class);
-    private static final long MAX_BYTES = 128 << 20;
+    private static final long MAX_BYTES = 64 << 20;
 
     /** The reserve grows to at most this fraction of the disk. */
     private static final double MAX_SHARE = 0.01;
@@ -107,18 +107,25 @@ public final class SpaceReserve {
         }
     }
 
-    /** Frees blocks if the disk has almost none left. Otherwise, this costs one system call. */
+    /**
+     * Frees blocks if the disk has almost none left. Otherwise, this costs one system call. Keeps the last part of the
+     * reserve, because the program that has filled the disk may still be writing.
+     */
     public void releaseIfFull() {
+        releaseDownTo(FIRST_BYTES);
+    }
+
+    private void releaseDownTo(long keptBytes) {
         long usable = usableBytes();
         // A process of root can still write when nothing is usable for others.
-        if (usable < HEADROOM_BYTES && blocks.toFile().length() > 0 && (usable > 0 || rejectsFiles())) {
-            releaseBlocks(HEADROOM_BYTES - usable);
+        if (usable < HEADROOM_BYTES && blocks.toFile().length() > keptBytes && (usable > 0 || rejectsFiles())) {
+            releaseBlocks(HEADROOM_BYTES - usable, keptBytes);
         }
     }
 
-    /** Like {@link #releaseIfFull}, but also detects a lack of inodes, by trying to create a file. */
+    /** Frees the blocks and inodes that a start needs, including the last ones. */
     public void releaseIfNeeded() {
-        releaseIfFull();
+        releaseDownTo(0);
         if (Files.exists(inode(0)) && rejectsFiles()) {
             LOG.warn(
                     "No file can be created in {}. Releasing the reserved inodes. Free space or inodes on this disk.",
@@ -137,9 +144,9 @@ public final class SpaceReserve {
         return WriteObstacle.in(parent).equals(Optional.of(WriteObstacle.FULL));
     }
 
-    private void releaseBlocks(long bytes) {
+    private void releaseBlocks(long bytes, long keptBytes) {
         try (FileChannel file = FileChannel.open(blocks, StandardOpenOption.WRITE)) {
-            long left = Math.max(0, file.size() - Math.max(bytes, FIRST_BYTES));
+            long left = Math.max(keptBytes, file.size() - Math.max(bytes, FIRST_BYTES));
             file.truncate(left);
             // Some file systems reuse the blocks only after their journal is committed.
             file.force(true);

@@ -57,6 +57,11 @@ public enum WriteObstacle {
         }
     }
 
+    /** Returns the usual system error, for a caller that has not seen the original one. */
+    public String errorText() {
+        return errors.pattern().split("\\|", 2)[0];
+    }
+
     /** Returns "full" or "read-only". */
     public String adjective() {
         return adjective;

@@ -14,6 +14,7 @@ import flare.declare.DeclaredTarget;
 import flare.http.token.SteadyClock;
 import flare.io.DiskSet;
 import flare.io.IoReason;
+import flare.io.ScratchSpace;
 import flare.node.disks.DataDirRecords;
 import flare.node.disks.DiskState;
 import flare.node.disks.ManagedDisks;
@@ -237,7 +238,7 @@ public final class Node implements AutoCloseable {
 
     /** Loads the library before the metadata or a pack index can load it from a disk that may fail. */
     private static void loadRocksLibrary(Settings settings) {
-        List<Path> parents = new ArrayList<>(List.of(Path.of(System.getProperty("java.io.tmpdir"))));
+        List<Path> parents = new ArrayList<>(ScratchSpace.parents());
         ScratchStore.parent(settings).ifPresent(parents::add);
         try {
             RocksLibrary.preload(parents);

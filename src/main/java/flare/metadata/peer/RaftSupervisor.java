@@ -191,8 +191,10 @@ public final class RaftSupervisor implements AutoCloseable {
             LOG.info("The metadata can be written again");
         } else if (disks.isPresent()
                 && options.raft().peers().isEmpty()
-                && status.leadingTerm().isEmpty()) {
-            // A minority of the local peers keeps running without reporting a failure.
+                && (status.leadingTerm().isEmpty()
+                        || !disks.get().set().readOnly().isEmpty())) {
+            // A minority of the local peers reports no failure. During a membership change, it may even keep its
+            // leader.
             findObstacle().ifPresent(this::suspend);
         }
         return Optional.empty();

@@ -1,6 +1,7 @@
 package flare.metadata.raft;
 
 import flare.io.SpaceReserve;
+import flare.io.WriteObstacle;
 import flare.metadata.files.MetaDirectory;
 import flare.metadata.files.OpenPeerFiles;
 import java.io.Closeable;
@@ -154,8 +155,12 @@ final class DirectoryWatch implements Closeable {
                 react(found);
             }
             if (found.isEmpty() && division.hasUnstoredTerm()) {
+                // Ratis has only logged the error.
+                String reason = WriteObstacle.in(directory.root())
+                        .map(obstacle -> ": " + obstacle.errorText())
+                        .orElse("");
                 failure.report(new IOException(
-                        "Cannot store the Raft vote in " + directory.raft() + ". Check the disk and its free space."));
+                        "Cannot store the Raft vote in " + directory.raft() + reason + ". Check the disk."));
             }
         } catch (IOException | RuntimeException e) {
             LOG.debug("Cannot check the metadata directory", e);

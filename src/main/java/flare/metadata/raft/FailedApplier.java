@@ -3,6 +3,7 @@ package flare.metadata.raft;
 import flare.metadata.raft.RatisMember.Methods;
 import flare.metadata.raft.RatisMember.UpdaterFields;
 import java.lang.reflect.Field;
+import java.lang.reflect.InvocationTargetException;
 import java.util.concurrent.atomic.AtomicReference;
 import org.apache.ratis.server.RaftServer;
 import org.slf4j.Logger;
@@ -47,6 +48,8 @@ final class FailedApplier {
                 }
                 thread.join(POLL_MILLIS);
             }
+        } catch (InvocationTargetException e) {
+            LOG.debug("Raft peer {} has no state machine thread, because its start has failed", division.getId(), e);
         } catch (ReflectiveOperationException | ClassCastException | IllegalArgumentException e) {
             LOG.warn(
                     "Cannot watch the state machine thread of Raft peer {}, probably because this version of Ratis is"
