@@ -66,6 +66,9 @@ public final class FeatureLevel {
     /** The level from which a delete marker can store the origin of a replicated deletion. */
     public static final int STAMPED_MARKERS = 12;
 
+    /** The level from which a default retention counts from the log time. */
+    public static final int RETENTION_FROM_LOG_TIME = 12;
+
     /** The remedy for a level that is too low. It names the highest level, so that one command enables every feature. */
     public static final String HOW_TO_RAISE =
             "The level rises automatically some time after all API processes run this version. "

@@ -1,6 +1,7 @@
 package flare.metadata.state;
 
 import flare.metadata.Command;
+import flare.metadata.FeatureLevel;
 import flare.metadata.HandlerTable;
 import flare.metadata.codec.LockCodec;
 import flare.metadata.rows.BucketRows;
@@ -24,8 +25,6 @@ import java.util.TreeSet;
 
 /** Applies commands that create, delete and configure buckets. */
 final class BucketCommands {
-
-    static final int RETENTION_FROM_LOG_TIME = 12;
 
     static final HandlerTable<BucketCommands> HANDLERS = new HandlerTable<BucketCommands>()
             .on(Command.CreateBucket.class, BucketCommands::create)
@@ -179,7 +178,7 @@ final class BucketCommands {
         byte[] row = entry.batch().get(Family.META, Keys.CLUSTER);
         boolean usesLogTime = row != null
                 && EntryBatch.parse(Family.META, row, ClusterValue.parser()).getFeatureLevel()
-                        >= BucketCommands.RETENTION_FROM_LOG_TIME;
+                        >= FeatureLevel.RETENTION_FROM_LOG_TIME;
         return usesLogTime ? Instant.ofEpochMilli(entry.nowMillis()) : entry.earliestNow();
     }
 }

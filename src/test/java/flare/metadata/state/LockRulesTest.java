@@ -3,6 +3,7 @@ package flare.metadata.state;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import flare.metadata.Command;
+import flare.metadata.FeatureLevel;
 import flare.metadata.Query;
 import flare.metadata.codec.Envelope;
 import flare.metadata.codec.LogTime;
@@ -32,7 +33,7 @@ final class LockRulesTest extends VersionRulesFixture {
 
     @BeforeEach
     void upgrade() throws Exception {
-        for (int level = 2; level < BucketCommands.RETENTION_FROM_LOG_TIME; level++) {
+        for (int level = 2; level < FeatureLevel.RETENTION_FROM_LOG_TIME; level++) {
             accept(new Command.RaiseFeatureLevel(level));
         }
     }
@@ -136,7 +137,7 @@ final class LockRulesTest extends VersionRulesFixture {
         assertThat(retentionAt(new LogTime(now().toEpochMilli(), behind)))
                 .isCloseTo(Duration.ofDays(10), Duration.ofMinutes(1));
 
-        accept(new Command.RaiseFeatureLevel(BucketCommands.RETENTION_FROM_LOG_TIME));
+        accept(new Command.RaiseFeatureLevel(FeatureLevel.RETENTION_FROM_LOG_TIME));
 
         // The clock is still behind, or it was corrected after the start.
         for (long stamp : List.of(behind, now().toEpochMilli())) {

@@ -1,6 +1,7 @@
 package flare.metadata.state;
 
 import flare.metadata.Command;
+import flare.metadata.FeatureLevel;
 import flare.metadata.state.ModelBucket.Version;
 import flare.model.BucketInfo.Versioning;
 import flare.model.Fault;
@@ -48,7 +49,7 @@ final class ModelLocks {
             return requested;
         }
         boolean usesLogTime =
-                cluster.state != null && cluster.state.featureLevel() >= BucketCommands.RETENTION_FROM_LOG_TIME;
+                cluster.state != null && cluster.state.featureLevel() >= FeatureLevel.RETENTION_FROM_LOG_TIME;
         return new VersionLock(
                 Optional.of(bucket.lock
                         .get()
