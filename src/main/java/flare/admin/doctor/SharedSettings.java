@@ -48,6 +48,7 @@ public final class SharedSettings {
         values.put("flare.s3.clock-skew", s3.clockSkew());
         values.put("flare.s3.presigned-v2", s3.presignedV2());
         values.put("flare.s3.minio-api", s3.minioApi());
+        values.put("flare.s3.minio-session-policies", s3.minioSessionPolicies());
         values.put("flare.s3.domain", sorted(s3.domain()));
         values.put("flare.s3.website-domain", sorted(s3.websiteDomain()));
         values.put("flare.s3.ignored-headers", sorted(s3.ignoredHeaders()));
@@ -77,6 +78,7 @@ public final class SharedSettings {
         values.put(prefix + ".groups-claim", provider.groupsClaim());
         values.put(prefix + ".groups", sorted(provider.groups()));
         values.put(prefix + ".policy-claim", provider.policyClaim().orElse(""));
+        values.put(prefix + ".identifying-claims", sorted(provider.identifyingClaims()));
         provider.clientSecret().ifPresent(value -> values.put(prefix + ".client-secret", value));
     }
 
