@@ -5,6 +5,7 @@ import flare.admin.Declarations;
 import flare.admin.KeyAdministration;
 import flare.admin.doctor.AuditCheck;
 import flare.admin.doctor.Doctor;
+import flare.admin.doctor.FailedReadsCheck;
 import flare.config.Settings;
 import flare.data.wire.ConnectedDataNodes;
 import flare.data.wire.DataNodeClients;
@@ -188,7 +189,7 @@ final class ApiRole {
                 new BrowserLogins(providers, users),
                 new SessionIssuer(users, Clock.systemUTC()),
                 admin,
-                doctor,
+                doctor.with(new FailedReadsCheck(objects::findUnreadableChunk)),
                 () -> Redundancy.of(nodes, metadata),
                 opened::hasInitialLevel,
                 refreshNodes,

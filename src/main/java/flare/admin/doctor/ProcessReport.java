@@ -27,7 +27,8 @@ public record ProcessReport(String name, Status status, List<Finding> checks, Ma
     }
 
     boolean reportsUnreadableData() {
-        return status.workers().stream().anyMatch(WorkerStatus::reportsUnreadableData);
+        return status.workers().stream().anyMatch(WorkerStatus::reportsUnreadableData)
+                || checks.stream().map(Finding::check).anyMatch(FailedReadsCheck.UNREADABLE::equals);
     }
 
     /** Returns the results of the checks, and the alarms and warnings of the status that no check has reported. */

@@ -342,8 +342,12 @@ final class ChunkRangeRead {
 
     synchronized FlareException noCopyError() {
         ChunkRecord chunk = range.chunk();
+        boolean isTemporary = anyUnreachable || !busy.isEmpty();
+        if (!isTemporary) {
+            context.failedReads().add(chunk.id());
+        }
         return new FlareException(
-                anyUnreachable || !busy.isEmpty() ? Fault.UNAVAILABLE : Fault.DATA_DAMAGED,
+                isTemporary ? Fault.UNAVAILABLE : Fault.DATA_DAMAGED,
                 (range.stripe().isEmpty()
                                 ? "No copy of chunk " + chunk.id() + " can be read: "
                                 : "Shard " + chunk.id() + " cannot be read: ")

@@ -10,7 +10,8 @@ record ReadContext(
         ObjectMetrics metrics,
         CopyReader reader,
         DamageReport damage,
-        CodingQueue memory) {
+        CodingQueue memory,
+        FailedReads failedReads) {
 
     Hedging hedging() {
         return reader.hedging();

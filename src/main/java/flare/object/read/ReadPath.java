@@ -68,7 +68,11 @@ public final class ReadPath {
                 environment.materializer().system(),
                 environment.nanos(),
                 message -> new DataNodeException(DataNodeException.Kind.BUSY, message));
-        this.context = new ReadContext(environment, metrics, reader, damage, memory);
+        this.context = new ReadContext(environment, metrics, reader, damage, memory, new FailedReads(environment));
+    }
+
+    public FailedReads failedReads() {
+        return context.failedReads();
     }
 
     /** Opens an object. If {@code part} is given, that part's position is looked up in the same query. */

@@ -6,6 +6,7 @@ import flare.metadata.Query;
 import flare.model.BucketId;
 import flare.model.BucketRef;
 import flare.model.ByteRange;
+import flare.model.ChunkId;
 import flare.model.Deletion;
 import flare.model.ObjectInfo;
 import flare.model.ObjectKey;
@@ -212,6 +213,11 @@ public final class StreamingObjectService implements ObjectService {
     public ObjectLocator locator() {
         return new ObjectLocator(
                 environment.metadata(), environment.dataNodes(), buckets, damage, ObjectLocator.CHECK_TIMEOUT);
+    }
+
+    /** Returns a chunk that made a download fail and is still unreadable. */
+    public CompletionStage<Optional<ChunkId>> findUnreadableChunk() {
+        return reads.failedReads().findUnreadable();
     }
 
     private <T> CompletionStage<T> submit(BucketRef bucket, Function<BucketId, Command<T>> command) {
