@@ -140,8 +140,9 @@ class ReadErrorsTest {
         Map<String, Integer> copies = new HashMap<>();
         for (ServerProcess node : topology.datas()) {
             if (node != failed) {
-                DiskCensus.copiesByChunk(node.directory())
-                        .forEach((chunk, files) -> copies.merge(chunk, files.size(), Integer::sum));
+                DiskCensus.chunkFiles(node.directory()).stream()
+                        .filter(file -> file.toString().contains("/chunks/"))
+                        .forEach(file -> copies.merge(file.getFileName().toString(), 1, Integer::sum));
             }
         }
         assertThat(copies).hasSize(OBJECTS * OBJECT_BYTES / CHUNK_BYTES);

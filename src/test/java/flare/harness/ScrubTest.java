@@ -104,7 +104,8 @@ class ScrubTest {
                 .isEqualTo(begun.path("pass").path("started").asText());
         assertThat(Instant.parse(last.path("ended").asText())).isAfter(killed);
         assertThat(last.path("corrupt").asInt()).isEqualTo(1);
-        assertThat(last.path("missing").asInt()).isEqualTo(1);
+        // The check after the restart may find the deleted file before the scrub reaches it.
+        assertThat(last.path("missing").asInt()).isBetween(0, 1);
         assertThat(last.path("damaged").asInt()).isZero();
         assertThat(last.path("copies").asInt()).isBetween(copies.size() * COPIES - 1, copies.size() * COPIES);
 
