@@ -31,7 +31,7 @@ final class Admin {
     }
 
     static JsonNode status(ServerProcess api) throws IOException {
-        return status(api.admin("/"));
+        return send(api.adminRequest("/admin/status").timeout(Duration.ofSeconds(5)));
     }
 
     static JsonNode status(URI admin) throws IOException {
@@ -75,20 +75,18 @@ final class Admin {
 
     /** Runs reclaim and waits for it to finish. */
     static JsonNode reclaim(ServerProcess api) throws IOException {
-        return reclaim(api.admin("/"));
+        return post(api, "/admin/reclaim");
     }
 
     static JsonNode reclaim(URI admin) throws IOException {
-        return send(HttpRequest.newBuilder(admin.resolve("/admin/reclaim"))
-                .timeout(Duration.ofMinutes(2))
-                .POST(BodyPublishers.noBody()));
+        return post(admin, "/admin/reclaim");
     }
 
     /**
      * Returns the sum of a metric's series that have a label such as {@code outcome="asked"}, or 0 if there are none.
      */
     static double metric(ServerProcess api, String name, String tag) throws IOException {
-        return text(HttpRequest.newBuilder(api.admin("/metrics")).timeout(Duration.ofSeconds(5)))
+        return text(api.adminRequest("/metrics").timeout(Duration.ofSeconds(5)))
                 .lines()
                 .filter(line -> line.startsWith(name + "{") && line.contains(tag))
                 .mapToDouble(line -> Double.parseDouble(line.substring(line.lastIndexOf(' ') + 1)))
@@ -96,26 +94,32 @@ final class Admin {
     }
 
     static JsonNode get(ServerProcess api, String path) throws IOException {
-        return send(HttpRequest.newBuilder(api.admin(path)).timeout(Duration.ofSeconds(30)));
+        return send(api.adminRequest(path).timeout(Duration.ofSeconds(30)));
     }
 
     static JsonNode post(ServerProcess api, String path) throws IOException {
-        return post(api.admin("/"), path);
+        return send(asPost(api.adminRequest(path)));
     }
 
     static JsonNode post(URI admin, String path) throws IOException {
-        return send(HttpRequest.newBuilder(admin.resolve(path))
-                .timeout(Duration.ofMinutes(2))
-                .POST(BodyPublishers.noBody()));
+        return send(asPost(HttpRequest.newBuilder(admin.resolve(path))));
+    }
+
+    private static HttpRequest.Builder asPost(HttpRequest.Builder request) {
+        return request.timeout(Duration.ofMinutes(2)).POST(BodyPublishers.noBody());
     }
 
     /** Compares the chunk records with the disks in both directions and returns the report. */
     static JsonNode compareDisks(URI admin) throws IOException {
-        List<String> lines = text(HttpRequest.newBuilder(admin.resolve("/admin/fsck/disks"))
-                        .timeout(Duration.ofMinutes(2))
-                        .POST(BodyPublishers.noBody()))
-                .lines()
-                .toList();
+        return compareDisks(HttpRequest.newBuilder(admin.resolve("/admin/fsck/disks")));
+    }
+
+    static JsonNode compareDisks(ServerProcess api) throws IOException {
+        return compareDisks(api.adminRequest("/admin/fsck/disks"));
+    }
+
+    private static JsonNode compareDisks(HttpRequest.Builder request) throws IOException {
+        List<String> lines = text(asPost(request)).lines().toList();
         JsonNode last = JSON.readTree(lines.get(lines.size() - 1));
         if (!last.path("finished").asBoolean()) {
             throw new IOException("the comparison did not end: " + last);

@@ -7,7 +7,6 @@ import flare.metadata.PeerIds;
 import flare.testing.FreePorts;
 import flare.testing.Seed;
 import java.io.IOException;
-import java.net.http.HttpRequest;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -189,12 +188,7 @@ class BackupPageTest {
 
     /** Returns the process of each voter. */
     private static List<String> voters(ServerProcess machine) throws IOException {
-        HttpRequest.Builder request = HttpRequest.newBuilder(machine.admin("/admin/raft"));
-        Path token = machine.directory().resolve("admin-token");
-        if (Files.exists(token)) {
-            request.header("Authorization", "Bearer " + Files.readString(token).strip());
-        }
-        return Admin.send(request).findParents("voter").stream()
+        return Admin.send(machine.adminRequest("/admin/raft")).findParents("voter").stream()
                 .filter(peer -> peer.path("voter").asBoolean())
                 .map(peer -> PeerIds.processOf(peer.path("id").asText()))
                 .toList();

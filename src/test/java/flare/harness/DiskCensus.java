@@ -39,6 +39,9 @@ final class DiskCensus {
 
     private static final String QUARANTINE = ".corrupt";
     private static final Set<String> LEFTOVERS = Set.of("temporary", "trash");
+    /** The file with which a server checks that a listed disk works. */
+    private static final String DISK_CHECK = "temporary/check";
+
     private static final int HEADER_BYTES = 64;
     private static final int FOOTER_BYTES = 32;
 
@@ -181,6 +184,7 @@ final class DiskCensus {
             recorded += node.path("copies").asLong();
         }
         assertThat(files(directory).stream()
+                        .filter(file -> !file.endsWith(DISK_CHECK))
                         .filter(file -> LEFTOVERS.contains(String.valueOf(file.getName(file.getNameCount() - 2)))))
                 .isEmpty();
         int packed =
@@ -208,7 +212,7 @@ final class DiskCensus {
                 });
         JsonNode metadata = Admin.post(api.get(), "/admin/fsck");
         assertThat(metadata.path("problems").asInt()).as("%s", metadata).isZero();
-        JsonNode disks = Admin.compareDisks(api.get().admin("/"));
+        JsonNode disks = Admin.compareDisks(api.get());
         assertThat(disks.path("first")).as("%s", disks).isEmpty();
         assertThat(disks.path("notAsked")).as("%s", disks).isEmpty();
     }

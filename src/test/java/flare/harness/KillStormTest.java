@@ -13,9 +13,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicReference;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -26,71 +23,67 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("long")
 class KillStormTest {
 
-    private static final int API_NODES = Integer.getInteger("storm.api-nodes", 3);
-    private static final int DATA_NODES = 4;
     private static final int CHUNK_BYTES = 256 * 1024;
     private static final int KILLS = Integer.getInteger("storm.kills", 20);
-    private static final int HEALTHY_MILLIS = 5_000;
-    private static final int PAUSE_MILLIS = 500;
-    private static final int WANTED_ACKNOWLEDGED = 2_000;
-    private static final int MORE_SECONDS = 30;
-    private static final Duration NOTICED = Duration.ofSeconds(5);
+    private static final int WRITES_PER_KILL = 100;
+    private static final int JITTER_MILLIS = 500;
     private static final int LIST_PAGE = 1_000;
-    private static final Duration RECLAIM_LIMIT = Duration.ofSeconds(60);
+    private static final Duration RECLAIM_LIMIT = Duration.ofMinutes(2);
 
     @TempDir
     Path directory;
 
     @Test
-    void losesNothingAcknowledgedWhenProcessesAreKilled() throws IOException {
-        storm("A1 kill storm", "off");
+    void losesNothingOnSixDisks() throws IOException {
+        storm("A1 kill storm on six disks", Topology.sixDisks(directory), true);
+    }
+
+    @Test
+    void losesNothingOnThreeMachines() throws IOException {
+        storm("A1 kill storm on three machines", Topology.threeMachines(directory), true);
     }
 
     @Test
     @Tag("full")
-    void losesNoAcknowledgedStripeWhenProcessesAreKilled() throws IOException {
-        storm("A1 kill storm with stripes", "2+2");
+    void losesNoCopyWithSeparateRoles() throws IOException {
+        storm("A1 kill storm", separateRoles("off"), false);
     }
 
-    private void storm(String name, String coding) throws IOException {
+    @Test
+    @Tag("full")
+    void losesNoStripeWithSeparateRoles() throws IOException {
+        storm("A1 kill storm with stripes", separateRoles("2+2"), true);
+    }
+
+    private Topology separateRoles(String coding) {
+        return new Topology(directory, 3, 4, 3).set("flare.coding", coding).set("flare.chunk-size", CHUNK_BYTES);
+    }
+
+    private void storm(String name, Topology topology, boolean storesParity) throws IOException {
         long seed = Seed.VALUE;
         SplittableRandom random = new SplittableRandom(seed);
         Ledger ledger = new Ledger();
-        try (Topology topology = new Topology(directory, API_NODES, DATA_NODES, 3)
-                .set("flare.coding", coding)
-                .set("flare.chunk-size", CHUNK_BYTES)
-                .set("flare.session.renew-every", "1s")
-                .set("flare.session.expire-after", "10s")) {
-            topology.start();
-            AtomicInteger turn = new AtomicInteger();
-            AtomicReference<@Nullable ServerProcess> down = new AtomicReference<>();
-            // Pick a ready node, as a load balancer would.
-            ObjectClient client = new ObjectClient(() -> {
-                ServerProcess next = topology.api(1 + turn.getAndIncrement() % API_NODES);
-                return (next == down.get() ? topology.api(1 + turn.getAndIncrement() % API_NODES) : next).object("/");
-            });
-            List<Long> kills = new ArrayList<>();
-            Outcomes outcomes;
-            try (Writers writers = new Writers(ledger, Writers.sizesAround(CHUNK_BYTES));
+        try (topology) {
+            // The uploads of a killed process are reclaimed only after its session has expired.
+            topology.set("flare.session.renew-every", "1s")
+                    .set("flare.session.expire-after", "10s")
+                    .start();
+            ObjectClient client = topology.client();
+            try (Writers writers = Writers.verifying(ledger, Writers.sizesAround(CHUNK_BYTES));
                     PartWriters parts = new PartWriters(ledger)) {
-                outcomes = writers.outcomes();
                 writers.start(8, seed, client);
                 parts.start(seed, client);
                 for (int kill = 0; kill < KILLS; kill++) {
-                    Sleep.millis(HEALTHY_MILLIS);
-                    ServerProcess victim = topology.all().get(random.nextInt(API_NODES + DATA_NODES));
-                    kills.add(System.nanoTime());
+                    ledger.awaitMore(WRITES_PER_KILL);
+                    Sleep.millis(random.nextInt(JITTER_MILLIS));
+                    ServerProcess victim =
+                            topology.all().get(random.nextInt(topology.all().size()));
                     victim.kill();
-                    down.set(victim);
-                    Sleep.millis(random.nextInt(PAUSE_MILLIS));
+                    Sleep.millis(random.nextInt(JITTER_MILLIS));
                     victim.start();
                     topology.awaitReady();
-                    down.set(null);
                 }
-                // A slow machine needs more time to reach the required number of writes.
-                for (int i = 0; i < MORE_SECONDS && ledger.acknowledged() < WANTED_ACKNOWLEDGED; i++) {
-                    Sleep.millis(1_000);
-                }
+                ledger.awaitMore(WRITES_PER_KILL);
             }
             List<String> wrong = verifyAll(ledger, client);
             Results.of(name)
@@ -99,18 +92,16 @@ class KillStormTest {
                     .with("acknowledged", ledger.acknowledged())
                     .with("of unknown outcome", ledger.unknown())
                     .with("lost or torn", wrong.size())
-                    .with("requests done, 5 s after a kill and later (%)", 100 * outcomes.doneAwayFrom(kills, NOTICED))
                     .record();
             assertThat(wrong).as("seed %d", seed).isEmpty();
-            assertThat(ledger.acknowledged()).isGreaterThanOrEqualTo(WANTED_ACKNOWLEDGED);
-            assertThat(Admin.storesParity(topology.api(1))).isEqualTo(!coding.equals("off"));
+            assertThat(Admin.storesParity(topology.api(1))).isEqualTo(storesParity);
             DiskCensus.awaitExact(topology::awaitLeader, directory, RECLAIM_LIMIT);
         }
     }
 
     /** Checks all keys against the ledger and returns the violations. No writes may be in progress. */
     static List<String> verifyAll(Ledger ledger, ObjectClient client) throws IOException {
-        List<String> wrong = new ArrayList<>();
+        List<String> wrong = new ArrayList<>(ledger.wrongReads());
         Set<String> listed = new HashSet<>(client.list("", LIST_PAGE));
         for (String key : ledger.keys()) {
             Optional<byte[]> found = client.get(key);

@@ -32,12 +32,21 @@ class LeaderKillTest {
     Path directory;
 
     @Test
-    void resumesWritesWithinFiveSecondsAndStaysLinearizable() throws Exception {
+    void staysLinearizableOnThreeMachines() throws Exception {
+        killLeaders("C1 leader kills on three machines", Topology.threeMachines(directory));
+    }
+
+    @Test
+    void staysLinearizableWithSeparateRoles() throws Exception {
+        killLeaders("C1 leader kills", new Topology(directory, 3, 3, 3));
+    }
+
+    private static void killLeaders(String name, Topology topology) {
         long seed = Seed.VALUE;
         List<Long> gapsMillis = new ArrayList<>();
         List<String> broken;
         long operations;
-        try (Topology topology = new Topology(directory, 3, 3, 3)) {
+        try (topology) {
             // Without snapshots, each restart would have more log entries to replay than the previous one.
             topology.set("flare.raft.snapshot-entries", 5_000).start();
             RegisterLoad load = RegisterLoad.on(topology, CLIENTS, seed);
@@ -55,7 +64,7 @@ class LeaderKillTest {
             broken = load.notLinearizable();
             operations = load.operations();
         }
-        Results.of("C1 leader kills")
+        Results.of(name)
                 .with("seed", seed)
                 .with("kills", KILLS)
                 .with("writes resumed after at most (ms)", Collections.max(gapsMillis))

@@ -1,10 +1,15 @@
 package flare.harness;
 
+import static org.awaitility.Awaitility.await;
+
+import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
@@ -18,6 +23,7 @@ final class Ledger {
     private final Map<String, Entry> entries = new ConcurrentSkipListMap<>();
     private final AtomicInteger acknowledged = new AtomicInteger();
     private final AtomicInteger unknown = new AtomicInteger();
+    private final List<String> wrongReads = new CopyOnWriteArrayList<>();
 
     /**
      * Records an acknowledged operation.
@@ -36,6 +42,26 @@ final class Ledger {
 
     int acknowledged() {
         return acknowledged.get();
+    }
+
+    /** Waits until this many more operations have been acknowledged. */
+    void awaitMore(int operations) {
+        int wanted = acknowledged() + operations;
+        await("acknowledged writes").atMost(Duration.ofMinutes(2)).until(() -> acknowledged() >= wanted);
+    }
+
+    /** Reads the key and records a wrong result. Returns false if the read failed. */
+    boolean readBack(String key, ObjectClient client) {
+        try {
+            verify(key, client.get(key)).ifPresent(wrongReads::add);
+            return true;
+        } catch (IOException e) {
+            return false;
+        }
+    }
+
+    List<String> wrongReads() {
+        return List.copyOf(wrongReads);
     }
 
     int unknown() {

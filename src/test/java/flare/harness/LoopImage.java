@@ -15,7 +15,7 @@ import java.util.List;
 /** A file system on a loop device that can simulate a power cut, which discards unflushed data. */
 public final class LoopImage implements AutoCloseable {
 
-    private static final int MEBIBYTES = 512;
+    private static final int MEBIBYTES = 2048;
     private static final int BIG_BLOCK = 256 * 1024;
 
     private final Path image;
@@ -63,7 +63,7 @@ public final class LoopImage implements AutoCloseable {
         return new LoopImage(image, Files.createDirectories(directory.resolve(name)), mountOptions);
     }
 
-    private void mount() throws IOException {
+    void mount() throws IOException {
         run("mount", "-o", "loop," + mountOptions, image.toString(), mountPoint.toString());
     }
 
@@ -85,6 +85,25 @@ public final class LoopImage implements AutoCloseable {
             }
         }
         return ballast;
+    }
+
+    /** Allocates the free space to a file without writing it. Unlike {@link #fill}, this ends even if others keep freeing space. */
+    void allocateFreeSpace(Path file) throws IOException {
+        Files.createFile(file);
+        for (long bytes = (long) MEBIBYTES << 20; bytes >= 4096; bytes /= 2) {
+            try {
+                run("fallocate", "--offset", "" + Files.size(file), "--length", "" + bytes, file.toString());
+            } catch (IOException e) {
+                if (!String.valueOf(e.getMessage()).contains("No space left")) {
+                    throw e;
+                }
+            }
+        }
+    }
+
+    /** Detaches the file system from its mount point. Open files stay open. */
+    void unmount() throws IOException {
+        run("umount", "-l", mountPoint.toString());
     }
 
     private static void writeUntilFull(FileChannel file, int block) throws IOException {
@@ -131,7 +150,7 @@ public final class LoopImage implements AutoCloseable {
     @Override
     public void close() {
         try {
-            run("umount", "-l", mountPoint.toString());
+            unmount();
         } catch (IOException e) {
             // The image was not mounted.
         }

@@ -32,7 +32,9 @@ final class PartWriters extends Load {
     private void run(int number, SplittableRandom random, ObjectClient client) {
         while (!isStopped()) {
             String key = "p" + number + "/k" + random.nextInt(KEYS_EACH);
-            write(new MultipartClient(client), key, new Body(random.nextLong(), PARTS * PART_BYTES));
+            if (ledger.readBack(key, client)) {
+                write(new MultipartClient(client), key, new Body(random.nextLong(), PARTS * PART_BYTES));
+            }
             // Leave some disk bandwidth for the other clients.
             Sleep.millis(PAUSE_MILLIS);
         }

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests network partitions between nodes while clients can still reach every node. */
-@Tag("full")
+@Tag("long")
 class PartitionTest {
 
     private static final int CLIENTS = 6;
@@ -41,6 +41,7 @@ class PartitionTest {
 
     /** The isolated leader must respond only with 503, and the other peers must elect a new leader. */
     @Test
+    @Tag("full")
     void isolatedLeaderRejectsRequestsAndOthersContinue() throws Exception {
         try (PartitionedCluster cluster = new PartitionedCluster(directory, 3, 3, 2)) {
             RegisterLoad load = new RegisterLoad(cluster.objects(), CLIENTS, SEED);
@@ -97,6 +98,7 @@ class PartitionTest {
 
     /** One peer out of three must reject requests without hanging, and recover soon after the others return. */
     @Test
+    @Tag("full")
     void rejectsEveryRequestWithoutMajority() throws Exception {
         try (PartitionedCluster cluster = new PartitionedCluster(directory, 3, 1, 1)) {
             String left = cluster.awaitLeader(cluster.apis());
@@ -126,17 +128,31 @@ class PartitionTest {
         }
     }
 
-    /** Covers one-way partitions, two peers that can each reach only the third, and a series of random partitions. */
     @Test
-    void staysLinearizableUnderAnyPartition() throws Exception {
+    void staysLinearizableOnThreeMachines() throws Exception {
+        partitionUnderLoad("C4, C5 cuts on three machines", new PartitionedCluster(new NamespacedMachines(directory)));
+    }
+
+    @Test
+    @Tag("full")
+    void staysLinearizableWithSeparateRoles() throws Exception {
+        partitionUnderLoad("C4, C5 cuts", new PartitionedCluster(directory, 3, 3, 2));
+    }
+
+    /** Covers one-way partitions, two peers that can each reach only the third, and a series of random partitions. */
+    private static void partitionUnderLoad(String name, PartitionedCluster cluster) throws IOException {
         int rounds = Integer.getInteger("storm.cuts", 8);
         Random random = new Random(SEED);
         List<Long> recovered = new ArrayList<>();
         long elections;
         long seconds;
-        try (PartitionedCluster cluster = new PartitionedCluster(directory, 3, 3, 2)) {
+        Ledger ledger = new Ledger();
+        try (cluster) {
             RegisterLoad load = new RegisterLoad(cluster.objects(), CLIENTS, SEED);
-            try (load) {
+            try (load;
+                    Writers writers = Writers.verifying(ledger, new int[] {1, 100_000, 600_000})) {
+                cluster.apis().forEach(api -> writers.start(1, SEED, cluster.client(api)));
+                ledger.awaitMore(50);
                 String leader = cluster.awaitLeader(cluster.apis());
                 long term = term(cluster, leader);
                 long began = System.nanoTime();
@@ -158,7 +174,9 @@ class PartitionTest {
                     recovered.add(cutFor(cluster, someOf(cluster.apis(), random), random));
                 }
             }
-            Results.of("C4, C5 cuts")
+            List<String> wrong = KillStormTest.verifyAll(
+                    ledger, cluster.client(cluster.apis().get(0)));
+            Results.of(name)
                     .with("seed", SEED)
                     .with("cuts", recovered.size())
                     .with("elections in the first 3", elections)
@@ -166,13 +184,17 @@ class PartitionTest {
                     .with("whole again after at most (ms)", Collections.max(recovered))
                     .with("operations", load.operations())
                     .with("keys not linearizable", load.notLinearizable().size())
+                    .with("acknowledged", ledger.acknowledged())
+                    .with("lost or torn", wrong.size())
                     .record();
             assertThat(load.notLinearizable()).as("seed %d", SEED).isEmpty();
+            assertThat(wrong).as("seed %d", SEED).isEmpty();
         }
     }
 
     /** Writes must avoid unreachable data nodes, and be rejected without data loss if no data node is reachable. */
     @Test
+    @Tag("full")
     void apiNodeCutFromDataNodesWritesElsewhereOrRejects() throws Exception {
         try (PartitionedCluster cluster = new PartitionedCluster(directory, 1, 4, 2)) {
             ObjectClient client = cluster.client("api-1");

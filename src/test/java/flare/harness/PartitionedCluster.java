@@ -1,17 +1,15 @@
 package flare.harness;
 
+import static flare.harness.Programs.run;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import flare.cli.FlareCommand;
+import flare.harness.NamespacedNodes.Node;
 import java.io.IOException;
-import java.io.PrintWriter;
-import java.io.StringWriter;
 import java.net.URI;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -38,25 +36,23 @@ final class PartitionedCluster implements AutoCloseable {
 
     private static final Duration LIMIT = Duration.ofMinutes(2);
 
-    private record Node(String namespace, String host, URI object, URI admin) {}
-
     /** The resources of a process, used to detect leaks. The store's files are excluded because their number varies. */
     record Resources(int threads, int connections) {}
 
-    private final Path directory;
+    private final NamespacedNodes processes;
     private final Map<String, Node> nodes = new TreeMap<>();
 
     /**
-     * Creates the cluster.
+     * Creates a cluster of separate API and data nodes.
      *
      * @param settings settings for all nodes, such as {@code flare.chunk-size=64KiB}
      */
     PartitionedCluster(Path directory, int apis, int datas, int copies, String... settings) throws IOException {
-        this.directory = directory;
-        List<String> up = new ArrayList<>(List.of("up", "--netns", "--api", "" + apis, "--data", "" + datas));
-        up.addAll(List.of("--copies", "" + copies, "--heap", "192"));
-        List.of(settings).forEach(setting -> up.addAll(List.of("--set", setting)));
-        cluster(up.toArray(String[]::new));
+        this(new NamespacedRoles(directory, apis, datas, copies, settings));
+    }
+
+    PartitionedCluster(NamespacedNodes processes) throws IOException {
+        this.processes = processes;
         try {
             prepare();
         } catch (IOException | RuntimeException e) {
@@ -66,13 +62,9 @@ final class PartitionedCluster implements AutoCloseable {
     }
 
     private void prepare() throws IOException {
-        for (JsonNode node : JSON.readTree(cluster("status", "--json"))) {
-            URI address = URI.create(node.path("address").asText() + "/");
-            String name = node.path("name").asText();
-            String namespace =
-                    run("ip", "netns", "identify", node.path("pid").asText()).strip();
-            URI admin = URI.create(node.path("admin").asText() + "/");
-            nodes.put(name, new Node(namespace, address.getHost(), address, admin));
+        nodes.putAll(processes.byName());
+        for (Node node : nodes.values()) {
+            String namespace = node.namespace();
             // By default the local routing table has the highest priority, so no drop rule could precede it.
             run("ip", "-n", namespace, "rule", "add", "pref", "100", "lookup", "local");
             run("ip", "-n", namespace, "rule", "del", "pref", "0");
@@ -85,12 +77,12 @@ final class PartitionedCluster implements AutoCloseable {
         String policy =
                 "{\"Version\":\"2012-10-17\",\"Statement\":[{\"Effect\":\"Allow\",\"Principal\":\"*\",\"Action\":\"s3:*\","
                         + "\"Resource\":[\"arn:aws:s3:::" + BUCKET + "\",\"arn:aws:s3:::" + BUCKET + "/*\"]}]}";
-        String secret = Files.readString(directory.resolve("root-secret-key")).strip();
-        String url = node("api-1").object + BUCKET;
+        String user = NamespacedNodes.ROOT_ACCESS_KEY + ":" + processes.rootSecretKey();
+        String url = node(apis().get(0)).object() + BUCKET;
         for (String target : List.of("?publicAccessBlock", "?policy")) {
             boolean block = target.contains("Block");
             List<String> command = new ArrayList<>(List.of("curl", "-sS", "--fail-with-body"));
-            command.addAll(List.of("--aws-sigv4", "aws:amz:us-east-1:s3", "--user", "flare:" + secret));
+            command.addAll(List.of("--aws-sigv4", "aws:amz:us-east-1:s3", "--user", user));
             command.addAll(List.of("-H", "x-amz-content-sha256: UNSIGNED-PAYLOAD"));
             command.addAll(block ? List.of("-X", "DELETE") : List.of("-X", "PUT", "--data-binary", policy));
             command.add(url + target + "=");
@@ -108,7 +100,7 @@ final class PartitionedCluster implements AutoCloseable {
     }
 
     List<String> apis() {
-        return nodes.keySet().stream().filter(name -> name.startsWith("api-")).toList();
+        return nodes.keySet().stream().filter(name -> !name.startsWith("data-")).toList();
     }
 
     List<String> apisBut(String name) {
@@ -125,12 +117,12 @@ final class PartitionedCluster implements AutoCloseable {
      * @param api selects the API node for each request
      */
     ObjectClient client(Supplier<String> api) {
-        return new ObjectClient(() -> node(api.get()).object);
+        return new ObjectClient(() -> node(api.get()).object());
     }
 
     List<Supplier<URI>> objects() {
         List<Supplier<URI>> objects = new ArrayList<>();
-        apis().forEach(api -> objects.add(() -> node(api).object));
+        apis().forEach(api -> objects.add(() -> node(api).object()));
         return objects;
     }
 
@@ -145,18 +137,18 @@ final class PartitionedCluster implements AutoCloseable {
     }
 
     private HttpRequest.Builder admin(String api, String path) throws IOException {
-        String token = Files.readString(directory.resolve("admin-token")).strip();
-        return HttpRequest.newBuilder(node(api).admin.resolve(path)).header("Authorization", "Bearer " + token);
+        String token = processes.adminToken();
+        return HttpRequest.newBuilder(node(api).admin().resolve(path)).header("Authorization", "Bearer " + token);
     }
 
     /** Returns a data node's entry in the API node's status. */
     JsonNode nodeOf(String api, String data) throws IOException {
         for (JsonNode one : status(api).path("nodes")) {
-            if (URI.create(one.path("url").asText()).getHost().equals(node(data).host)) {
+            if (URI.create(one.path("url").asText()).getHost().equals(node(data).host())) {
                 return one;
             }
         }
-        throw new IOException("no node at " + node(data).host);
+        throw new IOException("no node at " + node(data).host());
     }
 
     /** Returns a worker's entry in the API node's status. */
@@ -202,11 +194,11 @@ final class PartitionedCluster implements AutoCloseable {
         run(
                 "ip",
                 "-n",
-                node(to).namespace,
+                node(to).namespace(),
                 "rule",
                 "add",
                 "from",
-                node(from).host,
+                node(from).host(),
                 "iif",
                 "eth0",
                 "blackhole",
@@ -219,11 +211,11 @@ final class PartitionedCluster implements AutoCloseable {
         run(
                 "ip",
                 "-n",
-                node(to).namespace,
+                node(to).namespace(),
                 "rule",
                 "del",
                 "from",
-                node(from).host,
+                node(from).host(),
                 "iif",
                 "eth0",
                 "blackhole",
@@ -252,7 +244,7 @@ final class PartitionedCluster implements AutoCloseable {
 
     /** Returns the host-side peer of the node's eth0 interface. */
     private String hostInterface(String name) throws IOException {
-        String peer = run("ip", "netns", "exec", node(name).namespace, "cat", "/sys/class/net/eth0/iflink")
+        String peer = run("ip", "netns", "exec", node(name).namespace(), "cat", "/sys/class/net/eth0/iflink")
                 .strip();
         Path index = Path.of(run("sh", "-c", "grep -lx " + peer + " /sys/class/net/*/ifindex")
                 .strip());
@@ -293,18 +285,20 @@ final class PartitionedCluster implements AutoCloseable {
 
     /** Resets the node's established connections (RST) and returns their number. */
     long reset(String name) throws IOException {
-        String said = run("ip", "netns", "exec", node(name).namespace, "ss", "-K", "-H", "-t", "state", "established");
+        String said =
+                run("ip", "netns", "exec", node(name).namespace(), "ss", "-K", "-H", "-t", "state", "established");
         return said.lines().filter(line -> line.contains(":")).count();
     }
 
     private String tc(String name, String... words) throws IOException {
-        List<String> command = new ArrayList<>(List.of("ip", "netns", "exec", node(name).namespace, "tc"));
+        List<String> command =
+                new ArrayList<>(List.of("ip", "netns", "exec", node(name).namespace(), "tc"));
         command.addAll(List.of(words));
         return run(command.toArray(String[]::new));
     }
 
     Resources held(String name) throws IOException {
-        Path process = Path.of("/proc", pid(name));
+        Path process = Path.of("/proc", processes.pid(name));
         int threads;
         try (Stream<Path> tasks = Files.list(process.resolve("task"))) {
             threads = (int) tasks.count();
@@ -328,24 +322,19 @@ final class PartitionedCluster implements AutoCloseable {
 
     /** Suspends the process with SIGSTOP. Its sockets stay open. */
     void suspend(String name) throws IOException {
-        run("kill", "-STOP", pid(name));
+        run("kill", "-STOP", processes.pid(name));
     }
 
     void resume(String name) throws IOException {
-        run("kill", "-CONT", pid(name));
-    }
-
-    /** Returns the node's current process id, which changes with each start. */
-    private String pid(String name) throws IOException {
-        return Files.readString(directory.resolve("run").resolve(name + ".pid")).strip();
+        run("kill", "-CONT", processes.pid(name));
     }
 
     void kill(String name) {
-        cluster("kill", name);
+        processes.kill(name);
     }
 
     void start(String name) {
-        cluster("start", name);
+        processes.start(name);
     }
 
     private Node node(String name) {
@@ -356,38 +345,8 @@ final class PartitionedCluster implements AutoCloseable {
         return node;
     }
 
-    private String cluster(String... words) {
-        List<String> line = new ArrayList<>(List.of("cluster"));
-        line.addAll(List.of(words));
-        line.addAll(List.of("--dir", directory.toString()));
-        StringWriter out = new StringWriter();
-        StringWriter err = new StringWriter();
-        int status = FlareCommand.create()
-                .setOut(new PrintWriter(out, true))
-                .setErr(new PrintWriter(err, true))
-                .execute(line.toArray(String[]::new));
-        if (status != 0) {
-            throw new IllegalStateException(line + ": " + err);
-        }
-        return out.toString();
-    }
-
-    private static String run(String... command) throws IOException {
-        Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
-        String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        try {
-            if (process.waitFor() != 0) {
-                throw new IOException(String.join(" ", command) + ": " + said);
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new IOException(e);
-        }
-        return said;
-    }
-
     @Override
     public void close() {
-        cluster("down");
+        processes.close();
     }
 }

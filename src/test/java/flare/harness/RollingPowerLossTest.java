@@ -58,7 +58,7 @@ class RollingPowerLossTest {
     @Test
     void losesNothingAcknowledgedInRollingPowerLoss() throws IOException {
         try (Topology topology = new Topology(directory, PEERS, DATA_NODES, COPIES);
-                PoweredDisks disks = PoweredDisks.of(topology, directory, "A3 rolling power loss")) {
+                MountedDisks disks = MountedDisks.of(topology)) {
             topology.set("flare.chunk-size", CHUNK_BYTES)
                     .set("flare.session.renew-every", "1s")
                     .set("flare.session.expire-after", "10s")
@@ -115,7 +115,7 @@ class RollingPowerLossTest {
     }
 
     /** Cuts the nodes' power and waits until they are back and every chunk has all its copies. */
-    private void losePower(Topology topology, PoweredDisks disks, List<ServerProcess> nodes) {
+    private void losePower(Topology topology, MountedDisks disks, List<ServerProcess> nodes) {
         Sleep.millis(WRITING_MILLIS);
         long lost = System.nanoTime();
         int before = ledger.acknowledged();

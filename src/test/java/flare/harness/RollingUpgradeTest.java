@@ -7,14 +7,16 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import com.fasterxml.jackson.databind.JsonNode;
 import flare.metadata.FeatureLevel;
 import flare.testing.Results;
+import flare.testing.Rounds;
 import flare.testing.Seed;
+import java.io.File;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -43,15 +45,33 @@ class RollingUpgradeTest {
 
     @Tag("full")
     @Test
-    void upgradeAndRollbackAreInvisibleToRetryingClients() throws Exception {
+    void upgradesThreeMachines() throws Exception {
+        assumeTrue(supportsPeers(older()), "the older build has no --peers");
+        upgradeAndRollBack(Topology.threeMachines(directory), " on three machines");
+    }
+
+    @Tag("full")
+    @Test
+    void upgradesSeparateRoles() throws Exception {
+        upgradeAndRollBack(new Topology(directory, 3, 4, 2).set("flare.chunk-size", CHUNK_BYTES), "");
+    }
+
+    private static boolean supportsPeers(String classPath) throws IOException {
+        Path classes = Path.of(classPath.split(File.pathSeparator, -1)[0]);
+        return Files.readString(classes.resolve("application.conf")).contains("FLARE_PEERS");
+    }
+
+    private void upgradeAndRollBack(Topology topology, String resultSuffix) throws IOException {
         String older = older();
         String newer = System.getProperty("java.class.path");
-        try (Topology topology = new Topology(directory, 3, 4, 2).set("flare.chunk-size", CHUNK_BYTES)) {
+        try (topology) {
             topology.all().forEach(process -> process.classPath(older));
             topology.start();
-            moveTo(newer, "upgrade", topology);
-            moveTo(older, "way back", topology);
-            moveTo(newer, "upgrade again", topology);
+            moveTo(newer, "upgrade" + resultSuffix, topology);
+            for (int round = 0; round < Rounds.of(0, 1); round++) {
+                moveTo(older, "way back" + resultSuffix, topology);
+                moveTo(newer, "upgrade again" + resultSuffix, topology);
+            }
             finish(topology, older);
         }
     }
@@ -152,7 +172,9 @@ class RollingUpgradeTest {
 
     private void finish(Topology topology, String older) throws IOException {
         raise(topology, FeatureLevel.SUPPORTED);
-        empty(topology, topology.data(4));
+        if (!topology.datas().isEmpty()) {
+            empty(topology, topology.data(4));
+        }
         assertThat(KillStormTest.verifyAll(
                         ledger, new ObjectClient(() -> topology.api(2).object("/"))))
                 .as("finished, seed %d", seed)
@@ -177,28 +199,30 @@ class RollingUpgradeTest {
         Admin.post(topology.api(1), "/admin/nodes/" + id + "/" + state);
     }
 
+    /** Only the deployment with separate roles has a data node to spare. */
+    private static void setStateOfSpareNode(Topology topology, String state) throws IOException {
+        if (!topology.datas().isEmpty()) {
+            setState(topology, topology.data(4), state);
+        }
+    }
+
     private void moveTo(String classPath, String what, Topology topology) throws IOException {
-        AtomicInteger turn = new AtomicInteger();
         List<ObjectClient> nodes = topology.apis().stream()
                 .map(api -> new ObjectClient(() -> api.object("/")))
                 .toList();
         try (RetryingClients clients = new RetryingClients(topology);
-                Writers writers = new Writers(ledger, Writers.sizesAround(CHUNK_BYTES))) {
+                Writers writers = Writers.verifying(ledger, Writers.sizesAround(CHUNK_BYTES))) {
             clients.start(CLIENTS, seed);
-            writers.start(
-                    WRITERS,
-                    seed,
-                    new ObjectClient(() -> topology.api(1 + turn.getAndIncrement() % nodes.size())
-                            .object("/")));
+            writers.start(WRITERS, seed, topology.client());
             Sleep.millis(MIXED_MILLIS);
             boolean drained = false;
             for (ServerProcess process : topology.all()) {
                 drained = !drained;
-                setState(topology, topology.data(4), drained ? "draining" : "active");
+                setStateOfSpareNode(topology, drained ? "draining" : "active");
                 topology.restart(process.classPath(classPath));
                 Sleep.millis(MIXED_MILLIS);
             }
-            setState(topology, topology.data(4), "active");
+            setStateOfSpareNode(topology, "active");
             writers.stop();
             clients.stop();
             List<String> wrong = new ArrayList<>();
@@ -208,7 +232,7 @@ class RollingUpgradeTest {
             JsonNode metadata = Admin.post(topology.api(1), "/admin/fsck");
             Results.of("E8 " + what)
                     .with("seed", seed)
-                    .with("processes", 7)
+                    .with("processes", topology.all().size())
                     .with("clients", clients.summary())
                     .with("acknowledged", ledger.acknowledged())
                     .with("of unknown outcome", ledger.unknown())

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -34,13 +35,15 @@ final class ServerProcess implements AutoCloseable {
 
     private final Map<String, String> environment = new LinkedHashMap<>();
     private final List<String> arguments = new ArrayList<>();
+    private List<String> launcher = List.of();
+    private List<Path> disks;
     private Ports ports;
     private String host = "127.0.0.1";
     /** The class path of a different build, if one is used. */
     private Optional<String> classPath = Optional.empty();
 
     private Path log;
-    private @Nullable Process process;
+    private volatile @Nullable Process process;
 
     /**
      * Creates the process without starting it.
@@ -50,6 +53,7 @@ final class ServerProcess implements AutoCloseable {
     ServerProcess(String name, Path directory) {
         this.name = name;
         this.directory = directory;
+        this.disks = List.of(directory);
         this.log = directory.resolveSibling(directory.getFileName() + ".log");
         this.ports = Ports.free();
         set("flare.data-dir", directory.toString());
@@ -62,6 +66,24 @@ final class ServerProcess implements AutoCloseable {
         int first = FreePorts.run(2 + raftPorts + disks);
         ports = new Ports(first, first + 1, first + 2, first + 2 + raftPorts);
         setPorts();
+        return this;
+    }
+
+    /** Lists disks on the command line. They are next to the data directory. */
+    ServerProcess withDisks(int count) {
+        disks = IntStream.rangeClosed(1, count)
+                .mapToObj(number -> directory.resolveSibling(name + "-disk" + number))
+                .toList();
+        return arguments(disks.stream().map(Path::toString).toList());
+    }
+
+    /** Returns the listed disks, or the data directory if there are none. */
+    List<Path> disks() {
+        return disks;
+    }
+
+    ServerProcess inNetworkNamespace(String namespace) {
+        launcher = List.of("ip", "netns", "exec", namespace);
         return this;
     }
 
@@ -107,6 +129,10 @@ final class ServerProcess implements AutoCloseable {
         return this;
     }
 
+    void unsetEnvironment(String name) {
+        environment.remove(name);
+    }
+
     ServerProcess unset(String key) {
         settings.remove(key);
         return this;
@@ -116,7 +142,7 @@ final class ServerProcess implements AutoCloseable {
         if (isAlive()) {
             throw new IllegalStateException(name + " is running");
         }
-        List<String> command = new ArrayList<>();
+        List<String> command = new ArrayList<>(launcher);
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         command.addAll(jvmOptions);
         command.add("-Djava.util.concurrent.ForkJoinPool.common.parallelism=2");
@@ -143,6 +169,10 @@ final class ServerProcess implements AutoCloseable {
 
     ServerProcess awaitReady() {
         return await("ready");
+    }
+
+    boolean isReady() {
+        return answers("ready");
     }
 
     ServerProcess awaitLive() {
@@ -278,6 +308,16 @@ final class ServerProcess implements AutoCloseable {
 
     URI admin(String path) {
         return URI.create("http://" + host + ":" + ports.admin() + path);
+    }
+
+    /** Starts a request to the admin API, with the token that the server has stored, if any. */
+    HttpRequest.Builder adminRequest(String path) throws IOException {
+        HttpRequest.Builder request = HttpRequest.newBuilder(admin(path));
+        Path token = directory.resolve("admin-token");
+        return Files.exists(token)
+                ? request.header(
+                        "Authorization", "Bearer " + Files.readString(token).strip())
+                : request;
     }
 
     /** Returns the log output of all runs of this process. */

@@ -1,14 +1,20 @@
 package flare.harness;
 
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import flare.testing.FreePorts;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.condition.OS;
 
-/** A cluster of separate processes on loopback, with API nodes that form one Raft group, and data nodes. */
+/** The processes of a deployment on loopback: a server with disks, a list of peers, or separate API and data nodes. */
 final class Topology implements AutoCloseable {
 
     static final String SECRET = "0123456789abcdef0123456789abcdef0123456789abcdef";
@@ -17,6 +23,11 @@ final class Topology implements AutoCloseable {
     private final List<ServerProcess> apis = new ArrayList<>();
     private final List<ServerProcess> datas = new ArrayList<>();
 
+    private Topology(List<ServerProcess> servers) {
+        apis.addAll(servers);
+    }
+
+    /** Creates API nodes that form one Raft group, and data nodes. */
     Topology(Path directory, int apiNodes, int dataNodes, int copies) {
         for (int i = 1; i <= dataNodes; i++) {
             datas.add(new ServerProcess("data-" + i, directory.resolve("data-" + i))
@@ -39,6 +50,52 @@ final class Topology implements AutoCloseable {
         if (apiNodes > 1) {
             joinPeers();
         }
+    }
+
+    /** Creates the deployment of {@code flare server DIR...}. */
+    static Topology sixDisks(Path directory) {
+        return new Topology(List.of(new ServerProcess("server", directory.resolve("server"))
+                .withPortsForDisks(6)
+                .withDisks(6)));
+    }
+
+    /** Creates the deployment of {@code flare server --peers}, with two disks on each machine. */
+    static Topology threeMachines(Path directory) throws IOException {
+        assumeTrue(OS.LINUX.isCurrentOs(), "needs the addresses in 127.0.0.0/8");
+        return machines(directory, List.of("127.0.0.1", "127.0.0.2", "127.0.0.3"));
+    }
+
+    static Topology machines(Path directory, List<String> addresses) throws IOException {
+        int first = FreePorts.run(20);
+        ServerProcess.Ports ports = new ServerProcess.Ports(first, first + 1, first + 2, first + 16);
+        Path hostsFile = directory.resolve("hosts");
+        List<String> hosts = new ArrayList<>();
+        List<ServerProcess> machines = new ArrayList<>();
+        for (String address : addresses) {
+            String name = "node" + (machines.size() + 1);
+            hosts.add(address + " " + name + ".test");
+            machines.add(new ServerProcess(name, directory.resolve(name))
+                    .at(address, ports)
+                    .jvm("-Djdk.net.hosts.file=" + hostsFile)
+                    .environment("FLARE_CLUSTER_SECRET", SECRET)
+                    .environment("FLARE_ADVERTISE", name + ".test")
+                    .environment("FLARE_REQUIRE_MOUNTS", "false")
+                    .arguments(List.of("--peers", "node{1..." + addresses.size() + "}.test"))
+                    .withDisks(2));
+        }
+        Files.write(hostsFile, hosts);
+        return new Topology(machines);
+    }
+
+    /** Returns a client that uses the running API nodes in turn. */
+    ObjectClient client() {
+        AtomicInteger turn = new AtomicInteger();
+        return new ObjectClient(() -> {
+            List<ServerProcess> running =
+                    apis.stream().filter(ServerProcess::isAlive).toList();
+            List<ServerProcess> nodes = running.isEmpty() ? apis : running;
+            return nodes.get(turn.getAndIncrement() % nodes.size()).object("/");
+        });
     }
 
     private void joinPeers() {

@@ -14,6 +14,7 @@ final class Writers extends Load {
     private final Ledger ledger;
     private final int[] sizes;
     private final Outcomes outcomes = new Outcomes();
+    private boolean readsBack;
 
     /**
      * Creates the clients.
@@ -23,6 +24,13 @@ final class Writers extends Load {
     Writers(Ledger ledger, int[] sizes) {
         this.ledger = ledger;
         this.sizes = sizes.clone();
+    }
+
+    /** Creates clients that change a key only after they have verified it, so that an overwrite cannot hide a loss. */
+    static Writers verifying(Ledger ledger, int[] sizes) {
+        Writers writers = new Writers(ledger, sizes);
+        writers.readsBack = true;
+        return writers;
     }
 
     /** Returns the sizes at which chunking changes its behavior. */
@@ -48,7 +56,7 @@ final class Writers extends Load {
                     ? Optional.empty()
                     : Optional.of(new Body(random.nextLong(), sizes[random.nextInt(sizes.length)]));
             long began = System.nanoTime();
-            boolean done = write(client, key, body);
+            boolean done = (!readsBack || ledger.readBack(key, client)) && write(client, key, body);
             outcomes.add(began, done);
             if (!done) {
                 Sleep.millis(PAUSE_AFTER_FAILURE_MILLIS);
