@@ -71,6 +71,8 @@ visit('gives a user a named policy through a group, and explains the decision', 
   await page.getByText('A policy named readonly already exists').waitFor();
   await page.getByLabel('Policy name').fill('archive');
   await press(page, 'Create policy');
+  await page.getByText('denies s3:DeleteObject, but not s3:DeleteObjectVersion').waitFor();
+  await press(page.getByRole('dialog'), 'Close');
   await page.getByText('No user or group has this policy').waitFor();
 
   await open(page, 'groups', closed);
