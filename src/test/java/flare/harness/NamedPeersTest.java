@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests clusters with {@code --peers}, whose machines start late, are wiped and are added. Needs Linux's 127.0.0.0/8. */
-@Tag("full")
+@Tag("slow")
 class NamedPeersTest {
 
     private static final String PEERS = "node{1...3}.test";
@@ -89,6 +89,7 @@ class NamedPeersTest {
     }
 
     @Test
+    @Tag("full")
     void lateAndWipedMachinesNeverFoundASecondCluster() throws IOException {
         publishNames(1, 2);
         ServerProcess third = start(3, PEERS, "another-secret-another-secret-another");
@@ -142,6 +143,7 @@ class NamedPeersTest {
     }
 
     @Test
+    @Tag("full")
     void aMemberThatWasSwitchedOffDoesNotMixWithANewClusterOfTheSameNames() throws IOException {
         publishNames(1, 2, 3, 4);
         List<ServerProcess> listed =
@@ -177,6 +179,7 @@ class NamedPeersTest {
     }
 
     @Test
+    @Tag("full")
     void noCodedUploadFailsWhileAMachineStops() throws IOException {
         publishNames(1, 2, 3);
         List<ServerProcess> machines =
@@ -203,6 +206,7 @@ class NamedPeersTest {
     }
 
     @Test
+    @Tag("full")
     void aReinstalledMachineDoesNotFormatDirectoriesWithoutTheirDisks() {
         disks = 2;
         ServerProcess machine = prepare(1, PEERS, SECRET)

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Situations in which an import could lose or expose data, although every request succeeds. */
-@Tag("full")
+@Tag("slow")
 class ImportSafetyTest extends MockSourceFixture {
     private static final String MINIO_OWNER = "02d6176db174dc93cb1b899f7c6078f08654445fe8cf1b6ce98d8855f66bdbf4";
 

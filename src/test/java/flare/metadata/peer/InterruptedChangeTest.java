@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Starts peers with the configurations that a crash leaves while a sole voter promotes the first listener. */
-@Tag("full")
+@Tag("slow")
 class InterruptedChangeTest {
 
     private static final int VOTER = 0;

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-@Tag("full")
+@Tag("slow")
 class LinearizableReadsTest {
 
     private final ActorSystem<Void> system = ActorSystem.create(Behaviors.empty(), "reads");

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Applies random commands to both the store and the model. {@link SequenceTwin} describes the comparison. */
-@Tag("full")
+@Tag("slow")
 final class RocksStateTwinTest {
 
     private static final Shape SHORT = new Shape(8, 120, 30);
