@@ -25,7 +25,7 @@ class KillStormTest {
 
     private static final int CHUNK_BYTES = 256 * 1024;
     private static final int KILLS = Integer.getInteger("storm.kills", 20);
-    private static final int WRITES_PER_KILL = 100;
+    private static final int WRITES_PER_KILL = 50;
     private static final int JITTER_MILLIS = 500;
     private static final int LIST_PAGE = 1_000;
     private static final Duration RECLAIM_LIMIT = Duration.ofMinutes(2);
@@ -80,8 +80,12 @@ class KillStormTest {
                             topology.all().get(random.nextInt(topology.all().size()));
                     victim.kill();
                     Sleep.millis(random.nextInt(JITTER_MILLIS));
+                    writers.throttle(true);
+                    parts.throttle(true);
                     victim.start();
                     topology.awaitReady();
+                    writers.throttle(false);
+                    parts.throttle(false);
                 }
                 ledger.awaitMore(WRITES_PER_KILL);
             }

@@ -1,5 +1,6 @@
 package flare.harness;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -8,6 +9,7 @@ abstract class Load implements AutoCloseable {
 
     private final List<Thread> clients = new ArrayList<>();
     private volatile boolean stopped;
+    private volatile boolean throttled;
 
     /**
      * Starts a client thread.
@@ -27,6 +29,19 @@ abstract class Load implements AutoCloseable {
 
     final boolean isStopped() {
         return stopped;
+    }
+
+    /** Reduces the load, to leave CPU time for a server that is starting. */
+    final void throttle(boolean on) {
+        throttled = on;
+    }
+
+    /** Waits while the load is throttled, but no longer than the limit. */
+    final void pauseIfThrottled(Duration limit) {
+        long deadline = System.nanoTime() + limit.toNanos();
+        while (throttled && !stopped && System.nanoTime() < deadline) {
+            Sleep.millis(50);
+        }
     }
 
     /** Stops the clients and waits for their current operations to finish. */

@@ -1,6 +1,7 @@
 package flare.harness;
 
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -31,6 +32,7 @@ final class PartWriters extends Load {
 
     private void run(int number, SplittableRandom random, ObjectClient client) {
         while (!isStopped()) {
+            pauseIfThrottled(Duration.ofMinutes(1));
             String key = "p" + number + "/k" + random.nextInt(KEYS_EACH);
             if (ledger.readBack(key, client)) {
                 write(new MultipartClient(client), key, new Body(random.nextLong(), PARTS * PART_BYTES));

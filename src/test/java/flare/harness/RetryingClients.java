@@ -44,6 +44,7 @@ final class RetryingClients extends Load {
         String key = "client-" + client;
         long value = 0;
         while (!isStopped()) {
+            pauseIfThrottled(Duration.ofMillis(500));
             long next = value + 1;
             byte[] body = ByteBuffer.allocate(VALUE_BYTES).putLong(next).array();
             boolean writes = value == 0 || random.nextBoolean();

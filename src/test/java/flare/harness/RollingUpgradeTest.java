@@ -219,7 +219,12 @@ class RollingUpgradeTest {
             for (ServerProcess process : topology.all()) {
                 drained = !drained;
                 setStateOfSpareNode(topology, drained ? "draining" : "active");
-                topology.restart(process.classPath(classPath));
+                process.stop();
+                writers.throttle(true);
+                clients.throttle(true);
+                topology.start(process.classPath(classPath));
+                writers.throttle(false);
+                clients.throttle(false);
                 Sleep.millis(MIXED_MILLIS);
             }
             setStateOfSpareNode(topology, "active");

@@ -130,6 +130,11 @@ final class Topology implements AutoCloseable {
     /** Restarts the process and waits until it is up. */
     void restart(ServerProcess process) {
         process.stop();
+        start(process);
+    }
+
+    /** Starts the process and waits until it is up. */
+    void start(ServerProcess process) {
         process.start();
         if (datas.contains(process)) {
             process.awaitLive();

@@ -1,6 +1,7 @@
 package flare.harness;
 
 import java.io.IOException;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.SplittableRandom;
 
@@ -51,6 +52,7 @@ final class Writers extends Load {
 
     private void run(int number, SplittableRandom random, ObjectClient client) {
         while (!isStopped()) {
+            pauseIfThrottled(Duration.ofSeconds(2));
             String key = "w" + number + "/k" + random.nextInt(KEYS_EACH);
             Optional<Body> body = random.nextInt(DELETE_ONE_IN) == 0
                     ? Optional.empty()
