@@ -38,7 +38,7 @@ record MinioResources(Set<String> patterns, boolean negated) {
 
     /** Also keeps the patterns that match buckets only in S3, such as {@code *-logs}. */
     MinioResources forBucketsInEitherStore() {
-        Stream<String> inS3 = patterns.stream().filter(pattern -> !negated && !pattern.contains("/"));
+        Stream<String> inS3 = patterns.stream().filter(pattern -> !pattern.contains("/"));
         return with(Stream.concat(inS3, forBuckets().patterns.stream()));
     }
 

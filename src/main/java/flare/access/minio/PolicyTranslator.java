@@ -24,10 +24,12 @@ public final class PolicyTranslator {
         /** The policy was in use in MinIO, and the operator gets a report with the notes. */
         EXPORT,
         /**
-         * The client cannot show notes. A part that cannot be translated is therefore an error, and a Deny keeps the
-         * actions and buckets that it names, even if MinIO would ignore them.
+         * The client cannot show notes, so no part is left out. A condition without an exact translation keeps S3's
+         * meaning, and a restriction keeps the actions and buckets that it names, even if MinIO would ignore them.
          */
-        REQUEST
+        REQUEST,
+        /** A request whose full translation is too large. An Allow keeps its actions and resources as they are written. */
+        LARGE_REQUEST
     }
 
     private PolicyTranslator() {}
@@ -46,7 +48,7 @@ public final class PolicyTranslator {
     }
 
     static Translation translate(JsonNode policy, boolean keepsUserName, Source source) {
-        StatementTranslator translator = new StatementTranslator(new MinioConditions(keepsUserName), source);
+        StatementTranslator translator = new StatementTranslator(new MinioConditions(keepsUserName, source), source);
         elements(policy.path("Statement")).forEach(translator::add);
         Translation result = translator.result();
         return result.statements().isEmpty()

@@ -15,6 +15,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /**
@@ -24,14 +25,16 @@ import java.util.stream.Stream;
 public final class SentPolicy {
 
     private final JsonNode original;
+    private final boolean keepsUserName;
     private final Translation translation;
 
     /** @param warnings the differences from MinIO's behavior */
     public record Translated(byte[] document, List<String> warnings) {}
 
-    private SentPolicy(JsonNode original, Translation translation) {
+    private SentPolicy(JsonNode original, boolean keepsUserName) {
         this.original = original;
-        this.translation = translation;
+        this.keepsUserName = keepsUserName;
+        this.translation = PolicyTranslator.translate(original, keepsUserName, PolicyTranslator.Source.REQUEST);
     }
 
     /** @param keepsUserName false if the policy applies to a user that has another name in Flare */
@@ -39,26 +42,26 @@ public final class SentPolicy {
         Policy.validateForMinio(document);
         JsonNode original = PolicyTranslator.parse(document);
         try {
-            return new SentPolicy(
-                    original, PolicyTranslator.translate(original, keepsUserName, PolicyTranslator.Source.REQUEST));
+            return new SentPolicy(original, keepsUserName);
         } catch (IllegalArgumentException e) {
             throw new FlareException(Fault.MALFORMED_ACCESS_POLICY, String.valueOf(e.getMessage()), e);
         }
     }
 
-    /** Returns a document from which {@link OriginalDocument#of} recovers the one that was sent. */
+    /** Returns a document from which {@link OriginalDocument#of} recovers the one that was sent, if both fit. */
     public Translated toStored(int maxBytes, Optional<String> id) {
-        return fit(maxBytes, statements -> OriginalDocument.embed(original, PolicyTranslator.assemble(statements, id)));
+        return fit(maxBytes, id, policy -> OriginalDocument.embed(original, policy));
     }
 
     /** Omits the original, because a session policy is never read back. */
     public Translated toSessionPolicy(int maxBytes) {
-        return fit(maxBytes, statements -> PolicyTranslator.assemble(statements, Optional.empty()));
+        return fit(maxBytes, Optional.empty(), policy -> policy);
     }
 
     /** A translation can be several times as long as its original, so shorter forms are tried if necessary. */
-    private Translated fit(int maxBytes, Function<ArrayNode, ObjectNode> assemble) {
-        Function<ArrayNode, byte[]> encode = assemble.andThen(PolicyTranslator::bytes);
+    private Translated fit(int maxBytes, Optional<String> id, UnaryOperator<ObjectNode> addOriginal) {
+        Function<ArrayNode, byte[]> encode =
+                list -> PolicyTranslator.bytes(addOriginal.apply(PolicyTranslator.assemble(list, id)));
         List<String> warnings = new ArrayList<>();
         translation.notes().forEach(note -> warnings.add(note.message()));
         translation.removed().forEach(action -> warnings.add("as in MinIO, a statement has no effect on " + action));
@@ -74,6 +77,19 @@ public final class SentPolicy {
                     "uploads and copies with tags need the tagging actions, because the policy is too large to add them");
         }
         if (document.length > maxBytes) {
+            statements =
+                    merge(PolicyTranslator.translate(original, keepsUserName, PolicyTranslator.Source.LARGE_REQUEST)
+                            .statements()
+                            .valueStream());
+            statements.forEach(SentPolicy::unwrapSingleValues);
+            document = encode.apply(statements);
+            warnings.add("each Allow has S3's meaning, because the policy is too large to add what MinIO implies");
+        }
+        if (document.length > maxBytes) {
+            document = PolicyTranslator.bytes(PolicyTranslator.assemble(statements, id));
+            warnings.add("clients read back the translation, because the policy is too large to keep the original");
+        }
+        if (document.length > maxBytes) {
             throw new FlareException(
                     Fault.MALFORMED_ACCESS_POLICY,
                     "The policy is too large: it has " + document.length
@@ -82,6 +98,16 @@ public final class SentPolicy {
         }
         Policy.ofNewUserPolicy(document);
         return new Translated(document, warnings);
+    }
+
+    private static void unwrapSingleValues(JsonNode object) {
+        for (Map.Entry<String, JsonNode> field : object.properties()) {
+            JsonNode value = field.getValue();
+            if (value.isArray() && value.size() == 1) {
+                field.setValue(value.get(0));
+            }
+            unwrapSingleValues(value);
+        }
     }
 
     /** Combines the statements that differ only in Sid and Resource. */

@@ -86,6 +86,10 @@ final class StatementTranslator {
                 return;
             }
         }
+        translated
+                .inexact()
+                .forEach(condition ->
+                        note(Kind.DIFFERENCE, "the condition " + condition + " may have another result than in MinIO"));
         Parsed parsed = new Parsed(
                 statement.path("Sid").asText(""), allows, actions, resources(statement, allows), translated.kept());
         addS3Statements(parsed);
@@ -139,16 +143,26 @@ final class StatementTranslator {
     }
 
     private void addS3Statements(Parsed statement) {
-        boolean keepsWritten = source == Source.REQUEST && !statement.allows();
-        MinioResources buckets = keepsWritten
-                ? statement.resources().forBucketsInEitherStore()
-                : statement.resources().forBuckets();
+        boolean isRequest = source != Source.EXPORT;
+        MinioResources buckets =
+                isRequest && statement.allows() == statement.resources().negated()
+                        ? statement.resources().forBucketsInEitherStore()
+                        : statement.resources().forBuckets();
         MinioResources objects = statement.resources().forObjects();
         Predicate<String> applies = action -> !(ON_OBJECTS.test(action) ? objects : buckets).matchNothing();
         Set<String> inMinio = filter(statement.actions().inFlare(statement.allows()), applies);
         Set<String> asWritten = MinioActions.select(applies.and(statement.actions()::matchesInS3));
-        if (keepsWritten && !statement.actions().negated()) {
+        if (source == Source.LARGE_REQUEST
+                && statement.allows()
+                && !statement.actions().negated()
+                && !statement.resources().negated()) {
+            write(statement, asWritten, applies, statement.resources());
+            return;
+        }
+        if (isRequest && !statement.allows() && !statement.actions().negated()) {
             inMinio.addAll(asWritten);
+        } else if (isRequest && statement.allows() && statement.actions().negated()) {
+            inMinio.retainAll(asWritten);
         }
         added.addAll(filter(inMinio, action -> !asWritten.contains(action)));
         removed.addAll(filter(asWritten, action -> !inMinio.contains(action)));
@@ -305,7 +319,7 @@ final class StatementTranslator {
     }
 
     private void noteInexact(String problem, String consequence) {
-        if (source == Source.REQUEST) {
+        if (source != Source.EXPORT) {
             throw new IllegalArgumentException("Statement " + number + ": " + problem + ". Remove that part");
         }
         note(Kind.MISSING, problem + ", so " + consequence);

@@ -15,6 +15,7 @@ import flare.model.user.KeyOptions;
 import flare.model.user.UserKey;
 import flare.model.user.UserName;
 import flare.s3.minio.ServiceAccounts.OfUser;
+import flare.telemetry.LogMarkers;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
@@ -24,9 +25,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** The calls of {@code mc admin accesskey} and {@code mc admin user svcacct}. An account's policy is a key's limit. */
 final class KeyCalls {
+
+    private static final Logger LOG = LoggerFactory.getLogger(KeyCalls.class);
 
     private static final String ACCESS_KEY = "accessKey";
 
@@ -124,6 +129,13 @@ final class KeyCalls {
         SentPolicy.Translated translated = SentPolicy.parse(
                         policy.toString().getBytes(UTF_8), !owner.equals(ServiceAccounts.ROOT_KEYS))
                 .toStored(KeyOptions.MAX_LIMIT_BYTES, Optional.empty());
+        if (!translated.warnings().isEmpty()) {
+            LOG.warn(
+                    LogMarkers.REPEATING,
+                    "The policy of an access key works differently than in MinIO for user {}: {}",
+                    owner,
+                    String.join("; ", translated.warnings()).replaceAll("\\p{Cntrl}", " "));
+        }
         return Optional.of(new String(translated.document(), UTF_8));
     }
 

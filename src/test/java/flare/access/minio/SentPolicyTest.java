@@ -15,10 +15,12 @@ import flare.access.PolicyEvaluator;
 import flare.access.PolicySource;
 import flare.access.RequestContext;
 import flare.iam.Principal;
+import flare.model.CanonicalId;
 import flare.model.FlareException;
 import flare.model.user.KeyOptions;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -36,12 +38,15 @@ class SentPolicyTest {
     }
 
     private static boolean allows(byte[] policy, String action, String resource) {
+        return allows(policy, action, resource, RequestContext.builder());
+    }
+
+    private static boolean allows(byte[] policy, String action, String resource, RequestContext.Builder context) {
         PolicySource source = new PolicySource(PolicySource.Kind.KEY_LIMIT, "", Optional.empty());
         Caller caller =
                 new Caller(Principal.ROOT, List.of(), List.of(new Caller.SourcedPolicy(source, Policy.ofUser(policy))));
-        RequestContext upload = RequestContext.builder()
-                .put("s3:ObjectCreationOperation", "true")
-                .build();
+        RequestContext upload =
+                context.put("s3:ObjectCreationOperation", "true").build();
         return PolicyEvaluator.explain(new AccessRequest(caller, action, AccessRequest.bucketArn(resource), upload))
                 .allowed();
     }
@@ -99,12 +104,89 @@ class SentPolicyTest {
             'Action': 's3:DeleteObject'                                           | Resource
             'Action': 's3:DeleteObject', 'Action': 's3:PutObject', 'Resource': '*' | Duplicate field
             'Action': 's3:*', 'Resource': 'arn:aws:s3:::app/${ldap:user}/*'       | ldap:user
-            'Action': 's3:*', 'Resource': '*', 'Condition': {'Null': {'s3:prefix': true}} | Null s3:prefix
+            'Action': 's3:*', 'Resource': '*', 'Condition': {'StringEquals': {'aws:PrincipalType': 'AssumedRole'}} | aws:PrincipalType
+            'Action': 's3:*', 'Resource': '*', 'Condition': {'StringLike': {'s3:x-amz-copy-source': 'app/a%20b'}} | copy-source
             """)
     void rejectsADenyThatWouldNotWorkAsWritten(String fields, String message) {
         assertThatThrownBy(() -> stored("{'Effect': 'Deny', " + fields + "}"))
                 .isInstanceOf(FlareException.class)
                 .hasMessageContaining(message);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "Deny, StringNotLike, s3:x-amz-copy-source, app/public/*, app/public/a, app/b",
+        "Deny, StringLike, s3:x-amz-copy-source, /app/secret/*, app/b, app/secret/a",
+        "Allow, Null, s3:x-amz-copy-source, true, , app/a",
+        "Allow, StringEquals, aws:PrincipalType, User, User, Account",
+        "Deny, Null, s3:prefix, true, '', ",
+        "Deny, Null, s3:VersionId, false, , v1",
+        "Deny, StringNotEquals, s3:VersionId, '', , v1",
+        "Deny, StringEquals, aws:Referer, '', site, ",
+        "Allow, StringLike, aws:Referer, *, site, ",
+        "Deny, ForAnyValue:StringNotEquals, s3:RequestObjectTagKeys, team, team, other",
+        "Allow, StringEquals, aws:Referer, ${aws:Referer}, site, "
+    })
+    void acceptsConditionsThatDifferInMinio(
+            String effect, String operator, String key, String value, String allowed, String denied) {
+        String statement = "{'Effect': '%s', 'Action': 's3:*', 'Resource': '*', 'Condition': {'%s': {'%s': '%s'}}}"
+                .formatted(effect, operator, key, value);
+        byte[] policy = effect.equals("Deny") ? stored(ALLOW_ALL, statement) : stored(statement);
+
+        assertThat(allows(
+                        policy,
+                        "s3:PutObject",
+                        "app/a",
+                        RequestContext.builder().put(key, Optional.ofNullable(allowed))))
+                .isTrue();
+        assertThat(allows(
+                        policy,
+                        "s3:PutObject",
+                        "app/a",
+                        RequestContext.builder().put(key, Optional.ofNullable(denied))))
+                .isFalse();
+    }
+
+    @Test
+    void keepsAConditionOnACanonicalId() {
+        String id = "a".repeat(CanonicalId.LENGTH);
+
+        acceptsConditionsThatDifferInMinio("Deny", "StringEquals", "aws:userid", id, "other", id);
+    }
+
+    @Test
+    void acceptsFlaresVariablesInResources() {
+        byte[] policy = stored(statement("Allow", "s3:GetObject", "app/${aws:SourceIp}/*"));
+        RequestContext.Builder context = RequestContext.builder().put("aws:SourceIp", "192.0.2.1");
+
+        assertThat(allows(policy, "s3:GetObject", "app/192.0.2.1/a", context)).isTrue();
+        assertThat(allows(policy, "s3:GetObject", "app/192.0.2.2/a", context)).isFalse();
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+            'NotAction': 's3:DeleteObjectVersion', 'Resource': '*' | s3:DeleteObjectVersion | app/a
+            'NotAction': 's3:*Acl', 'Resource': '*'                | s3:PutBucketAcl        | app
+            'Action': 's3:*', 'NotResource': 'arn:aws:s3:::*-logs' | s3:PutBucketPolicy     | app-logs
+            """)
+    void neverAllowsWhatAnAllowExcludes(String fields, String action, String target) {
+        byte[] policy = stored("{'Effect': 'Allow', " + fields + "}");
+
+        assertThat(allows(policy, action, target)).isFalse();
+        assertThat(allows(policy, "s3:DeleteObject", "app/a")).isTrue();
+    }
+
+    @Test
+    void acceptsAPolicyNearTheLimitAndStillTranslatesItsDeny() {
+        String buckets = IntStream.range(0, 150)
+                .mapToObj(i -> "'arn:aws:s3:::app-" + i + "/*'")
+                .collect(Collectors.joining(","));
+        byte[] policy = stored(
+                "{'Effect': 'Allow', 'Action': 's3:*', 'Resource': [" + buckets + "]}",
+                statement("Deny", "s3:DeleteObject", "app-0/*"));
+
+        assertThat(allows(policy, "s3:DeleteObjectVersion", "app-149/a")).isTrue();
+        assertThat(allows(policy, "s3:DeleteObjectVersion", "app-0/a")).isFalse();
     }
 
     @Test
