@@ -10,6 +10,7 @@ import flare.model.FlareException;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -66,8 +67,13 @@ public final class Applier implements Declarations {
     }
 
     /** Makes every change that is possible. Throws {@link FlareException} if the cluster is unavailable. */
-    synchronized ApplyResult applyPossibleChanges(Declaration declaration) {
-        Plan plan = Plan.of(declaration, cluster.read(declaration), oidc);
+    ApplyResult applyPossibleChanges(Declaration declaration) {
+        return applyPossibleChanges(declaration, Map.of());
+    }
+
+    /** @param conflicts the subjects to leave unchanged, each with the reason */
+    synchronized ApplyResult applyPossibleChanges(Declaration declaration, Map<String, String> conflicts) {
+        Plan plan = Plan.of(declaration, cluster.read(declaration), oidc).withConflicts(conflicts);
         return new ApplyResult(execute(plan), warnings(declaration, plan));
     }
 

@@ -41,6 +41,7 @@ public final class DeclarationKeeper implements Check {
         this.configured = configured;
         this.applier = applier;
         this.pending = configured.declaration();
+        configured.repeated().messages().forEach(LOG::warn);
     }
 
     /** Returns true if the cluster has reached the feature level that allows every declared change. */
@@ -57,7 +58,8 @@ public final class DeclarationKeeper implements Check {
     public synchronized boolean apply() {
         Declaration declaration = configured.declaration();
         try {
-            ApplyResult result = applier.applyPossibleChanges(pending);
+            ApplyResult result =
+                    applier.applyPossibleChanges(pending, configured.repeated().conflicts());
             pending = unfinished(pending, result);
             result.warnings().stream()
                     .filter(warning -> !warnings.contains(warning))
@@ -147,6 +149,13 @@ public final class DeclarationKeeper implements Check {
         List<Finding> findings = new ArrayList<>();
         mistake.ifPresent(text -> findings.add(finding(
                 Severity.FAIL, text, "Correct the file. The server ignores it now, and cannot restart with it")));
+        configured
+                .repeated()
+                .messages()
+                .forEach(text -> findings.add(finding(
+                        Severity.WARN,
+                        text,
+                        "Correct the file. Until then, the bucket, policy or user is not changed")));
         problems.forEach(problem -> findings.add(finding(
                 Severity.FAIL, problem, "Remove the cause or change the declaration. The server keeps retrying")));
         return CompletableFuture.completedStage(

@@ -3,6 +3,7 @@ package flare.declare;
 import flare.config.oidc.OidcSettings;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 
@@ -43,6 +44,21 @@ record Plan(List<Change> changes, List<String> warnings) {
         }
         changes.addAll(targets.restrictions());
         return new Plan(changes, warnings);
+    }
+
+    /** Adds a conflict to each change of the given subjects, unless the change only revokes access. */
+    Plan withConflicts(Map<String, String> bySubject) {
+        return new Plan(
+                changes.stream()
+                        .map(change -> change.revokesAccess() || !bySubject.containsKey(change.subject())
+                                ? change
+                                : new Change(
+                                        change.subject(),
+                                        change.action(),
+                                        change.step(),
+                                        Optional.ofNullable(bySubject.get(change.subject()))))
+                        .toList(),
+                warnings);
     }
 
     boolean hasConflict() {

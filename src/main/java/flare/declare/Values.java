@@ -10,7 +10,7 @@ import java.util.function.Supplier;
 import java.util.regex.Pattern;
 
 /** Reads the values of a declaration that may come from other files. */
-record Values(Inputs inputs) {
+record Values(Inputs inputs, RepeatedFields repeated) {
 
     private static final String FILE = "file";
     private static final Pattern VARIABLE = Pattern.compile("\\$\\{\\??\\w+}");
@@ -21,13 +21,13 @@ record Values(Inputs inputs) {
             Map<String, HoconNode> entries = node.entries();
             HoconNode file = entries.get(FILE);
             if (file == null) {
-                return node.json();
+                return repeated.read(node);
             }
             node.fields(Set.of(FILE));
             return file(file);
         }
         if (node.isList()) {
-            return node.json();
+            return repeated.read(node);
         }
         return isDocumentText(node.text()) ? node.text() : file(node);
     }

@@ -210,6 +210,39 @@ class DeclaredIdentityTest {
                         && finding.value().contains("remove policy readwrite is not applied"));
     }
 
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "named-policies.p.Statement {RULE}",
+                "policies.p.Statement {RULE}, users.anna.policies = [p]",
+                "policies.p.Statement {RULE}, users.anna.keys = [{ access-key = k, secret-key = long secret, limit = p }]"
+            })
+    void startsWithARepeatedFieldButNeverStoresItsDocument(String text, @TempDir Path directory) throws IOException {
+        String rule = "Effect = Deny, Resource = \"*\", Action = \"s3:PutObject\"";
+        Path file = Files.writeString(
+                directory.resolve("state.conf"),
+                text.replace("RULE", "Action = \"s3:DeleteObject\", " + rule) + ", users.ben {}");
+        Settings settings = Settings.load("flare.declare.file = \"" + file + "\"");
+        DeclarationKeeper keeper = new DeclarationKeeper(
+                new ConfiguredDeclaration(settings.declare(), Optional.empty(), List.of()), applier());
+
+        keeper.apply();
+
+        assertThat(keeper.run().toCompletableFuture().join())
+                .anyMatch(finding ->
+                        finding.severity() == Severity.FAIL && finding.value().contains("Duplicate field"));
+        assertThat(applied("users.ben {}")).isEmpty();
+
+        // An earlier version has stored the document with the last value.
+        assertThat(applied(text.replace("RULE", rule))).isNotEmpty();
+        keeper.apply();
+
+        assertThat(keeper.run().toCompletableFuture().join())
+                .singleElement()
+                .matches(finding ->
+                        finding.severity() == Severity.WARN && finding.value().contains("Duplicate field"));
+    }
+
     @Test
     void warnsOfALocalUserThatIsNamedLikeAUserOfAProvider() {
         String declaration = """

@@ -115,12 +115,15 @@ public final class HoconNode {
         };
     }
 
-    /** Renders the value as JSON with sorted keys. Rejects a repeated field, as a strict JSON parser would. */
+    /** Returns the error for a repeated field within this value, which a strict JSON parser would reject. */
+    public Optional<InvalidSettingException> findRepetition() {
+        return outline.findRepetition()
+                .map(repeated -> mistake("Duplicate field '" + repeated.field() + "' on line " + repeated.line()
+                        + " would replace the earlier one. Write each field once, and put several values in a list"));
+    }
+
+    /** Renders the value as JSON with sorted keys. A repeated field has its last value. */
     public String json() {
-        outline.findRepetition().ifPresent(repeated -> {
-            throw mistake("Duplicate field '" + repeated.field() + "' on line " + repeated.line()
-                    + " would replace the earlier one. Write each field once, and put several values in a list");
-        });
         return value.render(ConfigRenderOptions.concise());
     }
 
