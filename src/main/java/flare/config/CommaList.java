@@ -16,6 +16,9 @@ final class CommaList {
     private static final String LDAP_MAPPING =
             "\\s*(?i:cn|ou|uid|gidNumber|o|dc)=" + VALUE + "(?:,\\s*[A-Za-z]++=" + VALUE + ")++=[^,]*";
 
+    /** The end of an LDAP name with Flare's group. */
+    private static final Pattern LDAP_SUFFIX = Pattern.compile("(?is)dc=.*=.*|ou?=.*,.*");
+
     private static final Pattern ELEMENT = Pattern.compile(LDAP_MAPPING + "|[^,]+");
     private static final Pattern QUOTED_LIST = Pattern.compile("\\s*\\[\\s*\"");
 
@@ -27,10 +30,17 @@ final class CommaList {
             ConfigParseOptions json = ConfigParseOptions.defaults().setSyntax(ConfigSyntax.JSON);
             return ConfigFactory.parseString("{\"list\": " + text + "}", json).getStringList("list");
         }
-        return ELEMENT.matcher(text)
+        List<String> elements = ELEMENT.matcher(text)
                 .results()
                 .map(element -> element.group().strip())
                 .filter(element -> !element.isEmpty())
                 .toList();
+        for (int i = 1; i < elements.size(); i++) {
+            String previous = elements.get(i - 1);
+            if (LDAP_SUFFIX.matcher(elements.get(i)).matches() && !previous.contains(",")) {
+                throw new IllegalArgumentException(previous + " may be an element or the start of an LDAP name");
+            }
+        }
+        return elements;
     }
 }

@@ -15,6 +15,7 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class ProviderSettingsTest {
 
@@ -64,6 +65,16 @@ class ProviderSettingsTest {
     }
 
     @ParameterizedTest
+    @ValueSource(
+            strings = {"name=storage,ou=groups,dc=corp=admins", "cn=a+ou=b,dc=corp=admins", "ldap:cn=a,dc=corp=admins"})
+    void rejectsAnLdapNameThatItCannotKeepWhole(String variable) {
+        assertThatThrownBy(() -> settings("flare.oidc.a { issuer = \"https://a.example.com\", audience = s3, groups = "
+                        + ConfigUtil.quoteString(variable) + " }"))
+                .isInstanceOf(InvalidSettingException.class)
+                .hasMessageContainingAll("groups", "a list such as");
+    }
+
+    @ParameterizedTest
     @CsvSource(
             delimiter = '|',
             value = {
@@ -102,6 +113,10 @@ class ProviderSettingsTest {
         "sub, *:ref:refs/heads/main, false",
         "sub, repo*, false",
         "sub, repo:acme*, false",
+        "sub, repository_owner_id:1*, false",
+        "sub, organization:*:project:app:*, false",
+        "sub, organization:acme:project:*, true",
+        "sub, org/*/project/*, false",
         "sub, project_path:*/app:*, false",
         "repository, */app, false",
         "repository_owner, acm?, false",

@@ -37,8 +37,15 @@ final class IdentifyingClaims {
             "kubernetes.io.serviceaccount.name",
             "kubernetes.io.serviceaccount.uid");
 
-    /** The text before the owner in the subjects of GitHub and GitLab. */
-    private static final List<String> SUBJECT_PREFIXES = List.of("repo:", "repository_owner:", "project_path:");
+    /** The text before the owner in the subjects of GitHub, GitLab, HCP Terraform, Buildkite and CircleCI. */
+    private static final List<String> SUBJECT_PREFIXES = List.of(
+            "repo:",
+            "repository_id:",
+            "repository_owner:",
+            "repository_owner_id:",
+            "project_path:",
+            "organization:",
+            "org/");
 
     private static final Pattern WILDCARD = Pattern.compile("[*?]");
     private static final Pattern COMPLETE_OWNER = Pattern.compile("[^*?]+([/:@].*)?");
