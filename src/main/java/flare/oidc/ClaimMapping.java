@@ -12,6 +12,7 @@ import flare.model.user.UserInfo;
 import flare.model.user.UserName;
 import flare.model.user.UserProfile;
 import java.text.Normalizer;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -39,6 +40,7 @@ final class ClaimMapping {
     private final Claims claims;
     private final Optional<UserInfo> earlier;
     private final ExternalLogin.Source source;
+    private final boolean hasUnknownOrder;
 
     static ClaimMapping ofBrowserLogin(Providers.Verified token) {
         return new ClaimMapping(token, Optional.empty(), ExternalLogin.Source.BROWSER);
@@ -57,6 +59,13 @@ final class ClaimMapping {
         this.provider = token.provider().name();
         this.settings = token.provider().settings();
         this.claims = token.claims();
+        Optional<Instant> issued = claims.time(ExternalIdentity.ISSUED_AT);
+        // Earlier versions did not store the issue time of a login.
+        this.hasUnknownOrder = earlier.flatMap(UserInfo::origin)
+                .filter(last -> last.issuedMillis() == 0
+                        ? issued.isPresent() && !token.provider().isRecent(issued.get())
+                        : issued.isEmpty())
+                .isPresent();
     }
 
     /**
@@ -73,7 +82,7 @@ final class ClaimMapping {
         earlier.flatMap(UserInfo::origin).ifPresent(origin -> stored.putAll(origin.claims()));
         Optional<UserProfile> profile = earlier.map(UserInfo::profile);
         for (String claim : List.of("preferred_username", "email", ExternalIdentity.ISSUED_AT)) {
-            plainText(claim).ifPresent(value -> stored.put(claim, value));
+            plainText(claim).filter(value -> !hasUnknownOrder).ifPresent(value -> stored.put(claim, value));
         }
         try {
             return new ExternalLogin(
@@ -100,18 +109,28 @@ final class ClaimMapping {
                 groups().stream().filter(grants.groups()::contains).collect(Collectors.toSet()));
     }
 
+    /** Returns true if the token may be older than the last login, so that it must only remove groups and policies. */
+    boolean hasUnknownOrder() {
+        return hasUnknownOrder;
+    }
+
     boolean mayBeOutdated() {
         return source.mayBeOutdated();
     }
 
-    /** Returns the claims that the token lacks, although the user has groups or policies from them. */
+    /**
+     * Returns the claims that the token lacks, although the user has groups or policies from them. A distributed claim
+     * counts as empty, because otherwise no later login could remove a group.
+     */
     List<String> omittedClaims(ProviderGrants grants) {
         List<String> needed = new ArrayList<>();
         if (!grants.groups().isEmpty() && !settings.groups().isEmpty()) {
             needed.add(settings.groupsClaim());
         }
         settings.policyClaim().filter(claim -> !grants.policies().isEmpty()).ifPresent(needed::add);
-        return needed.stream().filter(claim -> !claims.has(claim)).toList();
+        return needed.stream()
+                .filter(claim -> !claims.has(claim) && !claims.isDistributed(claim))
+                .toList();
     }
 
     /** Returns the reason why a claim is missing, if the other claims show it. */

@@ -1,6 +1,7 @@
 package flare.oidc;
 
 import flare.model.user.ExternalIdentity;
+import java.time.Instant;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
@@ -40,12 +41,24 @@ public final class Claims {
 
     /** Returns true if the provider has sent only a reference to the claim, as Entra ID does for too many groups. */
     boolean isOnlyReferenced(String name) {
-        return !has(name) && (has("_claim_names." + name) || text("has" + name).equals(Optional.of("true")));
+        return !has(name) && (isDistributed(name) || text("has" + name).equals(Optional.of("true")));
+    }
+
+    /** Returns true if the claim must be fetched from another endpoint. A login in the browser then lacks it too. */
+    boolean isDistributed(String name) {
+        return has("_claim_names." + name);
     }
 
     /** Returns a claim that is a single value. */
     public Optional<String> text(String name) {
         return scalar(find(values, name));
+    }
+
+    /** Returns a registered claim that is a time, such as {@code exp}. */
+    Optional<Instant> time(String name) {
+        return values.get(name) instanceof Long seconds
+                ? Optional.of(Instant.ofEpochSecond(seconds))
+                : Optional.empty();
     }
 
     /** Returns the elements of a list, or the single value. A dot in the name selects a field of a nested object. */

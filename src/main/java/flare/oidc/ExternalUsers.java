@@ -10,7 +10,6 @@ import java.security.SecureRandom;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Predicate;
 
 /** Creates and updates the users of people from a provider. A user is found only by provider and subject. */
 final class ExternalUsers {
@@ -26,12 +25,7 @@ final class ExternalUsers {
      * and policies of these claims. Fails with DENIED if the user has no permissions.
      */
     CompletionStage<UserInfo> logIn(Providers.Verified token) {
-        return find(token).thenCompose(existing -> {
-            ClaimMapping mapping = ClaimMapping.ofBrowserLogin(token);
-            // A reference does not show that the person has lost a group, so the user's access keys keep working.
-            existing.ifPresent(user -> rejectOmissions(mapping, user, token.claims()::isOnlyReferenced));
-            return store(mapping, existing);
-        });
+        return find(token).thenCompose(existing -> store(ClaimMapping.ofBrowserLogin(token), existing));
     }
 
     /**
@@ -42,8 +36,8 @@ final class ExternalUsers {
     CompletionStage<UserInfo> logInWithToken(Providers.Verified token) {
         return find(token).thenCompose(existing -> {
             ClaimMapping mapping = ClaimMapping.ofToken(token, existing);
-            existing.ifPresent(user -> rejectOmissions(mapping, user, claim -> true));
-            return store(mapping, existing);
+            existing.ifPresent(user -> rejectOmissions(mapping, user));
+            return store(mapping, existing).thenApply(user -> EndedSessions.requireLaterToken(user, token.claims()));
         });
     }
 
@@ -51,16 +45,14 @@ final class ExternalUsers {
         return users.findByOrigin(token.provider().name(), token.claims().subject());
     }
 
-    private static void rejectOmissions(ClaimMapping mapping, UserInfo user, Predicate<String> isRequired) {
-        for (String claim : mapping.omittedClaims(user.providerGrants())) {
-            if (isRequired.test(claim)) {
-                String advice = mapping.explainOmission(claim)
-                        .orElse("Request a token with that claim. If the provider has withdrawn these permissions,"
-                                + " log in to the console once, or ask an administrator to remove them in Flare");
-                throw denied("The token lacks the claim '" + claim + "', from which user " + user.name()
-                        + " has permissions. " + advice);
-            }
-        }
+    private static void rejectOmissions(ClaimMapping mapping, UserInfo user) {
+        mapping.omittedClaims(user.providerGrants()).stream().findFirst().ifPresent(claim -> {
+            String advice = mapping.explainOmission(claim)
+                    .orElse("Request a token with that claim. If the provider has withdrawn these permissions,"
+                            + " log in to the console once, or ask an administrator to remove them in Flare");
+            throw denied("The token lacks the claim '" + claim + "', from which user " + user.name()
+                    + " has permissions. " + advice);
+        });
     }
 
     private CompletionStage<UserInfo> store(ClaimMapping mapping, Optional<UserInfo> existing) {
@@ -103,6 +95,9 @@ final class ExternalUsers {
         // The state machine repeats this check for concurrent logins, but only from feature level 12.
         if (withdrawal.isSupersededBy(user.origin().orElseThrow())) {
             return CompletableFuture.completedFuture(user);
+        }
+        if (mapping.hasUnknownOrder()) {
+            return users.logInExternal(withdrawal);
         }
         return CompletableFuture.completedFuture(mapping)
                 .thenCompose(claims -> users.logInExternal(claims.toLogin(id, false)))

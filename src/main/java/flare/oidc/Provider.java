@@ -5,6 +5,7 @@ import java.net.URI;
 import java.net.http.HttpRequest;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Objects;
 import java.util.Optional;
@@ -19,10 +20,13 @@ public final class Provider {
 
     static final int MAX_WAITING_REQUESTS = 256;
 
+    private static final Duration MAX_RECENT_AGE = Duration.ofMinutes(5);
+
     private final String name;
     private final ProviderSettings settings;
     private final URI issuer;
     private final InstantSource clock;
+    private final Instant started;
     private final ProviderClient client;
     private final RemoteCache<Discovery> discovery;
     private final RemoteCache<SigningKeys> keys;
@@ -33,6 +37,7 @@ public final class Provider {
         this.settings = settings;
         this.issuer = settings.issuer().orElseThrow();
         this.clock = clock;
+        this.started = clock.instant();
         this.client = new ProviderClient(settings.caFile(), timeout, blocking);
         String owner = " of the identity provider '" + name + "'";
         this.discovery = new RemoteCache<>("the discovery document" + owner, this::fetchDiscovery, clock);
@@ -59,6 +64,14 @@ public final class Provider {
 
     ProviderClient client() {
         return client;
+    }
+
+    /**
+     * Returns true if a token is newer than the logins that an earlier version of Flare has handled. The age is limited
+     * too, because other nodes may have been upgraded after this process.
+     */
+    boolean isRecent(Instant issued) {
+        return issued.isAfter(started) && issued.isAfter(clock.instant().minus(MAX_RECENT_AGE));
     }
 
     CompletionStage<Discovery> discovery() {

@@ -55,6 +55,7 @@ public final class WebIdentities {
             // One message covers all causes, so that a token does not reveal which users exist.
             return CompletableFuture.completedFuture(found.filter(UserInfo::enabled)
                     .filter(user -> TrustRules.anyMatches(user.trustRules(), provider, claims::all))
+                    .map(user -> EndedSessions.requireLaterToken(user, claims))
                     .orElseThrow(() -> new OidcException(
                             OidcException.Kind.DENIED,
                             "The token is valid, but matches no trust rule of an enabled user named " + role

@@ -65,6 +65,7 @@ class EffectivePoliciesTest {
                 Optional.of(origin),
                 ProviderGrants.NONE,
                 Optional.empty(),
+                0,
                 0);
         return new Principal.User(info, List.of(shared), Restrictions.NONE);
     }

@@ -15,10 +15,12 @@ import flare.model.user.Change;
 import flare.model.user.ExternalLogin;
 import flare.model.user.GroupName;
 import flare.model.user.PolicyName;
+import flare.model.user.TrustRule;
 import flare.model.user.UserInfo;
 import flare.model.user.UserName;
 import flare.model.user.UserProfile;
 import flare.object.service.MetadataUserService;
+import flare.telemetry.audit.AuditEntry;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -27,11 +29,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests how logins and tokens change users, on the real state machine. */
@@ -40,8 +45,10 @@ class ExternalUsersTest extends ProviderFixture {
     private static final GroupName ADMINS = new GroupName("admins");
     private static final GroupName DEVS = new GroupName("devs");
 
-    private final Providers providers =
-            providers("groups = [\"adm=admins\", \"dev=devs\", \"cn=a,dc=corp=devs\"], policy-claim = policy");
+    private static final String MAPPING =
+            "groups = [\"adm=admins\", \"dev=devs\", \"cn=a,dc=corp=devs\"], policy-claim = policy";
+
+    private Providers providers = providers(MAPPING);
     private final Replica replica;
     private final InMemoryMetadata metadata;
     private final UserService users;
@@ -98,6 +105,81 @@ class ExternalUsersTest extends ProviderFixture {
     }
 
     @Test
+    void endOfSessionsRejectsEarlierTokensOfAPerson() {
+        finishUpgrade();
+        Providers.Verified older = withGroups("dev");
+        await(users.endSessions(await(people.logInWithToken(older)).id()));
+
+        assertFails(people.logInWithToken(older), DENIED, "were ended");
+        assertThat(groupsAfter(withGroups("dev"))).containsExactly(DEVS);
+        assertFails(people.logInWithToken(older), DENIED, "were ended");
+    }
+
+    @Test
+    void endOfSessionsRejectsEarlierTokensOfAWorkload() {
+        UserProfile job = new UserProfile(
+                new CanonicalId("a".repeat(CanonicalId.LENGTH)),
+                new UserName("job"),
+                Optional.empty(),
+                Optional.empty());
+        await(users.create(job, Optional.empty()));
+        await(users.endSessions(job.id()));
+        await(users.changeTrustRules(
+                job.id(), Change.adding(List.of(new TrustRule("corp", Map.of("sub", "subject-1"))))));
+        assertThatThrownBy(() -> await(users.endSessions(job.id()))).hasMessageContaining("feature level 12");
+        finishUpgrade();
+        await(users.endSessions(job.id()));
+        long now = clock.instant().getEpochSecond();
+        Function<Map<String, ?>, CompletionStage<WebIdentities.Identity>> assume =
+                claims -> new WebIdentities(providers, users)
+                        .resolve(mock.token(claims), Optional.of(job.name()), AuditEntry.NONE);
+
+        assertFails(assume.apply(Map.of("iat", now)), DENIED, "were ended");
+        assertFails(assume.apply(Map.of()), DENIED, "were ended");
+        assertThat(await(assume.apply(Map.of("iat", now + 1))).user().id()).isEqualTo(job.id());
+        clock.move(Duration.ofDays(1));
+        assertThat(await(assume.apply(Map.of())).user().id()).isEqualTo(job.id());
+    }
+
+    @Test
+    void revocationThatATokenCouldUndoFailsBeforeTheUpgradeIsFinished() {
+        Providers.Verified older = withGroups("adm", "dev");
+        CanonicalId id = await(people.logIn(older)).id();
+
+        assertThatThrownBy(
+                        () -> await(users.policies().changeUser(id, Change.none(), Change.removing(List.of(ADMINS)))))
+                .hasMessageContaining("flare user disable anna@corp");
+        assertThatThrownBy(() -> await(users.endSessions(id))).hasMessageContaining("feature level 12");
+        assertThat(await(users.find(id)).orElseThrow().groups()).containsExactly(DEVS);
+        assertThat(await(users.find(id)).orElseThrow().sessionGeneration()).isOne();
+
+        assertThatThrownBy(() -> await(users.remove(id))).hasMessageContaining("disabled instead of removed");
+        assertFails(people.logInWithToken(older), DENIED, "is disabled");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, true", "true, false", "false, true"})
+    void firstTokenAfterAnUpgradeAddsNothingUnlessItIsRecent(boolean restarts, boolean finishes) {
+        clock.move(Duration.ofSeconds(1));
+        long now = clock.instant().getEpochSecond();
+        String older = mock.token(
+                Map.of("groups", List.of("adm", "dev"), "email", "old@example.com", "iat", now, "exp", now + 3600));
+        // Earlier versions stored no issue time.
+        UserInfo anna = await(people.logIn(await(providers.verify(mock.token(Map.of("groups", "dev"))))));
+        clock.move(Duration.ofSeconds(restarts ? 1 : 600));
+        if (restarts) {
+            providers = providers(MAPPING);
+        }
+        if (finishes) {
+            finishUpgrade();
+        }
+
+        assertThat(groupsAfter(await(providers.verify(older)))).containsExactly(DEVS);
+        assertThat(await(users.find(anna.id())).orElseThrow().origin()).isEqualTo(anna.origin());
+        assertThat(groupsAfter(withGroups("adm"))).containsExactly(ADMINS);
+    }
+
+    @Test
     void tokenOfUnknownOrderDoesNotRestoreAGroup() {
         finishUpgrade();
         await(people.logIn(withGroups("adm", "dev")));
@@ -150,6 +232,7 @@ class ExternalUsersTest extends ProviderFixture {
         assertThat(other.name().value()).matches("anna-[0-9a-f]{6}@corp");
         assertFails(people.logInWithToken(older), DENIED, "was removed");
         assertThat(await(people.logInWithToken(withGroups("dev"))).name()).isEqualTo(anna.name());
+        assertFails(people.logInWithToken(older), DENIED, "were ended");
     }
 
     @Test
@@ -166,14 +249,19 @@ class ExternalUsersTest extends ProviderFixture {
     }
 
     @Test
-    void explainsAReferenceToGroupsAndLeavesTheUserUnchanged() {
+    void explainsAReferenceToGroupsAndRemovesTheUnconfirmedGroups() {
         Map<String, ?> reference = Map.of("_claim_names", Map.of("groups", "src1"));
         assertFails(people.logIn(token(reference)), DENIED, "too many groups");
         UserInfo anna = await(people.logIn(withGroups("dev")));
 
         assertFails(people.logIn(token(reference)), DENIED, "too many groups");
+        assertThat(await(users.find(anna.id())).orElseThrow().groups()).isEmpty();
+
+        assertThat(groupsAfter(withGroups("dev"))).containsExactly(DEVS);
         assertFails(people.logInWithToken(token(Map.of("hasgroups", true))), DENIED, "too many groups");
-        assertThat(await(users.find(anna.id()))).contains(anna);
+        assertThat(await(users.find(anna.id())).orElseThrow().groups()).containsExactly(DEVS);
+        assertFails(people.logInWithToken(token(reference)), DENIED, "too many groups");
+        assertThat(await(users.find(anna.id())).orElseThrow().groups()).isEmpty();
     }
 
     @Test

@@ -290,7 +290,8 @@ final class UserQueries {
                 row.getSessionSecret().isEmpty()
                         ? Optional.empty()
                         : Optional.of(new SessionSecret(row.getSessionSecret().toByteArray())),
-                row.getSessionGeneration());
+                row.getSessionGeneration(),
+                row.getSessionsEndedMillis());
     }
 
     private static ProviderGrants grants(OriginRow origin) {

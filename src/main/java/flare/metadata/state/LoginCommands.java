@@ -102,6 +102,7 @@ final class LoginCommands {
                 .setProfile(UserCodec.encode(login.profile()))
                 .addAttachedPolicies(PolicyName.OWN_KEYS.value())
                 .setOrigin(removal)
+                .setSessionsEndedMillis(removal.getWithdrawnMillis())
                 .setSessionSecret(ByteString.copyFrom(secret.bytes()));
         // Registering the user writes rows, so it must follow all other checks.
         replaceGrants(user, identity, grants);

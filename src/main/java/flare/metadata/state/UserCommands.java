@@ -281,6 +281,10 @@ final class UserCommands {
         if (set.replace()) {
             user.setSessionGeneration(user.getSessionGeneration() + 1);
             recordWithdrawal(user);
+            if (hasLevel(FeatureLevel.REVOCATIONS)) {
+                user.setSessionsEndedMillis(
+                        Math.max(entry.nowMillis(), user.getOrigin().getWithdrawnMillis()));
+            }
         } else if (!user.getSessionSecret().isEmpty()) {
             return new Command.Done();
         }

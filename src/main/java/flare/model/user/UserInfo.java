@@ -23,6 +23,7 @@ import java.util.TreeSet;
  * @param origin present if the user was created by a login at an identity provider
  * @param sessionSecret empty until the user first needs one
  * @param sessionGeneration the number of times that the user's sessions have been ended
+ * @param sessionsEndedMillis a provider's token that was issued until this time gets no session; 0 if none is rejected
  */
 public record UserInfo(
         UserProfile profile,
@@ -37,7 +38,8 @@ public record UserInfo(
         Optional<ExternalIdentity> origin,
         ProviderGrants providerGrants,
         Optional<SessionSecret> sessionSecret,
-        long sessionGeneration) {
+        long sessionGeneration,
+        long sessionsEndedMillis) {
 
     public static final int MAX_KEYS = 100;
     /** The maximum number of keys in a cluster below feature level 9. */
@@ -82,6 +84,7 @@ public record UserInfo(
                 Optional.empty(),
                 ProviderGrants.NONE,
                 Optional.empty(),
+                0,
                 0);
     }
 

@@ -25,10 +25,12 @@ final class MetadataPolicyService implements PolicyService {
 
     private final Metadata metadata;
     private final Duration commitTimeout;
+    private final UnrecordedRevocations unrecorded;
 
     MetadataPolicyService(Metadata metadata, Duration commitTimeout) {
         this.metadata = metadata;
         this.commitTimeout = commitTimeout;
+        this.unrecorded = new UnrecordedRevocations(metadata);
     }
 
     @Override
@@ -88,7 +90,10 @@ final class MetadataPolicyService implements PolicyService {
 
     @Override
     public CompletionStage<Void> changeUser(CanonicalId user, Change<PolicyName> policies, Change<GroupName> groups) {
-        return done(new IdentityCommand.ChangeUser(user, policies, groups));
+        IdentityCommand change = new IdentityCommand.ChangeUser(user, policies, groups);
+        return policies.remove().isEmpty() && groups.remove().isEmpty()
+                ? done(change)
+                : unrecorded.applyAndReport(user, info -> info.origin().isPresent(), () -> done(change));
     }
 
     private CompletionStage<Void> done(IdentityCommand command) {

@@ -44,11 +44,13 @@ public final class MetadataUserService implements UserService {
 
     private final Metadata metadata;
     private final Duration commitTimeout;
+    private final UnrecordedRevocations unrecorded;
     private final SharedPolicyCache cache = new SharedPolicyCache();
 
     public MetadataUserService(Metadata metadata, Duration commitTimeout) {
         this.metadata = metadata;
         this.commitTimeout = commitTimeout;
+        this.unrecorded = new UnrecordedRevocations(metadata);
     }
 
     @Override
@@ -139,7 +141,14 @@ public final class MetadataUserService implements UserService {
 
     @Override
     public CompletionStage<Void> remove(CanonicalId user) {
-        return done(new Command.RemoveUser(user));
+        return unrecorded.findAffected(user).thenCompose(found -> {
+            if (found.flatMap(UserInfo::origin).isEmpty()) {
+                return done(new Command.RemoveUser(user));
+            }
+            return enable(user, false).thenRun(() -> {
+                throw UnrecordedRevocations.notRemoved(found.orElseThrow());
+            });
+        });
     }
 
     @Override
@@ -209,7 +218,10 @@ public final class MetadataUserService implements UserService {
 
     @Override
     public CompletionStage<Void> endSessions(CanonicalId user) {
-        return done(new IdentityCommand.SetSessionSecret(user, newSessionSecret(), true));
+        return unrecorded.applyAndReport(
+                user,
+                info -> info.origin().isPresent() || !info.trustRules().isEmpty(),
+                () -> done(new IdentityCommand.SetSessionSecret(user, newSessionSecret(), true)));
     }
 
     @Override

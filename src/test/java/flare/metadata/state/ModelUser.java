@@ -39,6 +39,7 @@ final class ModelUser {
     Optional<ExternalIdentity> origin = Optional.empty();
     Optional<SessionSecret> sessionSecret = Optional.empty();
     long sessionGeneration;
+    long sessionsEndedMillis;
     long withdrawnMillis;
 
     ModelUser(UserProfile profile, Instant created) {
@@ -59,6 +60,7 @@ final class ModelUser {
         copy.origin = origin;
         copy.sessionSecret = sessionSecret;
         copy.sessionGeneration = sessionGeneration;
+        copy.sessionsEndedMillis = sessionsEndedMillis;
         copy.withdrawnMillis = withdrawnMillis;
         return copy;
     }
@@ -87,7 +89,8 @@ final class ModelUser {
                 origin,
                 new ProviderGrants(fromProvider(attached), fromProvider(groups)),
                 sessionSecret,
-                sessionGeneration);
+                sessionGeneration,
+                sessionsEndedMillis);
     }
 
     private static <T> Set<T> fromProvider(Map<T, Boolean> names) {

@@ -69,6 +69,9 @@ final class ModelUsers {
                     "user");
             if (level >= 12 && withdraws(command)) {
                 user.withdrawnMillis = Math.max(now.toEpochMilli(), user.issuedMillis());
+                if (command instanceof IdentityCommand.SetSessionSecret) {
+                    user.sessionsEndedMillis = user.withdrawnMillis;
+                }
             }
             user.revision = version;
             all.put(user.profile.id(), user);
@@ -211,6 +214,7 @@ final class ModelUsers {
             user = create(login.profile(), Optional.empty(), now);
             user.attached.put(PolicyName.OWN_KEYS, false);
             user.sessionSecret = Optional.of(command.secret());
+            user.sessionsEndedMillis = withdrawn;
         }
         user.profile = new UserProfile(
                 user.profile.id(),
