@@ -12,10 +12,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
@@ -71,6 +73,9 @@ public final class MemoryDataNode implements DataNode {
     volatile Duration openPause = Duration.ZERO;
     /** Reads respond, with content or with NOT_FOUND, when this completes. */
     volatile CompletableFuture<Void> opensAfter = CompletableFuture.completedFuture(null);
+
+    /** The errors that the next verifications return. */
+    final Queue<Kind> verifyErrors = new ConcurrentLinkedQueue<>();
 
     volatile boolean down;
     volatile DiskState disk = DiskState.OK;
@@ -227,6 +232,10 @@ public final class MemoryDataNode implements DataNode {
     public CompletionStage<CopyReceipt> verify(ChunkId chunk) {
         if (neverOpens) {
             return new CompletableFuture<>();
+        }
+        Kind error = verifyErrors.poll();
+        if (error != null) {
+            return failed(error, "cannot verify chunk " + chunk);
         }
         byte[] copy = copies.get(chunk);
         return copy == null

@@ -30,7 +30,8 @@ import scala.concurrent.duration.FiniteDuration;
 
 /**
  * Removes a damaged copy from its chunk's record, so that healing replaces it. The data node verifies the copy first,
- * because the corruption may have happened in transit. The state machine never removes a chunk's last copy.
+ * because the corruption may have happened in transit. Another copy is verified in full too, because the reader may
+ * have read only a part of it.
  *
  * <p>A shard has only one copy. It is dropped only after enough other shards of its stripe were verified to rebuild it
  * (E6). A copy with a read error is checked again later, and is dropped only if the error lasts.
@@ -53,11 +54,13 @@ public final class CopyDropper implements DamageReport {
 
     private final ObjectEnvironment environment;
     private final ObjectMetrics metrics;
+    private final Duration recheckDelay;
     private final Set<Suspicion> inFlight = ConcurrentHashMap.newKeySet();
 
-    public CopyDropper(ObjectEnvironment environment, ObjectMetrics metrics) {
+    public CopyDropper(ObjectEnvironment environment, ObjectMetrics metrics, Duration recheckDelay) {
         this.environment = environment;
         this.metrics = metrics;
+        this.recheckDelay = recheckDelay;
     }
 
     private record Suspicion(ChunkId chunk, NodeId node) {}
@@ -97,21 +100,12 @@ public final class CopyDropper implements DamageReport {
                 .thenCompose(Function.identity());
     }
 
-    /** Repeats a check after a delay. The good copy that the reader found may be gone by then, so one is verified. */
     private CompletionStage<String> checkLater(ChunkRecord chunk, NodeId id, DataNode node, int checksLeft) {
-        List<ChunkRecord> others = chunk.nodes().stream()
-                .filter(other -> !other.equals(id))
-                .map(other -> chunk.withNodes(List.of(other)))
-                .toList();
-        int needed = chunk.shard().isEmpty() ? 1 : 0;
         CompletableFuture<Void> due = new CompletableFuture<>();
         environment
                 .materializer()
-                .scheduleOnce(FiniteDuration.fromNanos(DataNode.RECHECK_DELAY.toNanos()), () -> due.complete(null));
-        return due.thenCompose(now -> findGood(others, needed, List.of()))
-                .thenCompose(good -> good.size() < needed
-                        ? CompletableFuture.completedStage(KEPT)
-                        : check(chunk, id, node, checksLeft));
+                .scheduleOnce(FiniteDuration.fromNanos(recheckDelay.toNanos()), () -> due.complete(null));
+        return due.thenCompose(now -> check(chunk, id, node, checksLeft));
     }
 
     private static boolean isDamaged(
@@ -126,7 +120,14 @@ public final class CopyDropper implements DamageReport {
 
     private CompletionStage<String> drop(ChunkRecord chunk, NodeId node, long checkedAt) {
         if (chunk.shard().isEmpty()) {
-            return submit(new Command.DropCopy(chunk.id(), node, OptionalLong.of(checkedAt)));
+            List<ChunkRecord> others = chunk.nodes().stream()
+                    .filter(other -> !other.equals(node))
+                    .map(other -> chunk.withNodes(List.of(other)))
+                    .toList();
+            return findGood(others, 1, List.of())
+                    .thenCompose(good -> good.isEmpty()
+                            ? CompletableFuture.completedStage(KEPT)
+                            : submit(new Command.DropCopy(chunk.id(), node, OptionalLong.of(checkedAt))));
         }
         return environment
                 .metadata()
@@ -149,7 +150,7 @@ public final class CopyDropper implements DamageReport {
                         : submit(new Command.DropShard(shard, node, good, checkedAt)));
     }
 
-    /** Verifies candidates until {@code needed} shards are known to be good, or until too few candidates are left. */
+    /** Verifies candidates until {@code needed} of them are known to be good, or until too few candidates are left. */
     private CompletionStage<List<Command.ShardLocation>> findGood(
             List<ChunkRecord> candidates, int needed, List<Command.ShardLocation> good) {
         int count = needed - good.size();

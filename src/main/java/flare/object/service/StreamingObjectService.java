@@ -1,5 +1,6 @@
 package flare.object.service;
 
+import flare.data.DataNode;
 import flare.metadata.Command;
 import flare.metadata.CommitLimit;
 import flare.metadata.Query;
@@ -59,7 +60,7 @@ public final class StreamingObjectService implements ObjectService {
                 new TransferAdmission(environment.heap(), environment.settings().downloadBudget());
         metrics.watch(admission);
         this.writes = new WritePath(environment, metrics, buckets, keys, admission);
-        this.damage = new CopyDropper(environment, metrics);
+        this.damage = new CopyDropper(environment, metrics, DataNode.RECHECK_DELAY);
         this.reads = new ReadPath(environment, metrics, buckets, damage, keys, admission);
     }
 
