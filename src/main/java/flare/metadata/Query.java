@@ -289,6 +289,9 @@ public sealed interface Query<R> {
      */
     record ExplainCopies(NodeId node, List<ChunkId> chunks) implements Query<List<CopyStatus>> {}
 
+    /** Returns those chunks that are in use and have fewer locations than wanted. A shard needs one location. */
+    record FindUnderReplicated(List<ChunkId> chunks) implements Query<List<ChunkId>> {}
+
     /** Returns the stripe of a shard, or empty if the chunk is not a shard or its blob is no longer referenced. */
     record GetStripe(ChunkId shard) implements Query<Optional<Stripe>> {}
 

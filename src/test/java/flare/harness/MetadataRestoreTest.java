@@ -47,6 +47,7 @@ class MetadataRestoreTest {
             Cluster flare =
                     new Cluster(topology.set("flare.chunk-size", 128 * 1024).set("flare.data.packs", false));
             flare.put("kept", 0);
+            Set<Path> kept = chunks();
             flare.put("deleted", 1);
             Path backup = flare.export();
             flare.put("later", 2);
@@ -69,6 +70,11 @@ class MetadataRestoreTest {
             assertThat(flare.importing(damaged)).isEqualTo(1);
             assertThat(said.toString()).contains("Nothing was imported: ");
             Set<Path> chunks = chunks();
+            assertThat(kept.stream()
+                            .filter(file -> !chunks.contains(file))
+                            .collect(Collectors.groupingBy(Path::getFileName, Collectors.counting())))
+                    .as("a chunk of which every copy was moved")
+                    .containsValue((long) COPIES);
             flare.restore(backup);
 
             assertThat(Admin.status(flare.api).path("cluster").path("epoch").asInt())

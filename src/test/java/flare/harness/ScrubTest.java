@@ -105,12 +105,18 @@ class ScrubTest {
         assertThat(Instant.parse(last.path("ended").asText())).isAfter(killed);
         assertThat(last.path("corrupt").asInt()).isEqualTo(1);
         // The check after the restart may find the deleted file before the scrub reaches it.
-        assertThat(last.path("missing").asInt()).isBetween(0, 1);
+        if (last.path("missing").asInt() != 1) {
+            assertThat(last.path("missing").asInt()).isZero();
+            await().atMost(LIMIT)
+                    .untilAsserted(
+                            () -> assertThat(server.log()).contains("of its chunks had missing or corrupt copies"));
+        }
         assertThat(last.path("damaged").asInt()).isZero();
         assertThat(last.path("copies").asInt()).isBetween(copies.size() * COPIES - 1, copies.size() * COPIES);
 
         await().atMost(LIMIT)
                 .until(() -> DiskCensus.isCopyOf(flipped, beforeFlip) && DiskCensus.isCopyOf(deleted, beforeDelete));
+        assertThat(DiskCensus.quarantined(server.directory())).hasSize(1);
         assertAllRight();
     }
 

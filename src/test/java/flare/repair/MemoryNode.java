@@ -163,12 +163,12 @@ public final class MemoryNode implements DataNode {
 
     @Override
     public CompletionStage<CopyReceipt> restore(ChunkId chunk, CopyReceipt expected) {
-        return !discarded.containsKey(chunk)
-                ? DataNode.super.restore(chunk, expected)
-                : answer("restore", () -> {
-                    copies.put(chunk, discarded.get(chunk));
-                    return receipt(chunk);
-                });
+        return answer("restore", () -> {
+            if (discarded.containsKey(chunk)) {
+                copies.put(chunk, discarded.get(chunk));
+            }
+            return receipt(chunk);
+        });
     }
 
     @Override

@@ -45,6 +45,7 @@ final class CopyQueries {
             .onQuery(Query.FindFreed.class, CopyQueries::findFreed)
             .onQuery(Query.ListPending.class, CopyQueries::pending)
             .onQuery(Query.ListRepairs.class, CopyQueries::repairs)
+            .onQuery(Query.FindUnderReplicated.class, CopyQueries::underReplicated)
             .onQuery(Query.ExplainCopies.class, CopyQueries::explain);
 
     private final RowReader rows;
@@ -193,6 +194,19 @@ final class CopyQueries {
             }
         }
         return repairs;
+    }
+
+    private List<ChunkId> underReplicated(Query.FindUnderReplicated find) {
+        return find.chunks().stream().filter(this::isUnderReplicated).toList();
+    }
+
+    private boolean isUnderReplicated(ChunkId id) {
+        BlobRow blob = rows.read(Family.BLOB, Keys.blob(id.blob()), BlobRow.parser());
+        if (blob == null || blob.getReferences() == 0) {
+            return false;
+        }
+        ChunkRow chunk = rows.read(Family.CHUNK, Keys.chunk(id), ChunkRow.parser());
+        return chunk != null && chunk.getNodesCount() < (chunk.hasShard() ? 1 : blob.getWantedCopies());
     }
 
     private boolean isReferenced(ChunkId chunk) {

@@ -39,7 +39,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A chunk from an unknown session, or too many orphans in one pass, indicates a disk from another cluster or lost
  * metadata. The sweep then stops until an operator resumes it. Orphans on a node that was LOST for a time are expected,
- * and do not count toward the limit.
+ * and do not count toward the limit. Neither do unrecorded copies of live chunks, which reclaim leaves behind during a
+ * rebuild and which are freed only after the recorded copies were verified.
  */
 public final class OrphanSweep implements Worker {
 
@@ -232,11 +233,11 @@ public final class OrphanSweep implements Worker {
         long bytes = 0;
         if (freeing) {
             bytes = resolveUnlocated(visit, found.unlocated);
-        } else {
-            found.orphans.addAll(found.unlocated);
+        } else if (alarm.isEmpty()) {
+            countOrFree(visit, found.unlocated, false);
         }
         if (alarm.isEmpty()) {
-            countOrFree(visit, found.orphans);
+            countOrFree(visit, found.orphans, true);
         }
         if (alarm.isPresent()) {
             return new Step.Busy(bytes);
@@ -286,19 +287,19 @@ public final class OrphanSweep implements Worker {
             UnlocatedCopies.Resolution sorted = unlocated.resolve(batch, visit.node(), silent);
             bytes += sorted.bytes();
             adopted += sorted.adopted();
-            countOrFree(visit, sorted.spare());
+            countOrFree(visit, sorted.spare(), false);
         }
         return bytes;
     }
 
     /** Counts the orphans in the first phase and frees them in the second. Stops the sweep if there are too many. */
-    private void countOrFree(Visit visit, List<ChunkId> found) {
+    private void countOrFree(Visit visit, List<ChunkId> found, boolean isLimited) {
         if (found.isEmpty()) {
             return;
         }
         long expected = Math.min(visit.expected, found.size());
         visit.expected -= expected;
-        long inPass = found.size() - expected + (freeing ? freedInPass : unexpected);
+        long inPass = (isLimited ? found.size() - expected : 0) + (freeing ? freedInPass : unexpected);
         long limit = Math.max(settings.orphanStopCount(), (long) (settings.orphanStopShare() * copies));
         if (!limitLifted && inPass > limit) {
             stop("found more than " + Plurals.count(limit, "orphan") + ", most recently on node " + visit.node()

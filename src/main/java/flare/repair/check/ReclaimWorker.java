@@ -34,7 +34,7 @@ import java.util.function.LongSupplier;
  * Reclaims the space of unreferenced data. It first marks the copies of dead blobs as FREED. It deletes a FREED copy
  * once no reader can be using it, that is, once every live session's read mark has passed the log index at which the
  * copy was freed (invariant I13). The FREED row is cleared only when the node confirms the deletion (invariant I12), so
- * the rows of a node that is down or has a failed disk are kept.
+ * the rows of a node that is down or has a failed disk are kept. {@link KeptCopies} postpones deletions during a rebuild.
  */
 public class ReclaimWorker implements Worker {
 
@@ -57,6 +57,7 @@ public class ReclaimWorker implements Worker {
     private final RepairSettings settings;
     private final LongSupplier nanoTime;
     private final long term;
+    private final KeptCopies keptCopies;
     /** The position in each node's FREED rows. A node without an entry starts from the beginning. */
     private final Map<NodeId, ChunkId> cursors = new HashMap<>();
     /** Nodes that the current scan has finished. The scan ends, and the worker pauses, when all nodes are finished. */
@@ -84,6 +85,7 @@ public class ReclaimWorker implements Worker {
         this.settings = settings;
         this.nanoTime = nanoTime;
         this.term = term;
+        this.keptCopies = new KeptCopies(metadata, term);
     }
 
     @Override
@@ -94,6 +96,7 @@ public class ReclaimWorker implements Worker {
     @Override
     public Step step() {
         progress |= freeDeadBlobs();
+        keptCopies.freeUnneeded();
         boolean more = false;
         // Read the sessions before the FREED rows. It is safe to miss a session that opens after this read, because a
         // session never uses copies that were freed before it opened (invariant I13).
@@ -161,6 +164,7 @@ public class ReclaimWorker implements Worker {
         final List<Command.FreedCopy> deleted = new ArrayList<>();
         final List<String> errors = new ArrayList<>();
         List<Command.FreedCopy> due = List.of();
+        int kept;
         int parallelism;
         int failures = -1;
         boolean unconfirmed;
@@ -206,8 +210,12 @@ public class ReclaimWorker implements Worker {
         long listedNanos = nanoTime.getAsLong();
         List<Command.FreedCopy> rows = metadata.read(new Query.ListFreed(node.id(), after, settings.batch()));
         Deletion deletion = new Deletion(node, rows, after.isEmpty(), listedNanos);
-        List<Command.FreedCopy> due =
+        List<Command.FreedCopy> unread =
                 rows.stream().filter(row -> row.index() < below).toList();
+        Set<Command.FreedCopy> kept = keptCopies.keepNeeded(unread);
+        List<Command.FreedCopy> due =
+                unread.stream().filter(row -> !kept.contains(row)).toList();
+        deletion.kept = kept.size();
         if (node.state() == NodeState.LOST) {
             // A LOST node cannot confirm deletions, so clear its rows now. If the node comes back, the orphan sweep
             // finds the leftover copies.
@@ -306,7 +314,7 @@ public class ReclaimWorker implements Worker {
         boolean responding = !consecutiveFailures.containsKey(node);
         boolean isBehind = responding && !one.due.isEmpty();
         int seen = isBehind ? one.rows.indexOf(one.due.get(0)) : one.rows.size();
-        int left = seen - one.deleted.size();
+        int left = Math.max(0, seen - one.deleted.size() - one.kept);
         waiting.merge(node, left, (before, now) -> one.firstPage ? now : before + now);
         boolean lastPage = one.rows.size() < settings.batch();
         if (isBehind) {

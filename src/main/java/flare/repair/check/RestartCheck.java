@@ -6,6 +6,7 @@ import flare.data.DataNodes;
 import flare.metadata.Command;
 import flare.metadata.Query;
 import flare.metadata.WorkerCursor;
+import flare.model.DataLossAlarms;
 import flare.model.NodeId;
 import flare.model.text.Plurals;
 import flare.repair.check.RestartScan.Visit;
@@ -193,8 +194,8 @@ public final class RestartCheck implements Worker {
         long without = damaged.values().stream().mapToLong(Long::longValue).sum();
         Optional<String> alarm = without == 0
                 ? Optional.empty()
-                : Optional.of(Plurals.count(without, "chunk has", "chunks have")
-                        + " no good copy after a node restart; see the log for their ids");
+                : Optional.of(Plurals.count(without, "chunk has", "chunks have") + " " + DataLossAlarms.NO_GOOD_COPY
+                        + " after a node restart; see the log for their ids");
         return new Stats(done, now == null ? waits.size() : now.visits().size(), note, alarm);
     }
 }

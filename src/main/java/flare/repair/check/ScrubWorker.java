@@ -3,6 +3,7 @@ package flare.repair.check;
 import flare.metadata.Command;
 import flare.metadata.Query;
 import flare.model.ChunkId;
+import flare.model.DataLossAlarms;
 import flare.model.NodeId;
 import flare.model.NodeState;
 import flare.model.layout.ChunkRecord;
@@ -280,7 +281,8 @@ final class ScrubWorker implements Worker {
         long without = Math.max(now.pass().damaged(), now.last().damaged());
         if (without > 0) {
             String examples = damaged.isEmpty() ? "see the log for their ids" : "for example " + damaged;
-            return Optional.of(Plurals.count(without, "chunk has", "chunks have") + " no good copy (" + examples + ")");
+            return Optional.of(Plurals.count(without, "chunk has", "chunks have") + " " + DataLossAlarms.NO_GOOD_COPY
+                    + " (" + examples + ")");
         }
         damaged.clear();
         return pace.isOverdue(now, nowMillis)

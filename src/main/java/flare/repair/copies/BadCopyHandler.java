@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -62,7 +63,8 @@ public final class BadCopyHandler {
     /** Verifies the chunks' copies and drops bad ones. Copies on {@code lost} nodes are left to healing. */
     public List<Result> check(List<ChunkRecord> chunks, Set<NodeId> lost) {
         Round first = verify(chunks, lost);
-        Set<ChunkId> recovered = recover(findUnavailable(chunks, first)).keySet();
+        Set<ChunkId> recovered =
+                recover(findUnavailable(chunks, first, first::lacksGoodCopy)).keySet();
         if (recovered.isEmpty()) {
             return resolve(first);
         }
@@ -78,6 +80,14 @@ public final class BadCopyHandler {
         return recovery.recover(chunks);
     }
 
+    /** Searches for the chunks that cannot be read or rebuilt now, for whatever reason. Returns true if any was found. */
+    public boolean recoverUnavailable(List<ChunkId> ids) {
+        List<ChunkRecord> chunks = lookUp(ids);
+        Round round = verify(chunks, lostNodes());
+        return !recover(findUnavailable(chunks, round, chunk -> !round.hasGoodCopy(chunk)))
+                .isEmpty();
+    }
+
     private Round verify(List<ChunkRecord> chunks, Set<NodeId> lost) {
         long checkedAt = metadata.appliedIndex();
         List<ChunkRecord> reachable =
@@ -87,10 +97,11 @@ public final class BadCopyHandler {
     }
 
     /** Returns the chunks that lack a good copy and cannot be rebuilt, including other such shards of their stripes. */
-    private Collection<ChunkRecord> findUnavailable(List<ChunkRecord> chunks, Round round) {
+    private Collection<ChunkRecord> findUnavailable(
+            List<ChunkRecord> chunks, Round round, Predicate<ChunkRecord> lacksGoodCopy) {
         Map<ChunkId, ChunkRecord> unavailable = new HashMap<>();
         for (ChunkRecord chunk : chunks) {
-            if (!round.lacksGoodCopy(chunk) || unavailable.containsKey(chunk.id())) {
+            if (!lacksGoodCopy.test(chunk) || unavailable.containsKey(chunk.id())) {
                 continue;
             }
             if (chunk.shard().isPresent()) {
@@ -98,7 +109,7 @@ public final class BadCopyHandler {
                         .filter(check -> check.sourcesFor(chunk.id()).isEmpty())
                         .stream()
                         .flatMap(check -> check.stripe().shards().stream())
-                        .filter(round::lacksGoodCopy)
+                        .filter(lacksGoodCopy)
                         .forEach(shard -> unavailable.put(shard.id(), shard));
             } else if (!chunk.nodes().isEmpty()) {
                 unavailable.put(chunk.id(), chunk);
@@ -129,6 +140,10 @@ public final class BadCopyHandler {
             Set<NodeId> lost,
             Set<ChunkRecord> verified,
             Map<ChunkId, Map<NodeId, Verdict>> verdicts) {
+
+        boolean hasGoodCopy(ChunkRecord chunk) {
+            return verdicts.getOrDefault(chunk.id(), Map.of()).containsValue(Verdict.GOOD);
+        }
 
         /** Returns true if no copy is good, unless that is only because none could be checked. */
         boolean lacksGoodCopy(ChunkRecord chunk) {

@@ -43,6 +43,7 @@ final class CopyRecovery {
                 .filter(node -> node.state() == NodeState.ACTIVE || node.state() == NodeState.DRAINING)
                 .map(NodeInfo::id)
                 .toList();
+        cancelDeletions(chunks, nodes);
         // No other status qualifies: the chunk may have been deleted, or a transfer or deletion may be in flight.
         for (CopyStatus status : List.of(CopyStatus.LOCATED, CopyStatus.UNLOCATED)) {
             List<ChunkRecord> wanted = chunks.stream()
@@ -61,6 +62,23 @@ final class CopyRecovery {
                     }));
         }
         return found;
+    }
+
+    /** Clears the FREED rows of chunks that await a rebuild. Reclaim does the same, but it may be paused or behind. */
+    private void cancelDeletions(Collection<ChunkRecord> chunks, List<NodeId> nodes) {
+        List<ChunkId> needed = metadata.read(new Query.FindUnderReplicated(
+                chunks.stream().map(ChunkRecord::id).toList()));
+        List<ChunkRecord> records =
+                chunks.stream().filter(chunk -> needed.contains(chunk.id())).toList();
+        List<Command.FreedCopy> rows = new ArrayList<>();
+        for (ChunkRecord chunk : onNodesWith(CopyStatus.FREED, records, nodes)) {
+            chunk.nodes()
+                    .forEach(node ->
+                            metadata.read(new Query.FindFreed(node, chunk.id())).ifPresent(rows::add));
+        }
+        if (!rows.isEmpty()) {
+            metadata.submit(new Command.ClearFreed(rows));
+        }
     }
 
     /** Replaces the locations of each chunk with the nodes on which its copy has the given status. */

@@ -59,7 +59,7 @@ public final class Copier {
      * @param failed sources that failed before one succeeded
      * @param reason the reason if no copy was created; otherwise empty
      * @param verifiedBytes the bytes of other shards that were read to find good sources for a reconstruction
-     * @param unrecoverable true if the chunk is a shard whose stripe has too few good shards to reconstruct it
+     * @param unrecoverable true if no source supplied a good copy, and too few good shards exist to reconstruct it
      */
     record Result(
             ChunkRecord chunk,
@@ -74,9 +74,7 @@ public final class Copier {
         }
 
         static Result failure(PlannedPull plan, RuntimeException cause) {
-            boolean unrecoverable = plan.stripe().isPresent()
-                    && cause instanceof FlareException error
-                    && error.fault() == Fault.DATA_DAMAGED;
+            boolean unrecoverable = cause instanceof FlareException error && error.fault() == Fault.DATA_DAMAGED;
             return new Result(
                     plan.chunk(),
                     Optional.empty(),
@@ -147,7 +145,8 @@ public final class Copier {
         this.targets = new CopyTargets(metadata, dataNodes, placement, pullTargets);
         this.planner = new CopyPlanner(metadata, targets, removal, term);
         this.checks = new CopyChecks(metadata, dataNodes);
-        this.badCopies = new BadCopyHandler(metadata, verifier);
+        this.badCopies =
+                new BadCopyHandler(metadata, new CopyVerifier(dataNodes, sources.healthy, 1, settings.callTimeout()));
         this.term = term;
     }
 
@@ -327,6 +326,10 @@ public final class Copier {
         if (!suspects.isEmpty()) {
             badCopies.check(suspects, badCopies.lostNodes());
         }
+    }
+
+    BadCopyHandler badCopies() {
+        return badCopies;
     }
 
     public CopyChecks checks() {

@@ -3,6 +3,7 @@ package flare.repair.heal;
 import flare.config.RepairSettings;
 import flare.metadata.Query;
 import flare.model.ChunkId;
+import flare.model.DataLossAlarms;
 import flare.model.NodeId;
 import flare.model.NodeInfo;
 import flare.model.NodeState;
@@ -40,6 +41,7 @@ final class Evacuation {
     private final BlockingMetadata metadata;
     private final Copier copier;
     private final UnrecoverableShards unrecoverableShards;
+    private final SourceSearch search;
     private final RepairSettings settings;
     private final WalkBackoff<NodeSnapshot> backoff;
     private Optional<ChunkId> after = Optional.empty();
@@ -60,11 +62,13 @@ final class Evacuation {
             BlockingMetadata metadata,
             Copier copier,
             UnrecoverableShards unrecoverableShards,
+            SourceSearch search,
             RepairSettings settings,
             LongSupplier nanoTime) {
         this.metadata = metadata;
         this.copier = copier;
         this.unrecoverableShards = unrecoverableShards;
+        this.search = search;
         this.settings = settings;
         this.backoff = new WalkBackoff<>(settings.interval().multipliedBy(BLOCKED_INTERVALS), nanoTime);
     }
@@ -174,7 +178,7 @@ final class Evacuation {
     }
 
     Optional<String> alarm() {
-        return unrecoverable.map(example -> UnrecoverableShards.CANNOT_REBUILD
+        return unrecoverable.map(example -> DataLossAlarms.CANNOT_REBUILD
                 + ", because too many of the disks that held it have failed. Run 'flare fsck --disks' to list the damaged"
                 + " objects, and bring a failed disk back if you can. Example: " + example);
     }
@@ -261,6 +265,9 @@ final class Evacuation {
         Set<NodeId> sources = new HashSet<>(snapshot.targets.sources());
         sources.removeAll(lost);
         HealTargets available = new HealTargets(sources, snapshot.targets.targets());
+        if (!available.isReadable(stripe)) {
+            search.add(shard.id());
+        }
         Optional<String> found = available.obstacle(shard, stripe);
         if (found.isEmpty() && !isGone(shard, snapshot) && needsAllTargets(stripe, snapshot, available)) {
             return Optional.of(
@@ -277,11 +284,13 @@ final class Evacuation {
     private Optional<String> findObstacle(ChunkRecord chunk, NodeSnapshot snapshot) {
         List<NodeId> others = notLost(chunk, snapshot.nodes);
         if (others.isEmpty()) {
+            search.add(chunk.id());
             unrecoverable = Optional.of("chunk " + chunk.id() + " has no copy left");
             unrecoverableInWalk = true;
             return Optional.of("chunk " + chunk.id() + " has copies only on LOST nodes " + chunk.nodes());
         }
         if (others.stream().noneMatch(snapshot.targets.sources()::contains)) {
+            search.add(chunk.id());
             unreachableSources.addAll(others);
             return Optional.of("no node with a copy of chunk " + chunk.id() + " responds");
         }
@@ -298,6 +307,9 @@ final class Evacuation {
             ChunkRecord chunk = result.chunk();
             bytes += result.bytes();
             unrecoverableShards.update(result);
+            if (result.unrecoverable()) {
+                search.add(chunk.id());
+            }
             if (result.succeeded()) {
                 changedInWalk++;
                 copied.add(chunk);

@@ -42,6 +42,7 @@ final class HealQueue {
     private static final int WASTED_TIME_FACTOR = 4;
 
     private final BlockingMetadata metadata;
+    private final SourceSearch search;
     private final RepairSettings settings;
     private final LongSupplier nanoTime;
     private final Map<ChunkId, Long> deferredUntilNanos = new HashMap<>();
@@ -51,8 +52,9 @@ final class HealQueue {
     private long left;
     private String obstacle = "";
 
-    HealQueue(BlockingMetadata metadata, RepairSettings settings, LongSupplier nanoTime) {
+    HealQueue(BlockingMetadata metadata, SourceSearch search, RepairSettings settings, LongSupplier nanoTime) {
         this.metadata = metadata;
+        this.search = search;
         this.settings = settings;
         this.nanoTime = nanoTime;
         this.backoffUntilNanos = nanoTime.getAsLong();
@@ -245,9 +247,17 @@ final class HealQueue {
     private Optional<String> obstacleOf(RepairItem item, HealTargets targets) {
         ChunkRecord chunk = item.chunk();
         if (chunk.shard().isEmpty() || ExcessCopies.hasExcess(item)) {
+            if (!targets.isReadable(chunk)) {
+                search.add(chunk.id());
+            }
             return targets.obstacle(item);
         }
-        return metadata.read(new Query.GetStripe(chunk.id())).flatMap(stripe -> targets.obstacle(chunk, stripe));
+        return metadata.read(new Query.GetStripe(chunk.id())).flatMap(stripe -> {
+            if (!targets.isReadable(stripe)) {
+                search.add(chunk.id());
+            }
+            return targets.obstacle(chunk, stripe);
+        });
     }
 
     private boolean isFull(StepBudget budget, List<RepairItem> due, RepairItem next) {

@@ -61,7 +61,12 @@ public record HealTargets(Set<NodeId> sources, Set<NodeId> targets) {
         return stripe.nodes().containsAll(targets) ? Optional.of(noTarget(shard)) : Optional.empty();
     }
 
-    private boolean isReadable(ChunkRecord chunk) {
+    /** Returns true if enough shards are on responding nodes to reconstruct the others. */
+    boolean isReadable(Stripe stripe) {
+        return stripe.shards().stream().filter(this::isReadable).count() >= stripe.dataShards();
+    }
+
+    boolean isReadable(ChunkRecord chunk) {
         return chunk.nodes().stream().anyMatch(sources::contains);
     }
 

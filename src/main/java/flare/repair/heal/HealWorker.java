@@ -57,6 +57,7 @@ public final class HealWorker implements Worker {
     private final HealTargets.NodeChecks checks;
     private final HealQueue queue;
     private final UnrecoverableShards unrecoverable;
+    private final SourceSearch search;
     private final LongSupplier nanoTime;
 
     private long leftoversDueNanos;
@@ -85,11 +86,12 @@ public final class HealWorker implements Worker {
         this.metadata = metadata;
         this.copier = copier;
         this.unrecoverable = new UnrecoverableShards(metadata);
-        this.evacuation = new Evacuation(metadata, copier, unrecoverable, settings, nanoTime);
+        this.search = new SourceSearch(copier.badCopies(), settings.interval(), nanoTime);
+        this.evacuation = new Evacuation(metadata, copier, unrecoverable, search, settings, nanoTime);
         this.excess = new ExcessCopies(copier);
         this.settings = settings;
         this.checks = checks;
-        this.queue = new HealQueue(metadata, settings, nanoTime);
+        this.queue = new HealQueue(metadata, search, settings, nanoTime);
         this.nanoTime = nanoTime;
         this.stepBeganNanos = nanoTime.getAsLong();
         this.leftoversDueNanos = stepBeganNanos;
@@ -126,6 +128,10 @@ public final class HealWorker implements Worker {
                 : heal(usages, targets).or(() -> evacuate(usages, targets));
         if (step.isPresent()) {
             return step.get();
+        }
+        // Search only when nothing else can be done, because a search of a large disk takes minutes.
+        if (search.step()) {
+            return new Step.Busy(0);
         }
         aheadNanos = 0;
         settled = queue.isEmpty() && copiesOnLeavingNodes == 0 && !hasLeftovers;
@@ -254,6 +260,9 @@ public final class HealWorker implements Worker {
         for (Copier.Result result : copier.copy(chunks, nodes)) {
             bytes += result.bytes();
             unrecoverable.update(result);
+            if (result.unrecoverable()) {
+                search.add(result.chunk().id());
+            }
             if (result.succeeded()) {
                 done++;
                 queue.healed();

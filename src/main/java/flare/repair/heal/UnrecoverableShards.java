@@ -2,6 +2,7 @@ package flare.repair.heal;
 
 import flare.metadata.Query;
 import flare.model.ChunkId;
+import flare.model.DataLossAlarms;
 import flare.model.NodeId;
 import flare.model.NodeInfo;
 import flare.worker.BlockingMetadata;
@@ -15,9 +16,6 @@ import java.util.Optional;
  * a stripe look repairable, so only a failed attempt reveals the damage.
  */
 final class UnrecoverableShards {
-
-    /** The start of every alarm about lost data. The console recognizes such an alarm by these words. */
-    static final String CANNOT_REBUILD = "some data cannot be rebuilt";
 
     private static final int MAX_TRACKED = 5_000;
 
@@ -35,7 +33,7 @@ final class UnrecoverableShards {
     void update(Copier.Result result) {
         if (result.succeeded()) {
             reasons.remove(result.chunk().id());
-        } else if (result.unrecoverable() && reasons.size() < MAX_TRACKED) {
+        } else if (result.unrecoverable() && result.chunk().shard().isPresent() && reasons.size() < MAX_TRACKED) {
             reasons.put(result.chunk().id(), result.reason());
         }
         updateAlarm();
@@ -61,7 +59,7 @@ final class UnrecoverableShards {
     private void updateAlarm() {
         alarm = reasons.values().stream()
                 .findFirst()
-                .map(reason -> CANNOT_REBUILD
+                .map(reason -> DataLossAlarms.CANNOT_REBUILD
                         + ", because too few good shards are left. Run 'flare fsck --disks' to list the damaged objects. Example: "
                         + reason);
     }

@@ -19,6 +19,8 @@ import java.util.List;
 import java.util.LongSummaryStatistics;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Runs queries on {@link ModelState} by brute force. */
@@ -185,6 +187,12 @@ final class ModelQueries {
                     .sorted(FEWEST_COPIES_FIRST)
                     .limit(list.limit())
                     .toList();
+        } else if (query instanceof Query.FindUnderReplicated find) {
+            Set<ChunkId> lacking = repairQueue()
+                    .filter(item -> blob(item).count > 0 && item.chunk().nodes().size() < item.wanted())
+                    .map(item -> item.chunk().id())
+                    .collect(Collectors.toSet());
+            return find.chunks().stream().filter(lacking::contains).toList();
         } else if (query instanceof Query.ExplainCopies explain) {
             return explain.chunks().stream()
                     .map(chunk -> state.copies.reportedStatus(new ModelCopies.Copy(explain.node(), chunk)))

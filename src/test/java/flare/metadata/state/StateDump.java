@@ -67,6 +67,7 @@ final class StateDump {
             chunks.add(new ChunkId(blob, 0));
             chunks.add(new ChunkId(blob, 2));
         }
+        queries.add(new Query.FindUnderReplicated(chunks));
         for (int node = 1; node <= 5; node++) {
             queries.add(new Query.ListFreed(new NodeId(node), Optional.empty(), ALL));
             queries.add(new Query.ExplainCopies(new NodeId(node), chunks));

@@ -18,7 +18,7 @@ class BadCopyHandlerTest {
 
     private final World world = new World(3, 2);
 
-    /** The record is stale: the old node no longer has the copy, and the new node was not asked. */
+    /** The record is stale: the old node no longer has the copy, and the new node is down. */
     @Test
     void doesNotReportAChunkAsDamagedIfItsGoodCopyHasMoved() {
         world.put("key", 1, 2, 1, 2);
@@ -30,6 +30,7 @@ class BadCopyHandlerTest {
         world.metadata.renew();
         World.untilIdle(world.reclaim(world.metadata));
         assertThat(world.node(2).copies).isEmpty();
+        world.node(3).up = false;
         world.node(1).copies.put(read.get(0).id(), new MemoryNode.Copy(0, World.CHUNK_BYTES, 0));
 
         ScrubPass found = world.badCopyHandler().check(read, Set.of()).get(0).found();

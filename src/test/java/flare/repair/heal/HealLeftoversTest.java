@@ -10,7 +10,6 @@ import flare.model.FlareException;
 import flare.model.NodeId;
 import flare.model.layout.ChunkRecord;
 import flare.repair.LatePlan;
-import flare.repair.MemoryNode;
 import flare.repair.World;
 import java.util.List;
 import java.util.Objects;
@@ -93,11 +92,10 @@ class HealLeftoversTest {
     @Test
     void aTargetThatFailsLeavesAFreedRowAndTheChunkIsTriedAgainLater() {
         world.put("key", 1, 2, 1);
-        ChunkId chunk = world.records().get(0).id();
-        MemoryNode.Copy copy = world.node(1).copies.remove(chunk);
+        world.node(2).cutOff.add(1);
         World.untilIdle(heal);
         assertThat(world.freed(2)).hasSize(1);
-        world.node(1).copies.put(chunk, copy);
+        world.node(2).cutOff.clear();
         World.untilIdle(heal);
         assertThat(world.records().get(0).nodes()).hasSize(1);
         world.nowNanos += World.SETTINGS.interval().toNanos() * 5;
