@@ -14,8 +14,9 @@ final class DiagnosisLines {
 
     private DiagnosisLines() {}
 
+    /** Returns 0 for DEGRADED, because scripts poll the status while a node is down or a disk is being replaced. */
     static int exitCode(Diagnosis diagnosis) {
-        if (diagnosis.worst() == Severity.FAIL) {
+        if (diagnosis.verdict() == Diagnosis.Verdict.UNHEALTHY) {
             return ExitCode.FAILURE;
         }
         return diagnosis.verdict() == Diagnosis.Verdict.UNKNOWN ? ExitCode.UNREACHABLE : 0;

@@ -4,6 +4,7 @@ import flare.admin.doctor.Diagnosis;
 import flare.admin.doctor.Finding;
 import flare.admin.doctor.Severity;
 import flare.cli.common.AdminConnection;
+import flare.cli.common.ExitCode;
 import java.io.PrintWriter;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -38,7 +39,8 @@ final class DoctorCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        return DiagnosisLines.exitCode(server.get("/admin/doctor?scope=cluster", Diagnosis.class, this::print));
+        Diagnosis diagnosis = server.get("/admin/doctor?scope=cluster", Diagnosis.class, this::print);
+        return diagnosis.worst() == Severity.FAIL ? ExitCode.FAILURE : DiagnosisLines.exitCode(diagnosis);
     }
 
     private void print(Diagnosis report, PrintWriter out) {

@@ -23,8 +23,8 @@ import picocli.CommandLine.Mixin;
         mixinStandardHelpOptions = true,
         description = {
             "Show the cluster, its data nodes and its background work.",
-            "The first line is the verdict on the whole cluster, as in 'flare doctor'. Exits with status 1 if there "
-                    + "is a problem, and with status 3 if the server or the leader is unreachable."
+            "The first line is the verdict on the whole cluster, as in 'flare doctor'. Exits with status 1 if it "
+                    + "is UNHEALTHY, and with status 3 if the server or the leader is unreachable."
         },
         footerHeading = "%nExamples:%n",
         footer = {

@@ -22,6 +22,24 @@ class ClusterReportsTest {
     private static final String NEW = "the new cluster secret of this test\n";
 
     @Test
+    void isOnlyDegradedWhileWritesWorkAndNoAlarmIsRaised() {
+        Finding down = new Finding("data node", "2", Severity.FAIL, "does not respond", "Start it");
+        ProcessReport leader = report("a", Map.of(), down);
+        ProcessReport blocked = PeerReports.parse(
+                "b", "{\"nodes\":[],\"workers\":[],\"obstacles\":[\"no space\"]}".getBytes(StandardCharsets.UTF_8));
+
+        assertThat(diagnose(leader).verdict()).hasToString("DEGRADED");
+        assertThat(diagnose(report("b", Map.of(), down)).verdict()).isEqualTo(Verdict.UNKNOWN);
+        assertThat(diagnose(leader, olderReport("b", "{\"name\":\"audit\",\"alarm\":\"stuck\"}"))
+                        .verdict())
+                .isEqualTo(Verdict.UNHEALTHY);
+        assertThat(diagnose(leader, blocked).verdict()).isEqualTo(Verdict.UNHEALTHY);
+        assertThat(diagnose(leader, blocked).findings())
+                .extracting(Finding::value)
+                .contains("no space");
+    }
+
+    @Test
     void mergesEqualFindingsAndNamesTheSourceOfOthers() {
         Finding rule = new Finding("policy", "p", Severity.WARN, "too wide", "Narrow it");
         Finding disk = new Finding("disks", "/d", Severity.FAIL, "failed", "Replace it");

@@ -60,7 +60,7 @@ class ClusterVerdictTest {
                 .start();
         third.awaitReady();
 
-        awaitVerdict(1, "UNHEALTHY failed checks: settings", "flare.s3.root-secret-key", "another on node3.test");
+        awaitVerdict(0, "DEGRADED  failed checks: settings", "flare.s3.root-secret-key", "another on node3.test");
         eventually(() -> assertThat(third.log())
                 .contains("flare.s3.root-secret-key differs")
                 .doesNotContain(PASSWORD));
@@ -83,7 +83,8 @@ class ClusterVerdictTest {
                 assertThat(run(machine, exitCode, "status"))
                         .startsWith(firstLine + "\n")
                         .contains(inStatus);
-                assertThat(run(machine, exitCode, "doctor")).startsWith(firstLine + "\n");
+                assertThat(run(machine, firstLine.startsWith("HEALTHY") ? 0 : 1, "doctor"))
+                        .startsWith(firstLine + "\n");
             });
         }
     }

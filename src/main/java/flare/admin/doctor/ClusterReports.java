@@ -39,14 +39,18 @@ public record ClusterReports(List<ProcessReport> reports, Map<String, String> un
     public Diagnosis diagnose() {
         List<Finding> findings = findings();
         Severity worst = DoctorReport.of(findings).worst();
-        if (worst == Severity.FAIL) {
+        if (reports.stream().anyMatch(ProcessReport::isUnhealthy)) {
             return new Diagnosis(Verdict.UNHEALTHY, summarizeFailures(findings), worst, findings);
         }
-        if (reports.stream().allMatch(report -> report.status().raft() == null)) {
-            return new Diagnosis(Verdict.HEALTHY, "no problems found in this data-only process", worst, findings);
-        }
-        if (leader().isEmpty()) {
+        boolean isDataOnly = reports.stream().allMatch(report -> report.status().raft() == null);
+        if (!isDataOnly && leader().isEmpty()) {
             return new Diagnosis(Verdict.UNKNOWN, NO_LEADER_REPORT, worst, findings);
+        }
+        if (worst == Severity.FAIL) {
+            return new Diagnosis(Verdict.DEGRADED, summarizeFailures(findings), worst, findings);
+        }
+        if (isDataOnly) {
+            return new Diagnosis(Verdict.HEALTHY, "no problems found in this data-only process", worst, findings);
         }
         String gap = unreachable.isEmpty() ? "" : ", but could not check " + String.join(", ", unreachable.keySet());
         return new Diagnosis(Verdict.HEALTHY, "no problems found" + gap, worst, findings);

@@ -18,8 +18,10 @@ public record Diagnosis(@Nullable Verdict verdict, @Nullable String summary, Sev
 
     public enum Verdict {
         HEALTHY,
+        /** A check has failed, but all processes accept writes, and there is no alarm or unreadable data. */
+        DEGRADED,
         UNHEALTHY,
-        /** No check has failed, but the leader did not report its alarms. */
+        /** Nothing is known to be unhealthy, but the leader did not report its alarms. */
         UNKNOWN
     }
 

@@ -25,6 +25,9 @@ public final class Doctor {
     private @Nullable CompletableFuture<DoctorReport> currentRun;
     private @Nullable CompletableFuture<DoctorReport> currentQuickRun;
 
+    /** The last full report if it has a failed fsync measurement, and otherwise null. */
+    private volatile @Nullable DoctorReport failedMeasurement;
+
     public Doctor(List<Check> checks, Duration timeout) {
         this.checks = List.copyOf(checks);
         this.timeout = timeout;
@@ -40,14 +43,28 @@ public final class Doctor {
     public synchronized CompletionStage<DoctorReport> run() {
         CompletableFuture<DoctorReport> run = currentRun;
         if (run == null || run.isDone()) {
-            run = runAll(Check::run, timeout);
+            run = runAll(Check::run, timeout).thenApply(report -> {
+                boolean failed = report.findings().stream()
+                        .anyMatch(found -> found.severity() == Severity.FAIL
+                                && found.check().equals(DiskCheck.SYNC));
+                failedMeasurement = failed ? report : null;
+                return report;
+            });
             currentRun = run;
         }
         return run.copy();
     }
 
-    /** Like {@link #run}, but without the measurements ({@link Check#runQuickly}). */
+    /**
+     * Like {@link #run}, but without the measurements ({@link Check#runQuickly}). A failed measurement is repeated until
+     * it passes, so that it is part of the verdict on all machines.
+     */
     public synchronized CompletionStage<DoctorReport> runQuickly() {
+        DoctorReport failed = failedMeasurement;
+        if (failed != null) {
+            return run().toCompletableFuture()
+                    .completeOnTimeout(failed, QUICK_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+        }
         CompletableFuture<DoctorReport> run = currentQuickRun;
         if (run == null || run.isDone()) {
             run = runAll(Check::runQuickly, QUICK_TIMEOUT);

@@ -253,7 +253,9 @@ public final class NodesCheck implements Check {
                 ? "Its copies are being recreated on other nodes"
                 : "Its copies will be recreated on other nodes after flare.repair.drain-after, or "
                         + "immediately with 'flare node drain " + node.id() + "'";
-        return copies + "; " + NodeView.failedDiskInstructions(node.id()) + ". A replacement disk joins as a new node";
+        return "See the log for the cause. If you can correct it, such as a read-only mount, do so and restart the"
+                + " node. Otherwise, replace the disk. " + copies + "; " + NodeView.failedDiskInstructions(node.id())
+                + ". A replacement disk joins as a new node";
     }
 
     private static boolean isRejection(@Nullable Throwable failure) {

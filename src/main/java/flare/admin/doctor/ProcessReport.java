@@ -26,18 +26,33 @@ public record ProcessReport(String name, Status status, List<Finding> checks, Ma
         return status.raft() != null && status.raft().leading();
     }
 
+    boolean isUnhealthy() {
+        return !obstacles().isEmpty()
+                || status.workers().stream().anyMatch(worker -> worker.alarm() != null)
+                || reportsUnreadableData();
+    }
+
+    private List<String> obstacles() {
+        return Objects.requireNonNullElse(status.obstacles(), List.of());
+    }
+
     boolean reportsUnreadableData() {
         return status.workers().stream().anyMatch(WorkerStatus::reportsUnreadableData)
                 || checks.stream().map(Finding::check).anyMatch(FailedReadsCheck.UNREADABLE::equals);
     }
 
-    /** Returns the results of the checks, and the alarms and warnings of the status that no check has reported. */
+    /** Returns the results of the checks, and the alarms, obstacles and warnings of the status that no check has reported. */
     List<Finding> findings() {
         List<Finding> findings = new ArrayList<>();
         for (WorkerStatus worker : status.workers()) {
             String alarm = worker.alarm();
             if (alarm != null && !isReported(alarm, Severity.FAIL)) {
                 findings.add(new Finding("alarm", "worker " + worker.name(), Severity.FAIL, alarm, null));
+            }
+        }
+        for (String obstacle : obstacles()) {
+            if (checks.stream().map(Finding::value).noneMatch(obstacle::equals)) {
+                findings.add(ReadyCheck.notReady(obstacle));
             }
         }
         for (String warning : Objects.requireNonNullElse(status.warnings(), List.<String>of())) {

@@ -26,9 +26,11 @@ public final class ReadyCheck implements Check {
                 .get()
                 .thenApply(reasons -> reasons.isEmpty()
                         ? List.of(Finding.ok(NAME, "this process", "yes"))
-                        : reasons.stream()
-                                .map(reason -> Finding.fail(NAME, "this process", reason, hint(reason)))
-                                .toList());
+                        : reasons.stream().map(ReadyCheck::notReady).toList());
+    }
+
+    static Finding notReady(String reason) {
+        return Finding.fail(NAME, "this process", reason, hint(reason));
     }
 
     /** A reason that names a command already contains its remedy. */

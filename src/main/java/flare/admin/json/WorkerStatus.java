@@ -1,5 +1,6 @@
 package flare.admin.json;
 
+import flare.model.DataLossAlarms;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,9 +30,9 @@ public record WorkerStatus(
         return name.equals("heal");
     }
 
-    /** Returns true if the alarm means that objects cannot be read. Older versions use the same words. */
+    /** Returns true if the alarm means that objects cannot be read. */
     public boolean reportsUnreadableData() {
-        return alarm != null && (alarm.contains("no good copy") || alarm.contains("some data cannot be rebuilt"));
+        return alarm != null && DataLossAlarms.matches(alarm);
     }
 
     /** Returns true if this is the heal worker and it is not working. No end time can be estimated then. */

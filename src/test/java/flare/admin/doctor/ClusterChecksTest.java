@@ -369,7 +369,8 @@ class ClusterChecksTest {
         nodes.remove(1);
         node(2, "", NodeState.DRAINING, Optional.of("its disk failed"), new DataNodeReport(NOW, "failed", 0));
         assertThat(onlyBad(nodes()).wayOut())
-                .startsWith(
+                .contains(
+                        "restart the node",
                         "Its copies are being recreated on other nodes; when it has no copies left, run 'flare node lost 2'");
     }
 

@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.tuple;
 
 import java.net.URI;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -35,6 +37,36 @@ class DoctorTest {
 
     private static DoctorReport get(CompletionStage<DoctorReport> stage) throws Exception {
         return stage.toCompletableFuture().get(10, TimeUnit.SECONDS);
+    }
+
+    @Test
+    void quickRunsRepeatAFailedMeasurementUntilItPasses() throws Exception {
+        Deque<Finding> measurements = new ArrayDeque<>(List.of(
+                Finding.fail(DiskCheck.SYNC, "", "slow", "Replace it"),
+                Finding.fail(DiskCheck.SYNC, "", "slow", "Replace it"),
+                Finding.ok(DiskCheck.SYNC, "", "fast")));
+        Check disk = new Check() {
+            @Override
+            public String name() {
+                return DiskCheck.SYNC;
+            }
+
+            @Override
+            public CompletionStage<List<Finding>> run() {
+                return CompletableFuture.completedStage(List.of(measurements.remove()));
+            }
+
+            @Override
+            public CompletionStage<List<Finding>> runQuickly() {
+                return CompletableFuture.completedStage(List.of());
+            }
+        };
+        Doctor doctor = new Doctor(List.of(disk), LIMIT);
+
+        assertThat(get(doctor.run()).worst()).isEqualTo(Severity.FAIL);
+        assertThat(get(doctor.runQuickly()).worst()).isEqualTo(Severity.FAIL);
+        assertThat(get(doctor.runQuickly()).worst()).isEqualTo(Severity.OK);
+        assertThat(get(doctor.runQuickly()).findings()).isEmpty();
     }
 
     @Test
