@@ -5,6 +5,7 @@ import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -13,9 +14,12 @@ import org.jspecify.annotations.Nullable;
  */
 final class OverlayRows implements IndexRows {
 
-    /** Limits the changes to about a quarter of the heap. */
-    private static final long MAX_CHANGES = Runtime.getRuntime().maxMemory() / 600;
+    /** Limits the changes of all disks together to about a quarter of the heap. */
+    private static final AtomicLong FREE_ROWS =
+            new AtomicLong(Runtime.getRuntime().maxMemory() / 600);
 
+    private final AtomicLong freeRows;
+    private final AtomicLong usedRows = new AtomicLong();
     private final Optional<IndexRows> stored;
 
     /** An empty value marks a deleted row. */
@@ -23,7 +27,12 @@ final class OverlayRows implements IndexRows {
 
     /** @param stored empty if the stored rows are unusable */
     OverlayRows(Optional<IndexRows> stored) {
+        this(stored, FREE_ROWS);
+    }
+
+    OverlayRows(Optional<IndexRows> stored, AtomicLong freeRows) {
         this.stored = stored;
+        this.freeRows = freeRows;
     }
 
     @Override
@@ -37,11 +46,16 @@ final class OverlayRows implements IndexRows {
 
     @Override
     public void write(SortedMap<byte[], byte @Nullable []> batch) throws IOException {
-        if (changes.size() > MAX_CHANGES) {
+        if (freeRows.get() <= 0) {
             throw new IOException(
                     "The pack index cannot be written, and is too large for the heap. Make the disk writable, or copy it to another disk.");
         }
-        batch.forEach((key, value) -> changes.put(key, Optional.ofNullable(value)));
+        batch.forEach((key, value) -> {
+            if (changes.put(key, Optional.ofNullable(value)) == null) {
+                usedRows.incrementAndGet();
+                freeRows.decrementAndGet();
+            }
+        });
     }
 
     @Override
@@ -89,6 +103,7 @@ final class OverlayRows implements IndexRows {
 
     @Override
     public void close() {
+        freeRows.addAndGet(usedRows.getAndSet(0));
         stored.ifPresent(IndexRows::close);
     }
 }
