@@ -25,6 +25,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.stream.Stream;
 
 /**
  * Reads and writes the copies of a small private file on the healthy disks. The disks are accessed in parallel and with
@@ -103,14 +104,23 @@ public final class DiskCopies {
         return disks;
     }
 
-    /** Reads the copies on the healthy disks, or on the read-only disks if none is healthy. */
+    /** Reads the copies on the healthy disks. If they have none, adds those on the read-only disks. */
     public synchronized Copies read() {
         List<Disk> healthy = disks.healthy();
-        List<Disk> sources = healthy.isEmpty() ? disks.readOnly() : healthy;
-        overdue.keySet().retainAll(sources);
-        reported.keySet().retainAll(sources);
+        List<Disk> readOnly = disks.readOnly();
+        List<Disk> present = Stream.concat(healthy.stream(), readOnly.stream()).toList();
+        overdue.keySet().retainAll(present);
+        reported.keySet().retainAll(present);
         Map<Disk, String> failures = new LinkedHashMap<>();
-        return new Copies(onEach(sources, disk -> read(path(disk)), failures), failures);
+        Map<Disk, Optional<Content>> files = onEach(healthy, disk -> read(path(disk)), failures);
+        if (files.values().stream().allMatch(Optional::isEmpty)) {
+            // A failed disk without a readable copy must not prevent the creation of the file on the healthy disks.
+            Map<Disk, Optional<Content>> last =
+                    onEach(readOnly, disk -> read(path(disk)), healthy.isEmpty() ? failures : new HashMap<>());
+            last.values().removeIf(Optional::isEmpty);
+            files.putAll(last);
+        }
+        return new Copies(files, failures);
     }
 
     /** Reads a file that is not one of the copies, with the same time limit. Returns empty if it does not exist. */

@@ -34,6 +34,18 @@ class DiskCopiesTest {
     }
 
     @Test
+    void readsTheLastCopyFromAReadOnlyDisk() {
+        DiskCopies copies = new DiskCopies(disks, "file");
+        copies.write(Map.of(all.get(0), CONTENT));
+        disks.makeReadOnly(0);
+        disks.makeReadOnly(1);
+        assertThat(copies.read().files()).containsOnlyKeys(all.get(0), all.get(2));
+
+        copies.write(Map.of(all.get(2), CONTENT));
+        assertThat(copies.read().files()).containsOnlyKeys(all.get(2));
+    }
+
+    @Test
     void writesFilesThatOnlyTheOwnerCanRead() throws IOException {
         DiskCopies copies = new DiskCopies(disks, "file");
         assertThat(writeAll(copies)).isEmpty();

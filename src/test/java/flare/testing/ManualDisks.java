@@ -22,6 +22,7 @@ public final class ManualDisks implements DiskSet {
     private final List<Disk> reported = new CopyOnWriteArrayList<>();
     private final Set<Disk> unmounted = ConcurrentHashMap.newKeySet();
     private final List<Path> opening = new CopyOnWriteArrayList<>();
+    private final List<Disk> readOnly = new CopyOnWriteArrayList<>();
     private final AtomicLong generations = new AtomicLong();
 
     /** Creates empty directories below {@code root} as the disks. */
@@ -45,6 +46,11 @@ public final class ManualDisks implements DiskSet {
         listeners.forEach(Runnable::run);
     }
 
+    public void makeReadOnly(int index) {
+        healthy().stream().filter(disk -> disk.index() == index).forEach(readOnly::add);
+        fail(index);
+    }
+
     /** Unmounts a disk, but leaves it in {@link #healthy}, as between two checks. */
     public void unmountUnnoticed(int index) {
         healthy().stream().filter(disk -> disk.index() == index).forEach(unmounted::add);
@@ -58,6 +64,7 @@ public final class ManualDisks implements DiskSet {
 
     public void restore(int index) {
         healthy.put(index, new Disk(index, directories.get(index), "volume-" + index, generations.incrementAndGet()));
+        readOnly.removeIf(disk -> disk.index() == index);
         opening.remove(directories.get(index));
         listeners.forEach(Runnable::run);
     }
@@ -74,6 +81,11 @@ public final class ManualDisks implements DiskSet {
     @Override
     public List<Disk> healthy() {
         return List.copyOf(healthy.values());
+    }
+
+    @Override
+    public List<Disk> readOnly() {
+        return List.copyOf(readOnly);
     }
 
     @Override
