@@ -117,8 +117,12 @@ final class LocalPeers implements Peers {
             leaderSeenNanos = hasLeader ? System.nanoTime() : leaderSeenNanos;
             boolean overdue = System.nanoTime() - leaderSeenNanos > ELECTION_LIMIT.toNanos();
             if (!PeerRestarts.run(slots, launcher, manager.origin(), members, overdue, reserve)) {
-                stop("No Raft peer of this process can run (" + String.join("; ", slots.problems())
-                        + "). Repair the disks and restart the process.");
+                String reason = "No Raft peer of this process can run (" + String.join("; ", slots.problems())
+                        + "). Repair the disks";
+                stop(
+                        slots.missingDisks().isEmpty()
+                                ? new IllegalStateException(reason + " and restart the process.")
+                                : new MissingDisksException(reason + "."));
                 return;
             }
             if (overdue) {
@@ -132,9 +136,13 @@ final class LocalPeers implements Peers {
     }
 
     private void stop(String reason) {
+        stop(new IllegalStateException(reason));
+    }
+
+    private void stop(IllegalStateException failure) {
         if (!closed && stopping.compareAndSet(false, true)) {
             monitor.shutdown();
-            onFailure.accept(new IllegalStateException(reason));
+            onFailure.accept(failure);
         }
     }
 

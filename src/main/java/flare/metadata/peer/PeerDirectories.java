@@ -44,19 +44,25 @@ record PeerDirectories(
     /** The space that a peer needs for its start, most of it for a log segment. */
     private static final int START_BYTES = 5 << 20;
 
-    /** Examines the directories with a time limit. A disk that hangs occupies only one thread. Not thread-safe. */
+    /** Examines the directories with a time limit. Not thread-safe. */
     static final class Examiner {
         private static final long LIMIT_SECONDS = 5;
 
         private Future<?> last = CompletableFuture.completedFuture(true);
+        private List<List<DiskSet.Disk>> lastDisks = List.of();
 
         /** Also releases reserved space where that is needed. */
         PeerDirectories examine(RaftMetadata.Options options, Optional<RaftMetadata.Disks> disks) throws IOException {
-            if (!last.isDone()) {
+            List<List<DiskSet.Disk>> present = disks.map(
+                            own -> List.of(own.set().healthy(), own.set().readOnly()))
+                    .orElse(List.of());
+            // A disk that hangs is taken out of service, and must then not keep the others from being examined.
+            if (!last.isDone() && present.equals(lastDisks)) {
                 throw new IOException("a metadata disk does not respond");
             }
             FutureTask<PeerDirectories> task = new FutureTask<>(() -> read(options, disks));
             last = task;
+            lastDisks = present;
             Thread thread = new Thread(task, "peer-directories");
             thread.setDaemon(true);
             thread.start();
@@ -127,7 +133,9 @@ record PeerDirectories(
                 .toList();
         Set<String> ids = usable.stream().flatMap(peer -> peer.id().stream()).collect(Collectors.toSet());
         for (FoundPeer peer : usable) {
-            if (isMajority(ids, LogFiles.recordedVoterSets(peer.directory()))) {
+            List<List<String>> voters = LogFiles.recordedVoterSets(peer.directory());
+            // A peer without a stored configuration may never have joined, so it cannot stand in for the others.
+            if (voters.isEmpty() ? 2 * usable.size() > peers.size() : isMajority(ids, voters)) {
                 return true;
             }
         }

@@ -19,6 +19,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.regex.Pattern;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -26,7 +27,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Runs this process's Raft peers while their disks can be written. If a full or read-only disk stops them, it
- * substitutes {@link SuspendedMetadata}, and starts them again when they can run. Any other failure stops the process.
+ * substitutes {@link SuspendedMetadata}, and starts them again when they can run. The same applies to listed disks
+ * that are missing or return I/O errors. Any other failure stops the process.
  *
  * <p>The substitute serves reads until the new peers have a session. That is linearizable, because no command of a
  * caller reaches those peers before.
@@ -39,6 +41,9 @@ public final class RaftSupervisor implements AutoCloseable {
 
     /** A restart that fails again within this time is delayed for longer, up to the same time. */
     private static final Duration MAX_BACKOFF = Duration.ofSeconds(30);
+
+    /** Errors that may pass. A peer that is still closing on a slow disk keeps its directory and its port in use. */
+    private static final Pattern PASSING = Pattern.compile("Input/output error|is in use by another");
 
     /** One run of the peers. {@code failure} completes with the reason why they can no longer run. */
     private record Run(RaftMetadata raft, CompletableFuture<Throwable> failure) {}
@@ -99,7 +104,9 @@ public final class RaftSupervisor implements AutoCloseable {
                 }
             }
         }
-        obstacle.ifPresent(supervisor::suspend);
+        if (obstacle.isPresent()) {
+            supervisor.suspend(obstacle);
+        }
         supervisor.thread.setDaemon(true);
         supervisor.thread.start();
         return supervisor;
@@ -195,19 +202,22 @@ public final class RaftSupervisor implements AutoCloseable {
                         || !disks.get().set().readOnly().isEmpty())) {
             // A minority of the local peers reports no failure. During a membership change, it may even keep its
             // leader.
-            findObstacle().ifPresent(this::suspend);
+            findObstacle().ifPresent(obstacle -> suspend(Optional.of(obstacle)));
         }
         return Optional.empty();
     }
 
-    /** Returns the failure unless a full or read-only disk explains it. */
+    /** Returns the failure unless the state of the disks explains it. */
     private Optional<Throwable> suspendAfter(Throwable failure) {
         Optional<WriteObstacle> obstacle = WriteObstacle.causing(failure).or(this::findObstacle);
-        if (obstacle.isEmpty() || closed) {
+        boolean mayPass = failure instanceof MissingDisksException
+                || (disks.isPresent()
+                        && PASSING.matcher(PeerSlot.describe(failure)).find());
+        if ((obstacle.isEmpty() && !mayPass) || closed) {
             return Optional.of(failure);
         }
         LOG.warn("The Raft peers of this process have stopped: {}", PeerSlot.describe(failure));
-        suspend(obstacle.get());
+        suspend(obstacle);
         return Optional.empty();
     }
 
@@ -217,7 +227,7 @@ public final class RaftSupervisor implements AutoCloseable {
                         !substitute.servesReads() && since(readAttemptNanos).compareTo(MAX_BACKOFF) > 0)
                 .ifPresent(substitute -> suspend(substitute.obstacle()));
         try {
-            if (since(restartedNanos).compareTo(backoff) < 0 || !examine().allowRaft()) {
+            if (since(restartedNanos).compareTo(backoff) < 0 || !shouldStart(examine())) {
                 return Optional.empty();
             }
         } catch (IOException e) {
@@ -235,6 +245,15 @@ public final class RaftSupervisor implements AutoCloseable {
         }
     }
 
+    /** If all disks are back without the metadata, waiting cannot help, and the start reports the remedy. */
+    private boolean shouldStart(PeerDirectories directories) throws IOException {
+        return directories.allowRaft()
+                || (directories.obstacles().isEmpty()
+                        && disks.filter(own -> directories.writable().size()
+                                        >= own.set().directories().size())
+                                .isPresent());
+    }
+
     private RaftMetadata startRaft() throws IOException {
         CompletableFuture<Throwable> failure = new CompletableFuture<>();
         Consumer<Throwable> report = cause -> {
@@ -249,7 +268,7 @@ public final class RaftSupervisor implements AutoCloseable {
     }
 
     /** Stops the peers. Their logs are read only afterward, when no entry can be acknowledged any more. */
-    private void suspend(WriteObstacle obstacle) {
+    private void suspend(Optional<WriteObstacle> obstacle) {
         if (suspended().isEmpty()) {
             serve(new SuspendedMetadata(obstacle, own.id(), Optional.empty()));
         }

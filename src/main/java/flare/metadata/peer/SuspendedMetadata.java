@@ -33,18 +33,19 @@ import java.util.concurrent.ExecutorService;
 /** Stands in for stopped Raft peers. It rejects all changes, and serves reads if it has the complete state. */
 final class SuspendedMetadata implements Metadata, AutoCloseable {
 
-    private final WriteObstacle obstacle;
+    private final Optional<WriteObstacle> obstacle;
     private final String peer;
     private final Optional<StoppedState> stopped;
     private final ExecutorService readers = QueryThreads.start();
 
-    SuspendedMetadata(WriteObstacle obstacle, String peer, Optional<StoppedState> stopped) {
+    /** @param obstacle empty if the disks are missing or return I/O errors */
+    SuspendedMetadata(Optional<WriteObstacle> obstacle, String peer, Optional<StoppedState> stopped) {
         this.obstacle = obstacle;
         this.peer = peer;
         this.stopped = stopped;
     }
 
-    WriteObstacle obstacle() {
+    Optional<WriteObstacle> obstacle() {
         return obstacle;
     }
 
@@ -54,13 +55,18 @@ final class SuspendedMetadata implements Metadata, AutoCloseable {
 
     /** Describes the cause and the remedy. It contains no path, because S3 clients see it. */
     String reason() {
-        return "the metadata disk is " + obstacle.adjective() + ", so this server "
+        return "the metadata disk is " + obstacle.map(WriteObstacle::adjective).orElse("missing or failing")
+                + ", so this server "
                 + (servesReads() ? "serves only reads" : "cannot serve requests")
-                + (obstacle == WriteObstacle.FULL ? " until there is free space" : " until the disk can be written");
+                + (isFull() ? " until there is free space" : " until the disk can be written");
+    }
+
+    private boolean isFull() {
+        return obstacle.equals(Optional.of(WriteObstacle.FULL));
     }
 
     private FlareException rejection() {
-        boolean full = obstacle == WriteObstacle.FULL && servesReads();
+        boolean full = isFull() && servesReads();
         return new FlareException(
                         full ? Fault.INSUFFICIENT_STORAGE : Fault.UNAVAILABLE, "The request was rejected: " + reason())
                 .shownToClients();

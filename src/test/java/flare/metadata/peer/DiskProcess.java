@@ -108,6 +108,15 @@ public final class DiskProcess implements AutoCloseable {
                 failures::add));
     }
 
+    RaftSupervisor supervise() throws IOException {
+        return RaftSupervisor.start(
+                system,
+                options(),
+                Optional.of(new RaftMetadata.Disks(disks, cluster, Set.of(), waiting -> step = waiting)),
+                Clock.systemUTC(),
+                failures::add);
+    }
+
     void startWithoutDisks() throws Exception {
         metadata = Optional.of(RaftMetadata.start(system, options(), Clock.systemUTC(), failures::add));
         initialize();

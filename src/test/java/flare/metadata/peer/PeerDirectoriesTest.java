@@ -2,19 +2,49 @@ package flare.metadata.peer;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import flare.io.WriteObstacle;
+import flare.metadata.files.FoundPeer;
+import flare.metadata.files.LogFiles;
 import flare.metadata.files.MetaDirectory;
 import flare.metadata.files.StoppedPeer;
 import flare.metadata.state.ReplicatedState.Position;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 class PeerDirectoriesTest {
 
     private static final List<List<String>> FIVE = List.of(List.of("a", "b", "c", "d", "e"));
+
+    @Test
+    void aPeerThatHasNotJoinedYetIsNoMajority(@TempDir Path root) throws IOException {
+        UUID group = new UUID(1, 1);
+        for (String id : List.of("a", "b")) {
+            try (MetaDirectory directory = MetaDirectory.open(root.resolve(id))) {
+                directory.writeIdentity(new MetaDirectory.Identity(id, group));
+            }
+        }
+        Path voter = root.resolve("a");
+        Path joining = root.resolve("b");
+        LogFiles.begin(
+                Files.createDirectories(voter.resolve("raft/" + group + "/current")),
+                new Position(1, 7),
+                new MetaDirectory.Identity("a", group),
+                "127.0.0.1:1");
+        List<FoundPeer> peers = List.of(FoundPeer.in(voter), FoundPeer.in(joining));
+
+        assertThat(new PeerDirectories(peers, List.of(joining), Map.of(voter, WriteObstacle.FULL), true).blocking())
+                .contains(WriteObstacle.FULL);
+        assertThat(new PeerDirectories(peers, List.of(voter), Map.of(joining, WriteObstacle.FULL), true).blocking())
+                .isEmpty();
+    }
 
     @Test
     void choosesTheShortestLogThatCouldWinAnElection() {
