@@ -1,6 +1,7 @@
 package flare.io;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.FileSystemLoopException;
@@ -8,8 +9,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
@@ -118,7 +121,17 @@ public final class DurableFiles {
 
     /** Returns the regular files below {@code root}, sorted by path. */
     public static List<Path> files(Path root) throws IOException {
-        return tree(root).stream().filter(Files::isRegularFile).sorted().toList();
+        List<Path> files = new ArrayList<>();
+        for (Path path : tree(root)) {
+            // Files.isRegularFile alone would omit a file after an I/O error.
+            if (Files.isRegularFile(path)
+                    || (!Files.notExists(path)
+                            && Files.readAttributes(path, BasicFileAttributes.class)
+                                    .isRegularFile())) {
+                files.add(path);
+            }
+        }
+        return files.stream().sorted().toList();
     }
 
     private static Path parent(Path path) {
@@ -131,11 +144,13 @@ public final class DurableFiles {
 
     /** Lists a tree with children before their parent directory. */
     private static List<Path> tree(Path root) throws IOException {
-        if (!Files.exists(root)) {
+        if (Files.notExists(root)) {
             return List.of();
         }
         try (Stream<Path> paths = Files.walk(root)) {
             return paths.sorted(Comparator.reverseOrder()).toList();
+        } catch (UncheckedIOException e) {
+            throw e.getCause();
         }
     }
 }

@@ -154,7 +154,7 @@ final class Secrets {
         Path own = settings.node().dataDir().toAbsolutePath().resolve(FILE);
         try {
             DurableFiles.rejectDanglingLink(own);
-            if (!Files.exists(own)) {
+            if (Files.notExists(own)) {
                 // Sync the secret, so that a crash cannot lose a secret that is already in use.
                 DurableFiles.replacePrivate(own, (generate(settings) + "\n").getBytes(StandardCharsets.US_ASCII));
             }

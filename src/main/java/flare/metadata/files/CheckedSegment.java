@@ -4,6 +4,7 @@ import flare.metadata.files.LogFiles.Segment;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.nio.file.Files;
 import java.nio.file.StandardOpenOption;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -27,6 +28,14 @@ record CheckedSegment(Segment segment, long last, int end, int tornEnd) {
         return segment.last().isEmpty();
     }
 
+    boolean isEmpty() {
+        return last < first();
+    }
+
+    boolean contains(long index) {
+        return first() <= index && index <= last;
+    }
+
     /** Returns true if the segment has fewer entries than its file name says. */
     boolean isCut() {
         return !isOpen() && last < segment.last().getAsLong();
@@ -43,10 +52,21 @@ record CheckedSegment(Segment segment, long last, int end, int tornEnd) {
                 last + 1,
                 tornEnd - end,
                 end);
+        overwrite(ByteBuffer.allocate(tornEnd - end), end);
+    }
+
+    /**
+     * Makes the entries durable, because Ratis acknowledges all entries that it finds at its start. A sync alone is not
+     * enough: after a failed sync, Linux keeps the pages in its cache but never writes them.
+     */
+    void rewrite() throws IOException {
+        overwrite(ByteBuffer.wrap(Files.readAllBytes(segment.file()), 0, end), 0);
+    }
+
+    private void overwrite(ByteBuffer bytes, long offset) throws IOException {
         try (FileChannel file = FileChannel.open(segment.file(), StandardOpenOption.WRITE)) {
-            ByteBuffer zeros = ByteBuffer.allocate(tornEnd - end);
-            while (zeros.hasRemaining()) {
-                file.write(zeros, end + (long) zeros.position());
+            while (bytes.hasRemaining()) {
+                file.write(bytes, offset + bytes.position());
             }
             file.force(true);
         }

@@ -5,6 +5,7 @@ import flare.metadata.state.ReplicatedState;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -36,7 +37,8 @@ public final class LogGap {
         long applied = state.applied().index();
         long newest = snapshots.newestIndex();
         // An empty state reports index 0 although it has applied no entry, so pass -1 instead.
-        List<CheckedSegment> segments = TornTail.check(current, Math.max(applied == 0 ? -1 : applied, newest));
+        long synced = Math.max(applied == 0 ? -1 : applied, newest);
+        List<CheckedSegment> segments = TornTail.check(current, synced);
         long begin = LogFiles.firstIndex(current).orElse(newest + 1);
         if (applied + 1 < begin) {
             throw new IOException("The Raft log starts at entry " + begin + ", but the state only reaches entry "
@@ -51,7 +53,7 @@ public final class LogGap {
                     + ". Restore them. If you cannot, leave this peer stopped and " + REMEDY);
         }
         Snapshots.Snapshot latest = snapshots.latest();
-        List<CheckedSegment> kept = deleteBeforeGap(segments, index(latest));
+        List<CheckedSegment> kept = deleteBeforeGap(deleteEmptyOverlaps(segments), index(latest));
         for (CheckedSegment segment : kept) {
             segment.clearTorn();
         }
@@ -62,16 +64,28 @@ public final class LogGap {
                     begin,
                     applied);
             snapshots.take(state);
-            latest = snapshots.latest();
         }
         for (CheckedSegment segment : kept) {
-            closeEnded(segment, index(latest));
+            closeSegment(segment, synced);
         }
         return last;
     }
 
     private static long index(Snapshots.@Nullable Snapshot snapshot) {
         return snapshot == null ? -1 : snapshot.position().index();
+    }
+
+    /** Ratis ignores an error while it truncates the log. It starts the next segment, but writes no entry to it. */
+    private static List<CheckedSegment> deleteEmptyOverlaps(List<CheckedSegment> segments) throws IOException {
+        List<CheckedSegment> kept = new ArrayList<>();
+        for (CheckedSegment segment : segments) {
+            if (segment.isEmpty() && segments.stream().anyMatch(other -> other.contains(segment.first()))) {
+                Files.delete(segment.segment().file());
+            } else {
+                kept.add(segment);
+            }
+        }
+        return kept;
     }
 
     /**
@@ -114,15 +128,17 @@ public final class LogGap {
     }
 
     /**
-     * Completes a segment rename that a crash interrupted, because Ratis neither purges nor reads a misnamed segment.
-     * Ratis renames a segment after it truncates the log, and after it installs a snapshot that is ahead of the log.
+     * Names a segment after the entries that it contains. Ratis neither purges nor reads a segment whose rename was
+     * interrupted, and it deletes an open segment as empty if one lookup of its size fails.
      */
-    private static void closeEnded(CheckedSegment segment, long snapshotIndex) throws IOException {
-        boolean passed = segment.isOpen() && segment.first() <= segment.last() && segment.last() < snapshotIndex;
-        if (passed || segment.isCut()) {
-            Path file = segment.segment().file();
-            LOG.warn("{} ends at entry {}. Renaming it to a closed segment.", file, segment.last());
-            DurableFiles.rename(file, file.resolveSibling("log_" + segment.first() + "-" + segment.last()));
+    private static void closeSegment(CheckedSegment segment, long synced) throws IOException {
+        if (segment.isEmpty() || !(segment.isOpen() || segment.isCut())) {
+            return;
         }
+        if (segment.last() > synced) {
+            segment.rewrite();
+        }
+        Path file = segment.segment().file();
+        DurableFiles.rename(file, file.resolveSibling("log_" + segment.first() + "-" + segment.last()));
     }
 }

@@ -108,7 +108,7 @@ public final class MetaDirectory implements AutoCloseable {
 
     /** Returns true if the directory does not belong to a peer yet. */
     public boolean unidentified() {
-        return !Files.exists(identityFile());
+        return Files.notExists(identityFile());
     }
 
     /** Deletes the Raft groups that a failed import left behind. */
@@ -220,7 +220,7 @@ public final class MetaDirectory implements AutoCloseable {
     }
 
     public void writeIdentity(Identity identity) throws IOException {
-        if (!Files.exists(identityFile())) {
+        if (Files.notExists(identityFile())) {
             DurableFiles.sync(raft());
             DurableFiles.sync(root);
             // Ratis created directories after open(). On btrfs they don't inherit synchronous updates (chattr +D).
@@ -255,7 +255,7 @@ public final class MetaDirectory implements AutoCloseable {
             throw new IOException("The metadata directory " + root + " belongs to peer " + identity.peer()
                     + ", but this process is peer " + name);
         }
-        if (!Files.exists(current(identity).resolve("raft-meta"))) {
+        if (Files.notExists(current(identity).resolve("raft-meta"))) {
             throw new IOException("Peer " + identity.peer() + " was initialized, but its Raft directory " + raft()
                     + " is empty. Its votes and its log are lost, and starting it could lose committed data. "
                     + "Restore the directory. If it is gone, move " + root
@@ -296,7 +296,7 @@ public final class MetaDirectory implements AutoCloseable {
     /** Like {@link #requireExpectedIndex}, but does not lock or change the directory. */
     public static void checkExpectedIndex(Path root, long last) throws IOException {
         Path file = root.resolve(EXPECTED_INDEX);
-        if (!Files.exists(file)) {
+        if (Files.notExists(file)) {
             return;
         }
         String expected = Files.readString(file).strip();
@@ -334,7 +334,7 @@ public final class MetaDirectory implements AutoCloseable {
     /** Reads the identity without locking or changing the directory. Returns empty if there is none. */
     static Optional<Identity> readIdentity(Path root) throws IOException {
         Path file = root.resolve(IDENTITY);
-        if (!Files.exists(file)) {
+        if (Files.notExists(file)) {
             return Optional.empty();
         }
         String text = Files.readString(file);

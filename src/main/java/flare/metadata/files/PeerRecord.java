@@ -35,7 +35,8 @@ public record PeerRecord(int port, Optional<Origin> origin) {
     }
 
     public static Optional<PeerRecord> read(Path directory) throws IOException {
-        return existsIn(directory) ? Optional.of(readFile(directory.resolve(NAME))) : Optional.empty();
+        Path file = directory.resolve(NAME);
+        return Files.notExists(file) ? Optional.empty() : Optional.of(readFile(file));
     }
 
     static PeerRecord readFile(Path file) throws IOException {

@@ -137,8 +137,11 @@ public final class Snapshots implements StateMachineStorage {
         // Remove an unreadable snapshot at the same position.
         DurableFiles.deleteTree(directory().resolve(PREFIX + suffix));
         DurableFiles.rename(temporary, directory().resolve(PREFIX + suffix));
+        DurableFiles.sync(Objects.requireNonNull(directory().getParent()));
         CrashPoint.SNAPSHOT_RENAMED.reached();
-        reload();
+        // A rescan would fall back to an older snapshot after a read error, although Ratis purges the log up to this
+        // one.
+        setLatest(new Snapshot(directory().resolve(PREFIX + suffix), position, written.digests()));
         LOG.info(
                 "Took a snapshot of the metadata at index {} in {} ms",
                 position.index(),
@@ -203,8 +206,13 @@ public final class Snapshots implements StateMachineStorage {
                 LOG.error("Snapshot {} is damaged. Trying the previous snapshot.", candidate, e);
             }
         }
-        latest = found;
-        latestInfo = found == null ? null : info(found);
+        setLatest(found);
+    }
+
+    private void setLatest(@Nullable Snapshot snapshot) throws IOException {
+        SnapshotInfo info = snapshot == null ? null : info(snapshot);
+        latest = snapshot;
+        latestInfo = info;
     }
 
     public @Nullable Snapshot latest() {

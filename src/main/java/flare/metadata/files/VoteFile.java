@@ -8,6 +8,7 @@ import java.nio.channels.AsynchronousFileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.OptionalLong;
 import java.util.Properties;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -50,10 +51,17 @@ public final class VoteFile {
     /** Repairs an incomplete vote file. Call it before Ratis starts. A missing file is left to the caller's checks. */
     public static VoteFile open(MetaDirectory directory, Identity identity) throws IOException {
         VoteFile votes = new VoteFile(directory.root(), identity);
-        if (!Files.notExists(votes.file) && !isComplete(Files.readString(votes.file, StandardCharsets.ISO_8859_1))) {
+        if (!Files.notExists(votes.file) && votes.readTerm().isEmpty()) {
             votes.repair();
         }
         return votes;
+    }
+
+    /** Throws unless Ratis has loaded the file. After a failed lookup, it continues in term 0 and could vote twice. */
+    public void requireLoaded(long loadedTerm) throws IOException {
+        if (!readTerm().equals(OptionalLong.of(loadedTerm))) {
+            throw new IOException("Cannot read " + file + ". Check the disk, and start again.");
+        }
     }
 
     /** Must succeed before this peer grants a vote in the term, or acts as its leader. Rarely needs to write. */
@@ -85,17 +93,19 @@ public final class VoteFile {
         LOG.warn("{} was incomplete, probably because of a write error. Continuing in Raft term {}.", file, term);
     }
 
-    /** A file that was cut within its last line may still parse, but with a wrong term or candidate. */
-    private static boolean isComplete(String text) throws IOException {
+    /** Returns empty if the file is incomplete. A cut last line may still parse, but with a wrong term or candidate. */
+    private OptionalLong readTerm() throws IOException {
+        String text = Files.readString(file, StandardCharsets.ISO_8859_1);
         Properties fields = new Properties();
         try {
             fields.load(new StringReader(text));
         } catch (IllegalArgumentException invalidEscape) {
-            return false;
+            return OptionalLong.empty();
         }
-        return text.endsWith("\n")
-                && fields.getProperty("term", "").matches("\\d{1,18}")
-                && fields.containsKey("votedFor");
+        String term = fields.getProperty("term", "");
+        return text.endsWith("\n") && term.matches("\\d{1,18}") && fields.containsKey("votedFor")
+                ? OptionalLong.of(Long.parseLong(term))
+                : OptionalLong.empty();
     }
 
     private static long readBase(Path file) throws IOException {

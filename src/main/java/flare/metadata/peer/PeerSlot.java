@@ -193,7 +193,12 @@ final class PeerSlot {
     /** Runs a task that changes the directory, if the slot is still idle and contains {@code expected}. */
     synchronized void changeIfIdle(FoundPeer expected, DiskTask task) {
         if (phase == SlotState.Phase.IDLE && !dropped && found.equals(Optional.of(expected))) {
-            change(task);
+            change(() -> {
+                // The last reading may be old, and may show an error that has passed.
+                if (FoundPeer.in(directory).equals(expected)) {
+                    task.run();
+                }
+            });
         }
     }
 

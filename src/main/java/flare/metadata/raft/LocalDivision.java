@@ -115,9 +115,13 @@ final class LocalDivision implements LogDiskWatch.Log {
         }
     }
 
-    private static boolean isTermStored(RaftServer.Division division) throws IOException {
-        return division.getInfo().getCurrentTerm()
-                <= division.getRaftStorage().getMetadataFile().getMetadata().getTerm();
+    private boolean isTermStored(RaftServer.Division division) throws IOException {
+        return division.getInfo().getCurrentTerm() <= storedTerm();
+    }
+
+    /** Returns the term that Ratis has last read from the vote file or written to it. */
+    long storedTerm() throws IOException {
+        return get().getRaftStorage().getMetadataFile().getMetadata().getTerm();
     }
 
     long committed() {

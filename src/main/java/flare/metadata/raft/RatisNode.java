@@ -132,7 +132,7 @@ public final class RatisNode implements CommandLog, AutoCloseable {
                 .setParameters(replicated
                         .transport()
                         .parameters(own, this::isDurable, this::syncVote, () -> !prepareVote(), this::adjustVote))
-                // RECOVER formats the directory only if it is new. The default option would always format it.
+                // RECOVER formats the directory only if it looks new. The default option would always format it.
                 .setOption(RaftStorage.StartupOption.RECOVER)
                 .setStateMachine(stateMachine)
                 .build();
@@ -374,6 +374,7 @@ public final class RatisNode implements CommandLog, AutoCloseable {
         @Override
         public void logRecovered(Path current, long last) throws IOException {
             directory.requireExpectedIndex(last);
+            votes.requireLoaded(division.storedTerm());
             StoredConfiguration.requireLoaded(current, division.conf().getLogEntryIndex());
             configuration.restoreIfLost(current);
             rollback.check(current, last);

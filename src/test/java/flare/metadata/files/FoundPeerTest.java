@@ -1,13 +1,16 @@
 package flare.metadata.files;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIOException;
 
+import flare.io.DurableFiles;
 import flare.metadata.files.MetaDirectory.Identity;
 import flare.metadata.files.PeerRecord.Origin;
 import flare.metadata.state.ReplicatedState.Position;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
@@ -17,6 +20,21 @@ class FoundPeerTest {
 
     @TempDir
     Path root;
+
+    @Test
+    void aFailedLookupIsNotAMissingFile() throws IOException {
+        for (String name : List.of("identity", "local-peer", "expected-index")) {
+            // A link to itself makes the lookup fail without showing that the file is missing.
+            Files.createSymbolicLink(root.resolve(name), root.resolve(name));
+        }
+
+        assertThat(FoundPeer.in(root).isUnused()).isFalse();
+        assertThatIOException().isThrownBy(() -> MetaDirectory.readIdentity(root));
+        assertThatIOException().isThrownBy(() -> PeerRecord.read(root));
+        assertThatIOException().isThrownBy(() -> MetaDirectory.checkExpectedIndex(root, 1));
+        assertThatIOException().isThrownBy(() -> DurableFiles.files(root));
+        assertThatIOException().isThrownBy(() -> DurableFiles.syncTree(root.resolve("identity")));
+    }
 
     @Test
     void readsAMissingDirectoryWithoutCreatingIt() {

@@ -1,6 +1,7 @@
 package flare.metadata.files;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIOException;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -18,6 +19,17 @@ class OpenPeerFilesTest {
     Path root;
 
     private final AtomicLong nanos = new AtomicLong();
+
+    @Test
+    void aVoteFileThatRatisHasOverlookedStopsTheStart() throws IOException {
+        try (MetaDirectory directory = MetaDirectory.open(root)) {
+            open(directory).close();
+            VoteFile votes = VoteFile.open(directory, PEER);
+
+            votes.requireLoaded(1);
+            assertThatIOException().isThrownBy(() -> votes.requireLoaded(0));
+        }
+    }
 
     @Test
     void aFailedLookupIsALossOnlyIfItLasts() throws IOException {

@@ -11,6 +11,7 @@ import flare.metadata.files.RestoreRecord;
 import flare.metadata.files.RestoredGroup;
 import flare.testing.ManualDisks;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Optional;
@@ -34,6 +35,18 @@ class PeerSlotsTest {
         disks = ManualDisks.create(root, 1);
         meta = disks.directories().get(0).resolve("meta");
         slots = new PeerSlots(disks, meta);
+    }
+
+    @Test
+    void doesNotMoveADirectoryBecauseOfAnErrorThatHasPassed() throws IOException {
+        Path unreadable = Files.createDirectories(meta.resolve("local-peer"));
+        FoundPeer found = awaitIdle();
+        Files.delete(unreadable);
+
+        slots.all().get(0).changeIfIdle(found, () -> RetiredDirectories.keep(meta, Instant.EPOCH));
+
+        assertThat(awaitIdle().damage()).isEmpty();
+        assertThat(meta).exists();
     }
 
     @Test

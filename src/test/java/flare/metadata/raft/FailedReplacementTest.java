@@ -1,10 +1,13 @@
 package flare.metadata.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import flare.io.DurableFiles;
 import flare.metadata.files.FoundPeer;
+import flare.metadata.group.Membership;
+import flare.metadata.group.RaftMembers;
 import flare.metadata.group.RaftTransport;
 import flare.metadata.peer.LedgerState;
 import flare.metadata.peer.RaftCluster;
@@ -89,6 +92,34 @@ class FailedReplacementTest {
             assertThat(FoundPeer.in(cluster.directory("a")).damage()).isEmpty();
             cluster.start("a");
             awaitSessions(cluster);
+        }
+    }
+
+    /** To Ratis, a directory that cannot be listed looks like this empty one. */
+    @Test
+    void aUsedDirectoryIsNeverFormatted() throws Exception {
+        try (RaftCluster cluster = new RaftCluster(root, 1)) {
+            cluster.start("a");
+            awaitSessions(cluster);
+            cluster.stopAll();
+            Path group = group("a");
+            RaftMembers members = RaftMembers.of(cluster.settings("a"), "127.0.0.1");
+            PeerStart start = new PeerStart(
+                    cluster.settings("a"),
+                    "127.0.0.1",
+                    new RatisNode.Replicated(LedgerState::open, Clock.systemUTC(), RaftTransport.plain()),
+                    List.of(),
+                    failure -> {});
+            PeerStart.Enrollment hidesTheGroup = directory -> {
+                Membership membership = Membership.resume(directory, members, members.own());
+                Files.move(group, root.resolve("hidden"));
+                return membership;
+            };
+
+            assertThatThrownBy(() -> start.start(cluster.directory("a"), members, hidesTheGroup)
+                            .close())
+                    .isInstanceOf(IOException.class);
+            assertThat(group).doesNotExist();
         }
     }
 
