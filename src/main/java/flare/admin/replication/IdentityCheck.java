@@ -38,7 +38,7 @@ final class IdentityCheck {
     IdentityCheck(LocalStore store, Clock clock) {
         this.store = store;
         this.clock = clock;
-        this.clients = new TargetClients(store.metadata(), target -> new TargetClient(target, clock, STALL_TIMEOUT));
+        this.clients = new TargetClients(target -> new TargetClient(target, clock, STALL_TIMEOUT));
     }
 
     /** Returns the status. An unreachable destination has an error, and a recreated one has a pending scan. */

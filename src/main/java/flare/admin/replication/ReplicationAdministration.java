@@ -70,7 +70,7 @@ public final class ReplicationAdministration {
         this.metadata = store.metadata();
         this.clock = clock;
         this.editor = new RuleEditor(metadata);
-        this.clients = new TargetClients(metadata, target -> new TargetClient(target, clock));
+        this.clients = new TargetClients(target -> new TargetClient(target, clock));
         this.identityCheck = new IdentityCheck(store, clock);
     }
 

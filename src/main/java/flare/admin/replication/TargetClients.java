@@ -1,11 +1,13 @@
 package flare.admin.replication;
 
-import flare.metadata.ChangeQuery;
 import flare.model.target.Target;
+import flare.model.target.TargetName;
 import flare.replicator.transfer.TargetClient;
-import flare.worker.BlockingMetadata;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /**
@@ -14,18 +16,32 @@ import java.util.function.Function;
  */
 final class TargetClients {
 
-    private final BlockingMetadata metadata;
-    private final Function<Target, TargetClient> factory;
-    private final Map<Target, TargetClient> clients = new ConcurrentHashMap<>();
+    private static final long MAX_IDLE_SECONDS = 60;
 
-    TargetClients(BlockingMetadata metadata, Function<Target, TargetClient> factory) {
-        this.metadata = metadata;
-        this.factory = factory;
+    private record Entry(Target target, TargetClient client, long lastCall) {}
+
+    private final Function<Target, TargetClient> factory;
+    private final Executor afterIdleTime;
+    private final Map<TargetName, Entry> clients = new ConcurrentHashMap<>();
+    private long calls;
+
+    TargetClients(Function<Target, TargetClient> factory) {
+        this(factory, CompletableFuture.delayedExecutor(MAX_IDLE_SECONDS, TimeUnit.SECONDS, Runnable::run));
     }
 
-    /** Returns a client for one call. Also evicts the clients of targets that have been changed or removed. */
-    TargetClient get(Target target) {
-        clients.keySet().retainAll(metadata.readLocal(new ChangeQuery.ListTargets()));
-        return clients.computeIfAbsent(target, factory).withSeparateRateLimit();
+    TargetClients(Function<Target, TargetClient> factory, Executor afterIdleTime) {
+        this.factory = factory;
+        this.afterIdleTime = afterIdleTime;
+    }
+
+    /** Returns a client for one call. Idle clients are evicted, so a removed target leaves no threads or credentials. */
+    synchronized TargetClient get(Target target) {
+        Entry cached = clients.get(target.name());
+        TargetClient client =
+                cached != null && cached.target().equals(target) ? cached.client() : factory.apply(target);
+        Entry entry = new Entry(target, client, ++calls);
+        clients.put(target.name(), entry);
+        afterIdleTime.execute(() -> clients.remove(target.name(), entry));
+        return client.withSeparateRateLimit();
     }
 }
