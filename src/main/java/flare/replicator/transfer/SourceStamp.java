@@ -24,8 +24,10 @@ record SourceStamp(long orderMillis, List<String> route) implements Comparable<S
     private static final Pattern FORMAT = Pattern.compile("([0-9]{1,15}):(.+)");
 
     static SourceStamp of(ObjectInfo version) {
+        long originalMillis = findStored(version).map(SourceStamp::orderMillis).orElse(version.orderMillis());
+        // Any client that may delete can send a stamp. A date in the future would hide later uploads at other sites.
         return new SourceStamp(
-                findStored(version).map(SourceStamp::orderMillis).orElse(version.orderMillis()),
+                version.mark().deleteMarker() ? Math.min(originalMillis, version.orderMillis()) : originalMillis,
                 Stream.concat(Stream.of(version.versionId().toString()), listEarlierIds(version).stream())
                         .limit(MAX_ROUTE_IDS)
                         .toList());
