@@ -22,7 +22,7 @@ export const KINDS = {
     address: 'URL',
     example: 'https://app.example.com/events',
     options: ['auth-token'],
-    more: ['user', 'password', 'timeout', 'concurrency', 'ca'],
+    more: ['user', 'password', 'timeout', 'concurrency', 'use-proxy', 'ca'],
   },
   kafka: {
     label: 'Kafka',
@@ -50,7 +50,7 @@ export const KINDS = {
     address: 'URL',
     example: 'https://west.example.com:8000',
     options: ['access-key', 'secret-key'],
-    more: ['session-token', 'rate', 'region', 'insecure', 'ca'],
+    more: ['session-token', 'rate', 'region', 'use-proxy', 'insecure', 'ca'],
     isStore: true,
   },
   s3: {
@@ -58,7 +58,7 @@ export const KINDS = {
     address: 'URL',
     example: 'https://s3.example.com',
     options: ['access-key', 'secret-key', 'region'],
-    more: ['session-token', 'rate', 'virtual-hosts', 'conditional-writes', 'overwrite', 'insecure', 'ca'],
+    more: ['session-token', 'rate', 'virtual-hosts', 'conditional-writes', 'overwrite', 'use-proxy', 'insecure', 'ca'],
     isStore: true,
   },
 };
@@ -84,6 +84,7 @@ export const OPTIONS = {
   'access-key': { label: 'Access key' },
   'secret-key': { label: 'Secret key', type: 'secret' },
   'session-token': { label: 'Session token', hint: 'Only for temporary credentials', type: 'secret' },
+  'use-proxy': { label: 'Connect through the proxy', hint: 'Uses HTTPS_PROXY or HTTP_PROXY of the server', type: 'flag' },
   'virtual-hosts': { label: 'Put the bucket in the host name', hint: 'For a store that rejects path-style requests', type: 'flag' },
   region: { label: 'Region', hint: 'Optional' },
   rate: { label: 'Rate limit', hint: 'Per second, such as 50MB. Leave empty for no limit' },

@@ -135,8 +135,8 @@ final class TargetPlanner {
         }
         if (entry.isFromMinio()) {
             // MinIO has no variables for these options, so the operator sets them with a command.
-            for (TargetOption limit : List.of(TargetOption.TIMEOUT, TargetOption.CONCURRENCY)) {
-                TargetOptions.of(stored).find(limit).ifPresent(value -> options.put(limit.key(), value));
+            for (TargetOption kept : List.of(TargetOption.TIMEOUT, TargetOption.CONCURRENCY, TargetOption.USE_PROXY)) {
+                TargetOptions.of(stored).find(kept).ifPresent(value -> options.put(kept.key(), value));
             }
         }
         return new Target(wanted.name(), wanted.kind(), options, wanted.secrets(), stored.buckets(), wanted.pairs());

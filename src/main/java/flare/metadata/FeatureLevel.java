@@ -60,6 +60,9 @@ public final class FeatureLevel {
     /** The level from which the sequencers of events follow the time. */
     public static final int TIME_SEQUENCERS = 12;
 
+    /** The level from which a target can have send limits, a proxy, a session token and virtual hosts. */
+    public static final int CONNECTION_OPTIONS = 12;
+
     /** The level from which a change of rules can require their revision. */
     public static final int CONDITIONAL_RULES = 12;
 

@@ -32,13 +32,27 @@ public final class Proxies extends ProxySelector {
     private static final Pattern WITH_PORT = Pattern.compile("([^:]+|\\[.*]):([0-9]+)");
 
     private final Map<String, String> environment;
+    private final boolean isEnabled;
 
     public Proxies(Map<String, String> environment) {
+        this(environment, true);
+    }
+
+    private Proxies(Map<String, String> environment, boolean isEnabled) {
         this.environment = environment;
+        this.isEnabled = isEnabled;
     }
 
     public static Proxies fromEnvironment() {
         return new Proxies(System.getenv());
+    }
+
+    /**
+     * Applies the variables only on request. Hosts and containers often set them for other programs, and that proxy may
+     * be unable to reach an internal server, or not be trusted with its data.
+     */
+    public Proxies enabledIf(boolean isRequested) {
+        return new Proxies(environment, isRequested);
     }
 
     @Override
@@ -78,6 +92,8 @@ public final class Proxies extends ProxySelector {
     public String describe(URI uri) {
         if (findValue(uri).isEmpty()) {
             return "";
+        } else if (!isEnabled) {
+            return " (" + variable(uri) + " applies only with --use-proxy)";
         }
         return findUrl(uri)
                 .map(url -> " (through the proxy " + url.group("host") + ":" + port(url) + " of " + variable(uri) + ")")
@@ -85,7 +101,7 @@ public final class Proxies extends ProxySelector {
     }
 
     private Optional<Matcher> findUrl(URI uri) {
-        return findValue(uri).map(URL::matcher).filter(url -> url.matches() && port(url) <= 0xFFFF);
+        return findValue(uri).map(URL::matcher).filter(url -> isEnabled && url.matches() && port(url) <= 0xFFFF);
     }
 
     private Optional<String> findValue(URI uri) {

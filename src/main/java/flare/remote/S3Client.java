@@ -83,9 +83,9 @@ public final class S3Client {
             }
         }
 
-        /** Uses path style, and the proxy variables of this process. */
+        /** Uses path style, and ignores the proxy variables. */
         public Connection(Endpoint endpoint, Optional<Credentials> credentials, Optional<SSLContext> trust) {
-            this(endpoint, credentials, trust, false, Proxies.fromEnvironment());
+            this(endpoint, credentials, trust, false, new Proxies(Map.of()));
         }
     }
 

@@ -41,7 +41,7 @@ public record StoreOptions(
                         credentials,
                         options.trust(),
                         options.isOn(TargetOption.VIRTUAL_HOSTS),
-                        Proxies.fromEnvironment()),
+                        options.selectProxies(Proxies.fromEnvironment())),
                 options.find(TargetOption.REGION),
                 options.find(TargetOption.RATE).map(OptionValues::parseRate).orElse(Long.MAX_VALUE),
                 options.isOn(TargetOption.CONDITIONAL_WRITES),

@@ -3,6 +3,7 @@ package flare.targets;
 import flare.model.target.Target;
 import flare.model.target.TargetKind;
 import flare.model.text.SecretFields;
+import flare.remote.Proxies;
 import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -77,6 +78,11 @@ public final class TargetOptions {
     /** Returns a context that trusts the target's certificate authority, or empty if the JVM's default applies. */
     public Optional<SSLContext> trust() {
         return find(TargetOption.CA).map(OptionValues::parseTrust);
+    }
+
+    /** Returns the proxies that apply to this target. */
+    public Proxies selectProxies(Proxies ofEnvironment) {
+        return ofEnvironment.enabledIf(isOn(TargetOption.USE_PROXY));
     }
 
     /** Returns the secret options that are set. */

@@ -57,7 +57,7 @@ import picocli.CommandLine.Spec;
             "  flare import http://minio:9000                    Copy while MinIO is in use",
             "  flare import http://minio:9000 --final --remove   After stopping all writers",
             "",
-            "The exit status is 0 only if nothing is missing."
+            "The exit status is 0 only if the report lists nothing as missing."
         })
 @SuppressWarnings("NullAway.Init") // set by picocli
 public final class ImportCommand implements Callable<Integer> {
@@ -151,6 +151,11 @@ public final class ImportCommand implements Callable<Integer> {
             description = "Address the source's buckets as BUCKET.HOST instead of HOST/BUCKET.")
     private boolean virtualHosts;
 
+    @Option(
+            names = "--use-proxy",
+            description = "Connect to the source through the proxy in HTTPS_PROXY or HTTP_PROXY.")
+    private boolean useProxy;
+
     private final Map<String, String> environment;
     private final RetryPolicy retries;
 
@@ -179,10 +184,14 @@ public final class ImportCommand implements Callable<Integer> {
                 new AdminTarget(server, sourceCredentials.accessKey().text(), userSource);
         admin.requireFeatureLevel();
         S3Client source = client(new S3Client.Connection(
-                sourceEndpoint, Optional.of(sourceCredentials), trust, virtualHosts, new Proxies(environment)));
+                sourceEndpoint,
+                Optional.of(sourceCredentials),
+                trust,
+                virtualHosts,
+                new Proxies(environment).enabledIf(useProxy)));
         // Like the admin API, Flare's S3 endpoint is reached without the proxy variables.
-        S3Client target = client(new S3Client.Connection(
-                givenEndpoint.orElseGet(admin::findS3Endpoint), rootCredentials, trust, false, new Proxies(Map.of())));
+        S3Client target =
+                client(new S3Client.Connection(givenEndpoint.orElseGet(admin::findS3Endpoint), rootCredentials, trust));
         try (ReportFile file = ReportFile.open(reportFile)) {
             ImportReport report = new ImportReport(file::write);
             int status = run(

@@ -82,6 +82,8 @@ final class TargetFlags implements IModelTransformer {
             case TIMEOUT ->
                 "Notifications: retry a send after this time (default: 60s for a webhook, 10s for a broker).";
             case CONCURRENCY -> "Notifications: maximum sends at a time (default: 16 for a webhook, 256 for a broker).";
+            case USE_PROXY ->
+                "Webhook, replication: connect through the proxy in the server's HTTPS_PROXY or HTTP_PROXY.";
             case TOPIC -> "Kafka: the topic.";
             case SASL -> "Kafka: plain (default), scram-sha-256 or scram-sha-512.";
             case EXCHANGE -> "AMQP: the exchange.";

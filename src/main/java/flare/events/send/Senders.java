@@ -32,8 +32,9 @@ public final class Senders {
         return open(target, timeout, Proxies.fromEnvironment());
     }
 
-    static Sender open(Target target, Duration timeout, Proxies proxies) {
+    static Sender open(Target target, Duration timeout, Proxies ofEnvironment) {
         TargetOptions options = TargetOptions.of(target);
+        Proxies proxies = options.selectProxies(ofEnvironment);
         // The library should time out first, because its error is more specific.
         Duration libraryTimeout = timeout.multipliedBy(3).dividedBy(4);
         return new QueuedSender(

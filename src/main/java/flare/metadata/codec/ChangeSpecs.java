@@ -32,6 +32,10 @@ import java.util.Set;
  * deliver and trim a backlog, which frees space.
  */
 final class ChangeSpecs {
+    /** Older nodes would send without these options, and would drop them when they update the target. */
+    private static final List<String> CONNECTION_OPTIONS =
+            List.of("timeout", "concurrency", "use-proxy", "session-token", "virtual-hosts");
+
     static final List<CommandSpec<?, ?>> ALL = List.of(
             spec(
                             ChangeCommand.SetTarget.class,
@@ -42,6 +46,7 @@ final class ChangeSpecs {
                             from -> new ChangeCommand.SetTarget(
                                     ChangeCodec.decode(from.getSetTarget().getTarget()),
                                     from.getSetTarget().getReplace()))
+                    .since(ChangeSpecs::levelOf)
                     .checked(ChangeSpecs::check),
             spec(
                     ChangeCommand.RemoveTarget.class,
@@ -223,6 +228,13 @@ final class ChangeSpecs {
                 Field.bucket(message.getBucket()),
                 Purpose.valueOf(message.getPurpose()),
                 message.hasExpectedRevision() ? OptionalLong.of(message.getExpectedRevision()) : OptionalLong.empty());
+    }
+
+    private static int levelOf(ChangeCommand.SetTarget set) {
+        boolean hasConnectionOption = CONNECTION_OPTIONS.stream()
+                .anyMatch(key -> set.target().options().containsKey(key)
+                        || set.target().secrets().containsKey(key));
+        return hasConnectionOption ? FeatureLevel.CONNECTION_OPTIONS : FeatureLevel.CHANGES;
     }
 
     private static int levelWith(OptionalLong expectedRevision) {

@@ -20,9 +20,11 @@ import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.InetAddress;
+import java.net.Proxy;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
+import java.net.URI;
 import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.ByteBuffer;
@@ -449,7 +451,9 @@ class SendersTest {
 
     @Test
     void postsThroughTheProxyOfTheEnvironment() throws IOException {
-        Target target = target(TargetKind.WEBHOOK, Map.of("url", "http://hook.invalid:81/events", "auth-token", "abc"));
+        Target target = target(
+                TargetKind.WEBHOOK,
+                Map.of("url", "http://hook.invalid:81/events", "auth-token", "abc", "use-proxy", "on"));
         try (RecordingWebhook proxy = new RecordingWebhook();
                 Sender sender = Senders.open(
                         target,
@@ -461,6 +465,16 @@ class SendersTest {
             assertThat(request.headers().getFirst("Authorization")).isEqualTo("Bearer abc");
             assertThat(request.headers().getFirst("Proxy-Authorization")).isEqualTo("Basic dTpw");
         }
+    }
+
+    @Test
+    void ignoresTheProxyVariablesByDefaultAndNamesTheOption() {
+        URI url = URI.create("http://app.invalid:3000");
+        Proxies proxies = TargetOptions.of(target(TargetKind.WEBHOOK, Map.of("url", url.toString())))
+                .selectProxies(new Proxies(Map.of("HTTP_PROXY", "http://u:p@127.0.0.1:3128")));
+        assertThat(proxies.select(url)).containsExactly(Proxy.NO_PROXY);
+        assertThat(proxies.newRequest(url).build().headers().map()).isEmpty();
+        assertThat(proxies.describe(url)).contains("--use-proxy");
     }
 
     private static void send(Map<String, String> options) {
