@@ -131,8 +131,9 @@ final class BucketImport {
 
     void planNotifications(NotificationTargets targets) {
         if (!finished && settings.notificationRules().isEmpty()) {
-            risks.add("Cannot read the source's notification rules. Check that they are valid, and that the source's"
-                    + " credentials allow s3:GetBucketNotification");
+            risks.addUnchecked(
+                    "Cannot read the source's notification rules. Check that they are valid, and that the source's"
+                            + " credentials allow s3:GetBucketNotification");
         }
         notifications.plan(settings.notificationRules().orElse(List.of()), targets);
         if (finished && notifications.findUpdate().isPresent()) {
@@ -159,7 +160,11 @@ final class BucketImport {
                     .addVersions(
                             ImportProgress.Phase.CHECKING, key.oldestFirst().size());
         };
-        compare(copyDepth(), state != State.ABSENT, observer).forEachRemaining(survey::addPlan);
+        // Two listings can be expected to match only after the writers have stopped.
+        Iterator<KeyVersions> listed = options.has(Flag.FINAL)
+                ? listing.listChecked(observer, risks::addUnstableListing)
+                : listing.list(observer);
+        compare(copyDepth(), state != State.ABSENT, listed).forEachRemaining(survey::addPlan);
         if (state == State.FINISHED && survey.copies > 0) {
             throw new ImportRejectedException("The import of bucket " + name + " was finished earlier, but Flare lacks "
                     + Plurals.count(survey.copies, "version") + " of the source. Leave the bucket out with"
@@ -179,7 +184,7 @@ final class BucketImport {
     }
 
     private void checkSettings() {
-        settings.unreadable().forEach(risks::add);
+        settings.unreadable().forEach(risks::addUnchecked);
         risks.checkPolicy(settings, settingsCopy);
         if (finished) {
             settingsCopy.findUnmatched().forEach(setting -> risks.addUnmatched(setting.label()));
@@ -238,7 +243,7 @@ final class BucketImport {
         boolean dryRun = options.has(Flag.DRY_RUN);
         Iterator<KeyPlan> plans = survey.plans()
                 .map(List::iterator)
-                .orElseGet(() -> compare(copyDepth(), !dryRun || state != State.ABSENT, key -> {}));
+                .orElseGet(() -> compare(copyDepth(), !dryRun || state != State.ABSENT, listing.list(key -> {})));
         Set<Finding.Kind> reported = EnumSet.allOf(Finding.Kind.class);
         if (!finished) {
             reported.remove(Finding.Kind.PENDING);
@@ -268,7 +273,7 @@ final class BucketImport {
         Consumer<KeyVersions> observer = key -> context.progress()
                 .addVersions(ImportProgress.Phase.COMPARING, key.oldestFirst().size());
         mirror().run(
-                        compare(readsBytes ? KeyPlan.Depth.BYTES : KeyPlan.Depth.LISTING, true, observer),
+                        compare(readsBytes ? KeyPlan.Depth.BYTES : KeyPlan.Depth.LISTING, true, listing.list(observer)),
                         Mirror.Mode.COMPARE,
                         results.listener(reported));
     }
@@ -363,9 +368,9 @@ final class BucketImport {
         return new Mirror(source, sink, limits, failures, context.clock());
     }
 
-    private Comparison compare(KeyPlan.Depth depth, boolean targetExists, Consumer<KeyVersions> observer) {
+    private Comparison compare(KeyPlan.Depth depth, boolean targetExists, Iterator<KeyVersions> listed) {
         return new Comparison(
-                listing.list(observer),
+                listed,
                 targetExists ? sink.reader().list() : Collections.emptyIterator(),
                 depth,
                 context.clock().instant());

@@ -22,6 +22,8 @@ public final class ImportReport {
         CHANGE,
         /** Something that was imported, but differs from the source. */
         DIFFERENCE,
+        /** A part of the source that may be missing, because the import could not check it. */
+        UNCHECKED,
         /** Something that was left out. */
         MISSING
     }

@@ -4,6 +4,7 @@ import flare.migrate.ImportOptions.Flag;
 import flare.model.ByteSize;
 import flare.model.text.Plurals;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /**
  * Reports the signs that finishing a bucket's import could lose or expose data, although both listings match. Such a
@@ -43,7 +44,7 @@ final class ImportRisks {
                 + ". Unless objects were deleted since the scan, an object a hides keys such as a/b. "
                 + (isFinished ? "Copy such keys with an S3 client" : "Name such keys with --keys");
         if (scannedObjects > survey.listedKeys + survey.unlistedKeys) {
-            add(hidden);
+            addUnchecked(hidden);
         } else if (scannedObjects > survey.listedKeys) {
             notes.difference(hidden);
         }
@@ -77,14 +78,29 @@ final class ImportRisks {
                 + " on default encryption for every bucket, and set flare.encryption.new-buckets = true");
     }
 
+    void addUnstableListing(String key) {
+        addUnchecked(
+                "The source returned two listings that differ at key '" + key
+                        + "'. Unless the bucket is still being changed, the source omits versions between pages. Stop all writers or upgrade the source, and repeat the import");
+    }
+
+    /** Reports that an unknown part of the bucket may be missing. */
+    void addUnchecked(String message) {
+        add(message, notes::unchecked);
+    }
+
     void add(String message) {
+        add(message, notes::difference);
+    }
+
+    private void add(String message, Consumer<String> ifAccepted) {
         if (isFinished && !options.has(Flag.FORCE)) {
             notes.missing("The import was finished earlier. " + message + ", or use --final --force to accept this");
         } else if (options.has(Flag.FINAL) && !options.has(Flag.FORCE)) {
             blocking = true;
             notes.missing("The import is not finished. " + message + ", or add --force to accept this");
         } else {
-            notes.difference(message);
+            ifAccepted.accept(message);
         }
     }
 }

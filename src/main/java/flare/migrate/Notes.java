@@ -18,6 +18,10 @@ final class Notes {
         entries.add(new ImportReport.Entry(ImportReport.Kind.DIFFERENCE, subject, null, null, message));
     }
 
+    void unchecked(String message) {
+        entries.add(new ImportReport.Entry(ImportReport.Kind.UNCHECKED, subject, null, null, message));
+    }
+
     void missing(String message) {
         entries.add(new ImportReport.Entry(ImportReport.Kind.MISSING, subject, null, null, message));
     }

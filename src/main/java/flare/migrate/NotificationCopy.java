@@ -7,6 +7,7 @@ import flare.model.FlareException;
 import flare.model.target.TargetKind;
 import flare.model.target.TargetName;
 import flare.remote.RemoteRequest;
+import flare.remote.WriteProof;
 import flare.s3.LocalClient;
 import flare.xml.XmlElement;
 import java.nio.charset.StandardCharsets;
@@ -105,8 +106,9 @@ final class NotificationCopy {
     }
 
     void write(String document) {
-        target.client()
-                .send(RemoteRequest.bucket("PUT", target.name())
+        WriteProof.sendToFlare(
+                target.client(),
+                RemoteRequest.bucket("PUT", target.name())
                         .subresource(SUBRESOURCE)
                         .document(document));
     }

@@ -12,6 +12,9 @@ record ServerDifferences(ImportContext context) {
         if (context.target().credentials().isPresent()) {
             reportRegions(buckets);
         }
+        context.options().selection().skippedBuckets().stream()
+                .sorted()
+                .forEach(bucket -> addUnchecked("Bucket " + bucket + " is left out with --skip-bucket"));
         minio.ifPresent(admin -> {
             reportScan(admin);
             reportRootCredentials();
@@ -31,16 +34,16 @@ record ServerDifferences(ImportContext context) {
     /** No API finds hidden keys reliably: with several drives, even MinIO's scanner skips them. */
     private void reportScan(MinioAdmin minio) {
         if (!minio.revealsUsage()) {
-            add("Cannot read MinIO's admin API. The import may overlook quotas, keys that MinIO does not"
+            addUnchecked("Cannot read MinIO's admin API. The import may overlook quotas, keys that MinIO does not"
                     + " list, and buckets that the credentials may not use. Use MinIO's root credentials, and a URL"
                     + " that does not block /minio/admin");
         }
-        add(
+        addUnchecked(
                 "MinIO does not list a key such as a/b if an object a exists, so the import cannot rule out such hidden keys."
                         + minio.scanTime()
                                 .map(time -> " MinIO's count from " + time + " includes them only if it has one drive.")
                                 .orElse("")
-                        + " Keep MinIO's data until you have searched its drives, as docs/from-minio.md describes");
+                        + " Search MinIO's drives for them before the final run, as docs/from-minio.md describes");
     }
 
     private void reportRootCredentials() {
@@ -50,6 +53,10 @@ record ServerDifferences(ImportContext context) {
             add("MinIO's root credentials are not imported. Applications that use them need other credentials,"
                     + " unless Flare has the same root credentials");
         }
+    }
+
+    private void addUnchecked(String message) {
+        context.report().add(ImportReport.Kind.UNCHECKED, "source", message);
     }
 
     private void add(String message) {

@@ -6,6 +6,7 @@ import flare.remote.RemoteException;
 import flare.remote.RemoteRequest;
 import flare.remote.RemoteResponse;
 import flare.remote.S3Client;
+import flare.remote.WriteProof;
 import flare.s3.LocalClient;
 import flare.xml.XmlElement;
 import java.nio.charset.StandardCharsets;
@@ -65,8 +66,13 @@ enum Setting {
      * @param root the name of the root element, or an empty string for a JSON document
      */
     static Optional<RemoteResponse> readSubresource(S3Client client, String bucket, String subresource, String root) {
-        RemoteResponse response =
-                client.query(RemoteRequest.bucket("GET", bucket).subresource(subresource));
+        RemoteRequest get = RemoteRequest.bucket("GET", bucket);
+        RemoteResponse response = client.query(get.subresource(subresource));
+        if (response.status() == 404 && response.isBlank() && !isFromStore(response)) {
+            // Both Garage and a proxy without a route respond like this, so ask again once the store has responded.
+            client.send(get.parameter("encoding-type", "url").parameter("max-keys", "1"));
+            response = client.query(get.subresource(subresource));
+        }
         if (!response.isSuccess()) {
             RemoteException failure = client.failure(response);
             if (meansAbsent(failure, response)) {
@@ -106,7 +112,9 @@ enum Setting {
     }
 
     void write(S3Client client, String bucket, String document) {
-        client.send(RemoteRequest.bucket("PUT", bucket).subresource(subresource).document(document));
+        WriteProof.sendToFlare(
+                client,
+                RemoteRequest.bucket("PUT", bucket).subresource(subresource).document(document));
     }
 
     /** Returns the document as Flare would store it. Throws {@link flare.model.FlareException} if it is invalid. */

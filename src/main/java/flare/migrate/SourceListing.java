@@ -34,7 +34,16 @@ final class SourceListing {
 
     /** Starts a new listing, which also passes each key to the observer. */
     Iterator<KeyVersions> list(Consumer<KeyVersions> observer) {
-        Iterator<KeyVersions> complete = new NamedKeys(source.list(), omittedKeys, this::lookUpOmitted);
+        return complete(source.list(), observer);
+    }
+
+    /** Like {@link #list}, but also checks the paging, unless it is known to omit keys that the lookups fully replace. */
+    Iterator<KeyVersions> listChecked(Consumer<KeyVersions> observer, Consumer<String> onMismatch) {
+        return versioned || omittedKeys.isEmpty() ? complete(source.listChecked(onMismatch), observer) : list(observer);
+    }
+
+    private Iterator<KeyVersions> complete(Iterator<KeyVersions> listed, Consumer<KeyVersions> observer) {
+        Iterator<KeyVersions> complete = new NamedKeys(listed, omittedKeys, this::lookUpOmitted);
         Iterator<KeyVersions> listing = new NamedKeys(complete, namedKeys, this::lookUp);
         return new Iterator<>() {
             @Override

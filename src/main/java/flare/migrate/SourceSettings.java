@@ -42,7 +42,7 @@ record SourceSettings(
         reader.reportUnsupported();
         Optional<Long> quota = minio.isEmpty() ? Optional.of(0L) : minio.get().readQuota(bucket);
         if (quota.isEmpty()) {
-            notes.difference("The source's credentials may not read the quota. Set it with 'flare bucket quota'");
+            notes.unchecked("The source's credentials may not read the quota. Set it with 'flare bucket quota'");
         }
         return new SourceSettings(documents, quota.orElse(0L), reader.readNotificationRules(), reader.unreadable());
     }
@@ -183,7 +183,7 @@ record SourceSettings(
                         .isPresent();
             } catch (RemoteException e) {
                 requireAboutSetting(e);
-                notes.difference(
+                notes.unchecked(
                         "Cannot read the source's ?" + subresource + ", so it was not checked: " + e.getMessage());
                 return false;
             }

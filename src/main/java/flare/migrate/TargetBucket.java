@@ -3,6 +3,7 @@ package flare.migrate;
 import flare.remote.RemoteRequest;
 import flare.remote.RemoteResponse;
 import flare.remote.S3Client;
+import flare.remote.WriteProof;
 import flare.xml.XmlElement;
 import flare.xml.XmlText;
 import java.util.Optional;
@@ -45,13 +46,15 @@ record TargetBucket(S3Client client, String name) {
     }
 
     void setMark(String source) {
-        client.send(RemoteRequest.bucket("PUT", name)
-                .subresource(MARK)
-                .document("<Import><Source>" + XmlText.escape(source) + "</Source></Import>"));
+        WriteProof.sendToFlare(
+                client,
+                RemoteRequest.bucket("PUT", name)
+                        .subresource(MARK)
+                        .document("<Import><Source>" + XmlText.escape(source) + "</Source></Import>"));
     }
 
     void removeMark() {
-        client.send(RemoteRequest.bucket("DELETE", name).subresource(MARK));
+        WriteProof.sendToFlare(client, RemoteRequest.bucket("DELETE", name).subresource(MARK));
     }
 
     /** Inspects the first page of the listing. */

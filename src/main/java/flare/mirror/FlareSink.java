@@ -127,7 +127,7 @@ public final class FlareSink implements Sink {
     }
 
     private RemoteResponse sendWrite(RemoteRequest request) {
-        return client.retries().call(() -> confirm(client.sendOnce(request)));
+        return WriteProof.sendToFlare(client, request);
     }
 
     private RemoteResponse confirm(RemoteResponse response) {

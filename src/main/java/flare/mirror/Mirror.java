@@ -167,8 +167,7 @@ public final class Mirror {
                     String message = String.valueOf(e.getMessage()).replaceFirst("\\.$", "")
                             + (isCopy ? describeGap(newer) : "");
                     listener.found(new Finding(Finding.Kind.FAILED, plan.key(), versionId(step), message));
-                    if (e instanceof RemoteException remote
-                            && isOutage(remote, isCopy && newer > 0 && failures.skipsFailedVersions())) {
+                    if (e instanceof RemoteException remote && isOutage(remote)) {
                         throw remote;
                     }
                     lacksCopy |= isCopy;
@@ -187,16 +186,15 @@ public final class Mirror {
         }
 
         /**
-         * Damaged objects cause the same errors as an outage, so only other objects can decide.
-         *
-         * @param skipsVersion true if going on would leave the failed version out for good
+         * Damaged objects cause the same errors as an outage, so only other objects can decide. Each failure is checked
+         * if no later pass will repeat its step.
          */
-        private boolean isOutage(RemoteException failure, boolean skipsVersion) {
+        private boolean isOutage(RemoteException failure) {
             if (failure.isFull() || failure.isCredentialFailure()) {
                 return true;
             }
             if (!failure.isTransient()
-                    || (!skipsVersion
+                    || (!failures.skipsFailedVersions()
                             && consecutiveFailures.incrementAndGet() < Math.max(threads, MIN_CONSECUTIVE_FAILURES))) {
                 return false;
             }

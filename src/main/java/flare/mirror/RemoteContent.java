@@ -80,6 +80,10 @@ final class RemoteContent implements Content {
                         e.code(),
                         "It is archived (InvalidObjectState). Restore it at " + client.endpoint());
             }
+            if (e.status() == 404 && e.code().isEmpty()) {
+                // A proxy without a backend returns this. A skipped version could not be added below a newer one later.
+                throw RemoteException.unexpected(client.endpoint(), "404 without an S3 error code");
+            }
             if (e.status() == 404 || e.status() == 405 || e.status() == 416) {
                 throw changed("deleted or overwritten");
             }

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.NoSuchElementException;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -28,6 +29,11 @@ final class RemoteListing implements Iterator<KeyVersions> {
 
     private static final Set<Integer> UNSUPPORTED_STATUSES = Set.of(200, 400, 405, 501);
 
+    private static final int USUAL_PAGE_ENTRIES = 1000;
+
+    /** Keeps a second listing fast if the store has returned a short first page. */
+    private static final int MIN_PAGE_ENTRIES = 99;
+
     private enum Operation {
         VERSIONS,
         OBJECTS_V2,
@@ -39,16 +45,18 @@ final class RemoteListing implements Iterator<KeyVersions> {
 
     private final S3Client client;
     private final RemoteSource.Bucket bucket;
+    private final OptionalInt pageEntries;
     private final Deque<ListingPage.Entry> entries = new ArrayDeque<>();
     private @Nullable CompletableFuture<Download> nextPage;
     private Map<String, String> lastMarkers = Map.of();
     private volatile Operation operation;
 
     RemoteListing(S3Client client, RemoteSource.Bucket bucket) {
-        this(client, bucket, Operation.VERSIONS);
+        this(client, bucket, Operation.VERSIONS, OptionalInt.empty());
     }
 
-    private RemoteListing(S3Client client, RemoteSource.Bucket bucket, Operation operation) {
+    private RemoteListing(S3Client client, RemoteSource.Bucket bucket, Operation operation, OptionalInt pageEntries) {
+        this.pageEntries = pageEntries;
         this.operation = operation;
         this.client = client;
         this.bucket = bucket;
@@ -57,14 +65,25 @@ final class RemoteListing implements Iterator<KeyVersions> {
 
     /** Lists the current objects with ListObjectsV2, in the store's own order. */
     static RemoteListing ofCurrentObjects(S3Client client, RemoteSource.Bucket bucket) {
-        return new RemoteListing(client, bucket, Operation.OBJECTS_V2);
+        return new RemoteListing(client, bucket, Operation.OBJECTS_V2, OptionalInt.empty());
     }
 
     /** Starts a listing of the current objects that does not share this listing's operation. */
     RemoteListing withOtherOperation() {
         return operation == Operation.VERSIONS
                 ? ofCurrentObjects(client, bucket)
-                : new RemoteListing(client, bucket, Operation.OBJECTS_V1);
+                : new RemoteListing(client, bucket, Operation.OBJECTS_V1, OptionalInt.empty());
+    }
+
+    /** Waits for the first page. A full page counts, because the store may wrongly call it the last one. */
+    boolean mayHaveSeveralPages() {
+        return hasNext() && (nextPage != null || entries.size() >= USUAL_PAGE_ENTRIES);
+    }
+
+    /** Starts the same listing with other page boundaries. The first page must have arrived, and must be unread. */
+    RemoteListing withOtherPageSize() {
+        return new RemoteListing(
+                client, bucket, operation, OptionalInt.of(Math.max(entries.size() - 1, MIN_PAGE_ENTRIES)));
     }
 
     /** Waits for the next page, and returns true if it has the extension of MinIO and Flare. */
@@ -139,7 +158,9 @@ final class RemoteListing implements Iterator<KeyVersions> {
         for (Map.Entry<String, String> marker : markers.entrySet()) {
             request = request.parameter(marker.getKey(), marker.getValue());
         }
-        return request;
+        return pageEntries.isPresent()
+                ? request.parameter("max-keys", Integer.toString(pageEntries.getAsInt()))
+                : request;
     }
 
     private Download fetch(Map<String, String> markers) {

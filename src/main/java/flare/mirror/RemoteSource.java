@@ -15,6 +15,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /** A bucket of any S3 store. This class sends only GET and HEAD requests. */
 public final class RemoteSource implements Source {
@@ -33,6 +34,14 @@ public final class RemoteSource implements Source {
     @Override
     public Iterator<KeyVersions> list() {
         return new RemoteListing(client, bucket);
+    }
+
+    /** Like {@link #list}, but reports the first key at which a listing with other page boundaries differs. */
+    public Iterator<KeyVersions> listChecked(Consumer<String> onMismatch) {
+        RemoteListing listing = new RemoteListing(client, bucket);
+        return listing.mayHaveSeveralPages()
+                ? new CheckedListing(listing, listing.withOtherPageSize(), onMismatch)
+                : listing;
     }
 
     /** Returns current keys that {@link #list} may omit because of a fault in the store's paging. */

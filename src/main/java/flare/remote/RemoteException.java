@@ -45,7 +45,7 @@ public final class RemoteException extends RuntimeException {
                 status, code, server + " returned " + description, server, status / 100 == 2 && code.isEmpty());
     }
 
-    /** Returns the transient failure for a response that has a 2xx status, but is not the one that was requested. */
+    /** Returns the transient failure for a response that is neither the requested one nor an error of the store. */
     public static RemoteException unexpected(Endpoint server, String description) {
         return response(server.toString(), 200, "", description);
     }

@@ -1,6 +1,6 @@
 package flare.remote;
 
-import java.util.Locale;
+import java.util.Set;
 import java.util.function.BooleanSupplier;
 
 /**
@@ -10,10 +10,18 @@ import java.util.function.BooleanSupplier;
 public record WriteProof(S3Client client, RemoteResponse response) {
     private static final int BAD_GATEWAY = 502;
 
+    /** Other headers with this prefix prove nothing: CloudFront and API Gateway add some to their own responses. */
+    private static final Set<String> STORE_HEADERS =
+            Set.of("x-amz-request-id", "x-amz-version-id", "x-amz-delete-marker");
+
+    /** Sends a write without a result, and retries until Flare itself has acknowledged it. */
+    public static RemoteResponse sendToFlare(S3Client client, RemoteRequest request) {
+        return client.retries().call(() -> new WriteProof(client, client.sendOnce(request)).requireAcknowledgment());
+    }
+
     /** Returns true if the response has a header that only S3 stores send. */
     public static boolean hasStoreHeader(RemoteResponse response) {
-        return response.headers().map().keySet().stream()
-                .anyMatch(name -> name.toLowerCase(Locale.ROOT).startsWith("x-amz-"));
+        return STORE_HEADERS.stream().anyMatch(name -> response.header(name).isPresent());
     }
 
     /** Returns the ETag of an object or part. A static page has an ETag too, so the body must be empty. */

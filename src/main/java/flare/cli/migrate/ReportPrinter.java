@@ -54,6 +54,7 @@ record ReportPrinter(
         return switch (kind) {
             case CHANGE -> dryRun ? "Planned changes:" : "Changes:";
             case DIFFERENCE -> "Differences from the source:";
+            case UNCHECKED -> "Not checked:";
             case MISSING -> "Missing in Flare:";
         };
     }
@@ -79,22 +80,33 @@ record ReportPrinter(
     }
 
     private String conclusion(ImportReport.Summary summary) {
-        String missing = Text.count(summary.missing(), "item");
+        boolean hasUnchecked =
+                summary.entries().stream().anyMatch(entry -> entry.kind() == ImportReport.Kind.UNCHECKED);
+        String result = describeMissing(summary.missing(), flags.contains(Flag.FINAL) && !hasUnchecked)
+                + (hasUnchecked ? " Keep the source's data until you have checked the items under 'Not checked'." : "");
         if (flags.contains(Flag.DRY_RUN)) {
-            return "Dry run: nothing was changed. "
-                    + (summary.missing() == 0 ? "Nothing would be missing." : missing + " would be missing.");
+            return "Dry run: nothing was changed. " + result;
         }
-        String result = summary.missing() == 0 ? "Nothing is missing." : "Missing in Flare: " + missing + ".";
         if (summary.buckets().stream().allMatch(BucketCounts::finished)) {
-            return result
-                    + (isPartial
-                            ? " The import of these buckets is finished. Other buckets and the users were not checked."
-                            : " The import is finished, and clients can now use Flare.");
+            if (isPartial) {
+                return result
+                        + " The import of these buckets is finished. Other buckets and the users were not checked.";
+            }
+            return result + " The import is finished" + (hasUnchecked ? "." : ", and clients can now use Flare.");
         }
         return result
                 + (flags.contains(Flag.FINAL) || summary.missing() > 0
                         ? " Resolve the missing items, if any, and repeat the command."
                         : " To finish, stop all writers and repeat the command with --final --remove.");
+    }
+
+    private String describeMissing(long count, boolean hasCheckedAll) {
+        boolean dryRun = flags.contains(Flag.DRY_RUN);
+        if (count == 0) {
+            return (hasCheckedAll ? "Nothing" : "No listed version") + (dryRun ? " would be missing." : " is missing.");
+        }
+        String items = Text.count(count, "item");
+        return dryRun ? items + " would be missing." : "Missing in Flare: " + items + ".";
     }
 
     /** Escapes control characters, which the source's keys and messages could use to manipulate a terminal. */

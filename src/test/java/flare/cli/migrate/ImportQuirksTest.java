@@ -86,6 +86,61 @@ class ImportQuirksTest {
     }
 
     @Test
+    void verdictClaimsOnlyWhatWasChecked() {
+        assertThat(run(0)).contains("No listed version is missing");
+        assertThat(run(0, "--final")).contains("Nothing is missing");
+        assertThat(run(0, "--final", "--skip-bucket", bucket))
+                .contains("Not checked:")
+                .doesNotContain("Nothing is missing");
+        setMinioCount(1);
+        assertThat(run(0, "--final", "--skip-users"))
+                .contains("Not checked:", "Keep the source's data")
+                .doesNotContain("Nothing is missing", "can now use");
+        assertThat(run(0, "--final", "--skip-users", "--dry-run")).doesNotContain("Nothing would be missing");
+    }
+
+    @Test
+    void staysOpenIfPagingSkipsANoncurrentVersion() {
+        source.put("key", "key");
+        source.ignoresVersionMarker = true;
+        assertThat(run(1, "--final")).contains("two listings", "'key'", "not finished");
+        source.ignoresVersionMarker = false;
+        assertThat(run(1, "--final")).contains(VersionedSource.id(1)).doesNotContain("two listings");
+    }
+
+    @Test
+    void forceDoesNotFinishWithoutTheLastChangeDuringAnOutage() {
+        run(0);
+        source.put("key");
+        failDownloads(request -> true, Response.error(503, "SlowDown"));
+        run(3, "--final", "--force");
+        source.filter = (request, response) -> response;
+        run(0, "--final");
+        assertThat(get("/key")).isEqualTo("v2");
+    }
+
+    @Test
+    void notFoundFromAProxySkipsNoVersion() {
+        source.put("key");
+        AtomicBoolean hasFailed = new AtomicBoolean();
+        failDownloads(request -> !hasFailed.getAndSet(true), new Response(404, "404 page not found", Map.of()));
+        run(0, "--final");
+        assertThat(get("/key?versionId=" + VersionedSource.id(1))).isEqualTo("v1");
+    }
+
+    @Test
+    void emptyNotFoundFromAProxySkipsNoSetting() {
+        source.settings.put("lifecycle", Response.ok(LIFECYCLE));
+        AtomicBoolean hasFailed = new AtomicBoolean();
+        source.filter =
+                (request, response) -> request.parameters().containsKey("lifecycle") && !hasFailed.getAndSet(true)
+                        ? new Response(404, "", Map.of())
+                        : response;
+        run(0, "--final");
+        assertThat(get("?lifecycle")).contains("36500");
+    }
+
+    @Test
     void retriesASettingAfterAnErrorWithStatus200() {
         source.settings.put("lifecycle", Response.ok(LIFECYCLE));
         AtomicBoolean hasFailed = new AtomicBoolean();
@@ -269,7 +324,7 @@ class ImportQuirksTest {
     @Test
     void usesVirtualHostsThroughAProxy() {
         Map<String, String> proxy = Map.of("HTTP_PROXY", source.server.url().replace("//", "//anna:p%40ss@"));
-        ImportServer.Result result = flare.importFrom(proxy, "http://store.invalid", "--virtual-hosts");
+        ImportServer.Result result = flare.importFrom(proxy, "http://store.invalid", "--virtual-hosts", "--use-proxy");
         assertThat(result.status()).as(result.output()).isZero();
         assertThat(source.server.requests)
                 .anyMatch(request -> request.uri().toString().startsWith("http://" + bucket + ".store.invalid/key?"))

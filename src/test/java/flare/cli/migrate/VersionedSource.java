@@ -7,6 +7,7 @@ import flare.testing.FakeHttpServer.Request;
 import flare.testing.FakeHttpServer.Response;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
@@ -18,12 +19,13 @@ import java.util.stream.Stream;
 
 /** An S3 store with one versioned bucket and small listing pages. A test can replace any of its responses. */
 final class VersionedSource implements AutoCloseable {
-    private static final int PAGE_KEYS = 2;
+    private static final int PAGE_ENTRIES = 2;
 
     final FakeHttpServer server;
     final Map<String, Response> settings = new ConcurrentHashMap<>();
     volatile BiFunction<Request, Response, Response> filter = (request, response) -> response;
     volatile boolean encodesMarker = true;
+    volatile boolean ignoresVersionMarker;
 
     private final String bucket;
 
@@ -76,32 +78,41 @@ final class VersionedSource implements AutoCloseable {
     private Response list(Map<String, String> query) {
         boolean listsVersions = query.containsKey("versions");
         String after = query.getOrDefault(listsVersions ? "key-marker" : "continuation-token", "");
-        List<String> keys = versions.tailMap(after, false).keySet().stream()
-                .limit(PAGE_KEYS)
-                .toList();
-        StringBuilder xml = new StringBuilder(element("EncodingType", "url"));
-        for (String key : keys) {
-            int newest = versions.getOrDefault(key, 0);
+        String afterId = ignoresVersionMarker ? "" : query.getOrDefault("version-id-marker", "");
+        List<Entry> remaining = new ArrayList<>();
+        versions.tailMap(after, true).forEach((key, newest) -> {
             for (int number = newest; number >= (listsVersions ? 1 : newest); number--) {
-                String data = data(key, id(number));
-                xml.append(element(
-                        listsVersions ? "Version" : "Contents",
-                        element("Key", PercentCode.encodeQuery(key))
-                                + element("VersionId", id(number))
-                                + element("Size", data.length())
-                                + element("ETag", md5(data))
-                                + element("LastModified", "2020-01-02T03:04:05.00" + number + "Z")));
+                if (!key.equals(after) || id(number).compareTo(afterId) < 0) {
+                    remaining.add(new Entry(key, number));
+                }
             }
-        }
-        if (keys.size() == PAGE_KEYS) {
-            String last = keys.get(PAGE_KEYS - 1);
-            xml.append(element("IsTruncated", true))
-                    .append(
-                            listsVersions
-                                    ? element("NextKeyMarker", encodesMarker ? PercentCode.encodeQuery(last) : last)
-                                    : element("NextContinuationToken", last));
+        });
+        int limit = Integer.parseInt(query.getOrDefault("max-keys", Integer.toString(PAGE_ENTRIES)));
+        StringBuilder xml = new StringBuilder(element("EncodingType", "url"));
+        remaining.stream()
+                .limit(limit)
+                .forEach(entry -> xml.append(element(listsVersions ? "Version" : "Contents", entry.toXml())));
+        if (remaining.size() > limit) {
+            Entry last = remaining.get(limit - 1);
+            String marker = encodesMarker ? PercentCode.encodeQuery(last.key()) : last.key();
+            xml.append(element("IsTruncated", true));
+            xml.append(
+                    listsVersions
+                            ? element("NextKeyMarker", marker) + element("NextVersionIdMarker", id(last.number()))
+                            : element("NextContinuationToken", last.key()));
         }
         return Response.ok(element(listsVersions ? "ListVersionsResult" : "ListBucketResult", xml));
+    }
+
+    private record Entry(String key, int number) {
+        String toXml() {
+            String data = data(key, id(number));
+            return element("Key", PercentCode.encodeQuery(key))
+                    + element("VersionId", id(number))
+                    + element("Size", data.length())
+                    + element("ETag", md5(data))
+                    + element("LastModified", "2020-01-02T03:04:05.00" + number + "Z");
+        }
     }
 
     private static String data(String key, String id) {
