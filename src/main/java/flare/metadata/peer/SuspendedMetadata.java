@@ -130,7 +130,12 @@ final class SuspendedMetadata implements Metadata, AutoCloseable {
 
     @Override
     public CompletionStage<BackupSource> export() {
-        return rejected();
+        return CompletableFuture.failedFuture(new FlareException(
+                        Fault.UNAVAILABLE,
+                        "Cannot export through the server: " + reason() + ". Run 'flare metadata export --dir "
+                                + stopped.map(own -> own.peer().root().toString())
+                                        .orElse("META_DIRECTORY") + " FILE' on its machine instead.")
+                .shownToClients());
     }
 
     @Override

@@ -1,6 +1,7 @@
 package flare.metadata.peer;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import java.nio.file.Path;
@@ -28,6 +29,8 @@ class RaftSupervisorTest {
                 await().atMost(DiskProcess.LIMIT)
                         .failFast(() -> assertThat(process.failures).isEmpty())
                         .until(() -> supervisor.notReadyReasons().toString().contains("missing or failing"));
+                assertThatThrownBy(() -> DiskProcess.get(supervisor.metadata().export()))
+                        .hasMessageContaining("export --dir");
 
                 for (int disk = 0; disk < 3; disk++) {
                     process.disks.restore(disk);
