@@ -9,7 +9,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.util.Map;
 
-/** A withdrawn policy and a removed user of an identity provider (feature level 12), for the tests of stored data. */
+/** A withdrawn policy, ended sessions and a removed user of an identity provider (feature level 12), for the tests of stored data. */
 record GoldenLogins(MockProvider provider, URI objects, URI admin) {
 
     private static final long ISSUED_SECONDS = 1_700_000_000;
@@ -20,6 +20,7 @@ record GoldenLogins(MockProvider provider, URI objects, URI admin) {
     void createUsers() throws Exception {
         assertThat(logIn("1", "dora")).contains("assumed-role/dora@corp/");
         assertThat(logIn("2", "emil")).contains("assumed-role/emil@corp/");
+        assertThat(logIn("4", "fred")).contains("assumed-role/fred@corp/");
     }
 
     void revoke() throws Exception {
@@ -27,6 +28,8 @@ record GoldenLogins(MockProvider provider, URI objects, URI admin) {
                 .DELETE());
         Admin.send(
                 HttpRequest.newBuilder(admin.resolve("/admin/users/emil@corp")).DELETE());
+        Admin.send(HttpRequest.newBuilder(admin.resolve("/admin/users/fred@corp/end-sessions"))
+                .PUT(HttpRequest.BodyPublishers.noBody()));
     }
 
     void assertRevoked() throws Exception {
@@ -36,6 +39,7 @@ record GoldenLogins(MockProvider provider, URI objects, URI admin) {
                 .doesNotContain("writeonly");
         assertThat(logIn("2", "emil")).contains("was removed");
         assertThat(logIn("3", "emil")).contains("assumed-role/emil-");
+        assertThat(logIn("4", "fred")).contains("<Error>", "sessions");
     }
 
     private String logIn(String subject, String name) throws Exception {

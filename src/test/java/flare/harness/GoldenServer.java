@@ -71,8 +71,9 @@ final class GoldenServer {
 
     private static final String RECODED = text("recoded", 280_000);
 
-    /** Files that a start doesn't need: RocksDB's library, its log (which names the machine), and the random reserve file of packs. */
-    private static final Pattern LEFT_OUT = Pattern.compile("meta/native.*|.*/LOG(\\.old\\..*)?|.*/packs/spare");
+    /** Files that a start doesn't need: RocksDB's library, its log (which names the machine), and the random reserve files. */
+    private static final Pattern LEFT_OUT =
+            Pattern.compile("meta/native.*|.*/LOG(\\.old\\..*)?|.*/packs/spare|meta/\\.reserve.*");
 
     private final HttpClient http = HttpClient.newHttpClient();
     private final URI objects;
@@ -119,6 +120,7 @@ final class GoldenServer {
             golden.assertLevel7Intact(server.admin("/"));
             new GoldenImport(golden).write();
             new GoldenEvents(server.object("/"), server.admin("/")).write();
+            new GoldenOrdering(server.object("/"), server.admin("/")).write();
             GoldenLogins logins = new GoldenLogins(provider, server.object("/"), server.admin("/"));
             logins.createUsers();
             logins.revoke();
@@ -327,6 +329,7 @@ final class GoldenServer {
         assertThat(all("Key", read("/object?list-type=2"))).containsExactly("chunks", "inline", "one-chunk", "parts");
         assertThat(all("Name", send(ROOT, "GET", "/", "")))
                 .filteredOn(name -> !name.equals(GoldenImport.BUCKET) && !name.equals(GoldenEvents.BUCKET))
+                .filteredOn(name -> !GoldenOrdering.BUCKETS.contains(name))
                 .containsExactly("object", "open", "versioned");
         assertThat(answer(Optional.of(ANNA), "GET", "/versioned/key", "").statusCode())
                 .isEqualTo(404);

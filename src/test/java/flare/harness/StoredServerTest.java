@@ -94,6 +94,9 @@ class StoredServerTest {
             if (level >= 7) {
                 new GoldenServer(again.objects()).assertSuccessorIsReused(again.admin());
             }
+            if (level >= 12) {
+                new GoldenOrdering(again.objects(), again.admin()).assertIntact();
+            }
         }
     }
 
