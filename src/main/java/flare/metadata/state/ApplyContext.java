@@ -16,6 +16,7 @@ public final class ApplyContext {
 
     private final EntryBatch batch;
     private final Position position;
+    private final long clockMillis;
     private LogTime time;
     private Command<?> command = Envelope.NO_EFFECT;
     private int versionOffset;
@@ -23,10 +24,12 @@ public final class ApplyContext {
     private int sparesTaken;
     private long lastTaken;
 
-    ApplyContext(EntryBatch batch, Position position, LogTime time) {
+    /** @param lastMillis the log time of the previous entry */
+    ApplyContext(EntryBatch batch, Position position, LogTime stamped, long lastMillis) {
         this.batch = batch;
         this.position = position;
-        this.time = time;
+        this.clockMillis = stamped.stampMillis();
+        this.time = new LogTime(Math.max(clockMillis, lastMillis), stamped.earliestMillis());
     }
 
     public EntryBatch batch() {
@@ -39,6 +42,11 @@ public final class ApplyContext {
 
     long nowMillis() {
         return time.stampMillis();
+    }
+
+    /** Returns the time on the voters' clocks. Unlike the log time, it goes back with them. */
+    Instant clock() {
+        return Instant.ofEpochMilli(clockMillis);
     }
 
     /** Returns a lower bound on the real time. Object locks use it, so that a fast clock cannot end them early. */

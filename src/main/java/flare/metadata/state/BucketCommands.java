@@ -19,12 +19,16 @@ import flare.model.FlareException;
 import flare.model.VersionLock;
 import flare.model.VersionLock.Retention;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.TreeSet;
 
 /** Applies commands that create, delete and configure buckets. */
 final class BucketCommands {
+
+    /** Covers a hardware clock that is set to local time. Changing this value needs a new feature level. */
+    private static final Duration MAX_CLOCK_LAG = Duration.ofDays(1);
 
     static final HandlerTable<BucketCommands> HANDLERS = new HandlerTable<BucketCommands>()
             .on(Command.CreateBucket.class, BucketCommands::create)
@@ -160,7 +164,7 @@ final class BucketCommands {
                 () -> "The retain-until date must be in the future, but is " + retention.until());
     }
 
-    /** Returns the requested lock, with the bucket's default retention if none was requested. */
+    /** Returns the requested lock, with the bucket's default retention if none was requested. May reject the command. */
     VersionLock lockForNewVersion(BucketRowOrBuilder bucket, VersionLock requested) {
         if (!bucket.hasLock() || requested.retention().isPresent()) {
             return requested;
@@ -173,12 +177,25 @@ final class BucketCommands {
     /**
      * Returns the log time. The lower bound on the real time, which peers must use below the feature level, follows a
      * clock that is or was behind, and so shortens the retention.
+     *
+     * <p>If the clock is far behind the log time, either of them may be wrong. A guess could end the lock early or extend
+     * it by years, and neither can be undone.
      */
     private Instant retentionStart() {
         byte[] row = entry.batch().get(Family.META, Keys.CLUSTER);
         boolean usesLogTime = row != null
                 && EntryBatch.parse(Family.META, row, ClusterValue.parser()).getFeatureLevel()
                         >= FeatureLevel.RETENTION_FROM_LOG_TIME;
-        return usesLogTime ? Instant.ofEpochMilli(entry.nowMillis()) : entry.earliestNow();
+        if (!usesLogTime) {
+            return entry.earliestNow();
+        }
+        Instant now = Instant.ofEpochMilli(entry.nowMillis());
+        ApplyContext.require(
+                !entry.clock().plus(MAX_CLOCK_LAG).isBefore(now),
+                Fault.INVALID_BUCKET_STATE,
+                () -> "Cannot apply the bucket's default retention, because the server's clock (" + entry.clock()
+                        + ") is behind the metadata time (" + now
+                        + "). Correct the clock. If it is correct, run 'flare metadata reset-time'.");
+        return now;
     }
 }

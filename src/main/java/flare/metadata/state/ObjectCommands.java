@@ -109,7 +109,7 @@ final class ObjectCommands {
     record NewVersion(long size, String etag, ObjectAttributes attributes, ObjectExtras extras, int parts) {}
 
     /**
-     * Returns the version that the current command will add, with its id, time and lock. Rejects a replica that cannot
+     * Returns the version that the current command will add, with its id, time and lock. Rejects a version that cannot
      * be added, so call this before the command's first write.
      */
     ObjectInfo describe(BucketRow.Builder bucket, ObjectKey key, NewVersion created, Optional<Replica> replica) {
@@ -155,7 +155,6 @@ final class ObjectCommands {
                 copy.keys().flatMap(Command.NewKeys::own).isEmpty() || Extents.isFullyEncrypted(extents),
                 Fault.INVALID_REQUEST,
                 () -> "Cannot mark the copy as encrypted: " + copy.source().key() + " contains unencrypted data");
-        references.share(extents, isCounted());
         ObjectExtras extras = new ObjectExtras(
                 copy.tags().orElse(from.extras().tags()),
                 copy.checksum().or(() -> from.extras().checksum()),
@@ -165,7 +164,9 @@ final class ObjectCommands {
                 copy.keys().map(Command.NewKeys::own).orElse(from.extras().encryption()));
         NewVersion created = new NewVersion(
                 from.size(), from.etag(), copy.attributes().orElse(from.attributes()), extras, from.parts());
-        return add(bucket, describe(bucket, copy.key(), created, Optional.empty()), extents);
+        ObjectInfo described = describe(bucket, copy.key(), created, Optional.empty());
+        references.share(extents, isCounted());
+        return add(bucket, described, extents);
     }
 
     /** Returns the source of a copy. Fails with CONFLICT if it is no longer the expected version. */

@@ -134,10 +134,9 @@ public final class RocksState implements ReplicatedState {
             throw new IllegalArgumentException(
                     "Entry " + position.index() + " has too many commands: " + commands.size());
         }
-        long nowMillis = Math.max(time.stampMillis(), lastStampMillis);
         closeLock.readLock().lock();
         try (EntryBatch batch = openBatch()) {
-            ApplyContext entry = new ApplyContext(batch, position, new LogTime(nowMillis, time.earliestMillis()));
+            ApplyContext entry = new ApplyContext(batch, position, time, lastStampMillis);
             List<Outcome> outcomes = new EntryApplier(entry).apply(commands);
             batch.finish();
             moveTo(position, entry.nowMillis(), batch);
@@ -175,7 +174,7 @@ public final class RocksState implements ReplicatedState {
     /** Writes a change atomically, as if it were the entry at {@code position}. Only for offline use. */
     public void change(Position position, Consumer<ApplyContext> change) throws IOException {
         try (EntryBatch batch = new EntryBatch(store)) {
-            change.accept(new ApplyContext(batch, position, LogTime.of(lastStampMillis)));
+            change.accept(new ApplyContext(batch, position, LogTime.of(lastStampMillis), lastStampMillis));
             batch.finish();
             moveTo(position, lastStampMillis, batch);
         } catch (UncheckedIOException e) {

@@ -139,16 +139,39 @@ final class LockRulesTest extends VersionRulesFixture {
 
         accept(new Command.RaiseFeatureLevel(FeatureLevel.RETENTION_FROM_LOG_TIME));
 
-        // The clock is still behind, or it was corrected after the start.
-        for (long stamp : List.of(behind, now().toEpochMilli())) {
+        // The clock is still a little behind, or it was corrected after the start.
+        for (long stamp : List.of(now().minus(Duration.ofHours(12)).toEpochMilli(), now().toEpochMilli())) {
             assertThat(retentionAt(new LogTime(stamp, behind))).isCloseTo(Duration.ofDays(30), Duration.ofMinutes(1));
         }
     }
 
-    private Duration retentionAt(LogTime time) throws Exception {
-        index++;
+    /** A clock that is behind and a clock that was ahead produce the same entries. */
+    @Test
+    void setsNoDefaultRetentionWhileTheClockIsFarBehindTheLogTime() throws Exception {
+        accept(new Command.RaiseFeatureLevel(FeatureLevel.RETENTION_FROM_LOG_TIME));
+        lockable(Optional.of(new DefaultRetention(Mode.COMPLIANCE, 30, 0)));
+        LogTime correct = new LogTime(now().toEpochMilli(), now().toEpochMilli());
         state.apply(
-                new Position(TERM, index), time, List.of(new Envelope(0, 0, 0, put(KEY, "a", WriteCondition.NONE))));
+                new Position(TERM, ++index),
+                LogTime.of(now().plus(Duration.ofDays(3650)).toEpochMilli()),
+                List.of());
+
+        assertThat(applyWith(correct, put(KEY, "a", WriteCondition.NONE)))
+                .asString()
+                .contains("reset-time");
+        assertThat(state.query(new Query.GetCounts()).objects()).isZero();
+
+        applyWith(correct, new Command.ResetTime(now()));
+        assertThat(retentionAt(correct)).isCloseTo(Duration.ofDays(30), Duration.ofMinutes(1));
+    }
+
+    private Outcome applyWith(LogTime time, Command<?> command) throws Exception {
+        return state.apply(new Position(TERM, ++index), time, List.of(new Envelope(0, 0, 0, command)))
+                .get(0);
+    }
+
+    private Duration retentionAt(LogTime time) throws Exception {
+        applyWith(time, put(KEY, "a", WriteCondition.NONE));
         ObjectInfo stored = state.query(new Query.StatObject(BUCKET, KEY));
         return Duration.between(
                 now(), stored.extras().lock().retention().orElseThrow().until());
