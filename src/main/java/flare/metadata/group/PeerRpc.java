@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -17,6 +18,7 @@ import org.apache.ratis.protocol.GroupInfoReply;
 import org.apache.ratis.protocol.GroupInfoRequest;
 import org.apache.ratis.protocol.GroupListReply;
 import org.apache.ratis.protocol.GroupListRequest;
+import org.apache.ratis.protocol.Message;
 import org.apache.ratis.protocol.RaftClientReply;
 import org.apache.ratis.protocol.RaftClientRequest;
 import org.apache.ratis.protocol.RaftGroupId;
@@ -24,6 +26,7 @@ import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.protocol.SetConfigurationRequest;
 import org.apache.ratis.protocol.TransferLeadershipRequest;
+import org.apache.ratis.server.raftlog.RaftLog;
 
 /** Blocking client for status and admin requests to peers. All calls have the same timeout. */
 public final class PeerRpc implements Closeable {
@@ -57,25 +60,31 @@ public final class PeerRpc implements Closeable {
 
     /** Never fails, but returns {@link PeerLocation#UNKNOWN} instead. Does not block. */
     CompletableFuture<PeerLocation> location(RaftPeer peer, RaftGroupId group) {
+        return ask(peer, group, PeerLocation.REQUEST)
+                .thenApply(response -> response.map(message ->
+                                PeerLocation.fromResponse(message, peer.getId().toString()))
+                        .orElse(PeerLocation.UNKNOWN));
+    }
+
+    /** Sends a request to a peer's state machine, which needs no leader for it. The result is empty after any failure. */
+    public CompletableFuture<Optional<Message>> ask(RaftPeer peer, RaftGroupId group, Message message) {
         rpc.addRaftPeers(List.of(peer));
         RaftClientRequest request = RaftClientRequest.newBuilder()
                 .setClientId(id)
                 .setServerId(peer.getId())
                 .setGroupId(group)
                 .setCallId(calls.getAndIncrement())
-                .setMessage(PeerLocation.REQUEST)
-                .setType(RaftClientRequest.staleReadRequestType(0))
+                .setMessage(message)
+                .setType(RaftClientRequest.staleReadRequestType(RaftLog.INVALID_LOG_INDEX))
                 .build();
         return rpc.sendRequestAsyncUnordered(request)
                 .orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS)
-                .thenApply(reply -> reply.isSuccess()
-                        ? PeerLocation.fromResponse(
-                                reply.getMessage(), peer.getId().toString())
-                        : PeerLocation.UNKNOWN)
+                .thenApply(reply ->
+                        Optional.of(reply).filter(RaftClientReply::isSuccess).map(RaftClientReply::getMessage))
                 .exceptionallyAsync(failure -> {
                     // Ratis does not reopen a request stream that has failed, for example when the peer restarted.
                     rpc.handleException(peer.getId(), failure, true);
-                    return PeerLocation.UNKNOWN;
+                    return Optional.empty();
                 });
     }
 

@@ -3,6 +3,7 @@ package flare.metadata.peer;
 import flare.io.IoReason;
 import flare.metadata.FsckRepair;
 import flare.metadata.PeerIds;
+import flare.metadata.files.CommitRecord;
 import flare.metadata.files.FoundPeer;
 import flare.metadata.files.MetaDirectory;
 import flare.metadata.files.PeerRecord.Origin;
@@ -67,9 +68,11 @@ public final class MetadataRecovery {
                         clusters.containsValue(restore.origin().cluster().toString()))
                 .toList();
         List<StoppedPeer> found = new ArrayList<>();
-        for (FoundPeer own : ownDirectories(disks, directories, clusters)) {
+        List<FoundPeer> all = ownDirectories(disks, directories, clusters);
+        for (FoundPeer own : all) {
             try {
-                StoppedPeer.read(own.directory()).ifPresent(peer -> found.add(withStartupDamage(peer, own)));
+                StoppedPeer.read(own.directory())
+                        .ifPresent(peer -> found.add(withStartupDamage(peer, own, all, dataDir)));
             } catch (IOException e) {
                 disks.warn("Cannot read the peer in " + own.directory() + ": " + IoReason.of(e));
             }
@@ -130,10 +133,12 @@ public final class MetadataRecovery {
     }
 
     /** Adds the damage outside the log that also keeps a server from starting the peer. */
-    private static StoppedPeer withStartupDamage(StoppedPeer peer, FoundPeer found) {
+    private static StoppedPeer withStartupDamage(
+            StoppedPeer peer, FoundPeer found, List<FoundPeer> all, Optional<Path> dataDir) {
         Optional<String> damage = peer.damage().or(found::damage);
         try {
             MetaDirectory.checkExpectedIndex(peer.root(), peer.last().index());
+            CommitRecord.check(peer, all, dataDir);
         } catch (IOException e) {
             damage = damage.or(() -> Optional.of(IoReason.of(e)));
         }

@@ -4,6 +4,7 @@ import flare.io.DiskSet;
 import flare.io.IoReason;
 import flare.io.SpaceReserve;
 import flare.io.WriteObstacle;
+import flare.metadata.files.CommitRecord;
 import flare.metadata.files.FoundPeer;
 import flare.metadata.files.LogFiles;
 import flare.metadata.files.MetaDirectory;
@@ -39,7 +40,11 @@ import java.util.stream.Stream;
  * @param standalone true if no other process is configured
  */
 record PeerDirectories(
-        List<FoundPeer> peers, List<Path> writable, Map<Path, WriteObstacle> obstacles, boolean standalone) {
+        List<FoundPeer> peers,
+        List<Path> writable,
+        Map<Path, WriteObstacle> obstacles,
+        boolean standalone,
+        Path dataDir) {
 
     /** The space that a peer needs for its start, most of it for a log segment. */
     private static final int START_BYTES = 5 << 20;
@@ -116,7 +121,8 @@ record PeerDirectories(
                         .toList(),
                 writable,
                 obstacles,
-                options.raft().peers().isEmpty());
+                options.raft().peers().isEmpty(),
+                options.directory().toAbsolutePath().resolveSibling(""));
     }
 
     private static Path metaOn(DiskSet.Disk disk) {
@@ -163,6 +169,7 @@ record PeerDirectories(
                         .orElseThrow(
                                 () -> new NoSuchFileException(found.directory().toString()));
                 MetaDirectory.checkExpectedIndex(peer.root(), peer.last().index());
+                CommitRecord.check(peer, peers, Optional.of(dataDir));
                 peer.damage().ifPresentOrElse(problems::add, () -> logs.add(peer));
             } catch (IOException e) {
                 problems.add(IoReason.of(e));

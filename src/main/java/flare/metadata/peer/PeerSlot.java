@@ -3,6 +3,7 @@ package flare.metadata.peer;
 import flare.io.DiskSet;
 import flare.io.DiskSet.Disk;
 import flare.io.IoReason;
+import flare.metadata.files.CommitRecord;
 import flare.metadata.files.FoundPeer;
 import flare.metadata.files.PeerRecord;
 import flare.metadata.files.PeerRecord.Origin;
@@ -68,6 +69,7 @@ final class PeerSlot {
     private Optional<Throwable> lastFailure = Optional.empty();
     private volatile Optional<OpenPeer> peer = Optional.empty();
     private volatile @Nullable Throwable reported;
+    private volatile Optional<CommitRecord> commitRecord = Optional.empty();
     private volatile List<RestoreRecord> restores = List.of();
 
     private PeerSlot(Path directory, Optional<Disk> disk, DiskSet disks) {
@@ -223,6 +225,7 @@ final class PeerSlot {
             }
             if (!isDropped()) {
                 FoundPeer contents = FoundPeer.in(directory);
+                commitRecord = CommitRecord.read(CommitRecord.inPeer(directory));
                 measure();
                 synchronized (this) {
                     found = Optional.of(contents);
@@ -246,6 +249,11 @@ final class PeerSlot {
                 inspecting = false;
             }
         });
+    }
+
+    /** Returns the record that the directory had when it was last read, unless it belongs to another Raft log. */
+    synchronized Optional<CommitRecord> commitRecord(Optional<Origin> wanted) {
+        return wanted.isPresent() && origin().equals(wanted) ? commitRecord : Optional.empty();
     }
 
     /** Returns the restores that were recorded next to the directory when the slot was opened. */

@@ -2,6 +2,7 @@ package flare.metadata.peer;
 
 import flare.io.DiskSet;
 import flare.io.DiskSet.Disk;
+import flare.metadata.files.CommitRecord;
 import flare.metadata.files.PeerRecord.Origin;
 import flare.metadata.files.RestoreRecord;
 import flare.model.text.Durations;
@@ -84,6 +85,12 @@ final class PeerSlots {
         List<Path> present = new ArrayList<>(disks.opening());
         disks.healthy().forEach(disk -> present.add(disk.directory()));
         return missingDisks().stream().filter(present::contains).toList();
+    }
+
+    List<CommitRecord> commitRecords(Optional<Origin> origin) {
+        return slots.stream()
+                .flatMap(slot -> slot.commitRecord(origin).stream())
+                .toList();
     }
 
     /** Returns the restores that are recorded on the disks and in {@code flare.data-dir}. */

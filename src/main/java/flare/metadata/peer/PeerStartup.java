@@ -97,7 +97,11 @@ final class PeerStartup {
                 options,
                 disks,
                 replicated,
-                new LocalGroup(process(own), replicated.clock(), new FirstElection(slots)::hasBetterCandidate));
+                new LocalGroup(
+                        process(own),
+                        replicated.clock(),
+                        options.directory().toAbsolutePath().resolveSibling(""),
+                        () -> slots.commitRecords(origin)));
         launcher.restorePorts(own);
         boolean founds =
                 used.isEmpty() && disks.cluster().isEmpty() && !options.raft().join();

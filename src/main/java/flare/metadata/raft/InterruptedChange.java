@@ -38,7 +38,7 @@ final class InterruptedChange {
             boolean isNewVoter = contains(conf.getCurrentPeers(), division.getId());
             boolean isVoter = isNewVoter || contains(conf.getPreviousPeers(), division.getId());
             try {
-                if (isVoter && state == LifeCycle.State.STARTING) {
+                if ((isVoter || hasLeftOneVoter(division, conf)) && state == LifeCycle.State.STARTING) {
                     Methods.START_AS_PEER.resolve().invoke(division, RaftPeerRole.FOLLOWER);
                 } else if (isNewVoter
                         && state == LifeCycle.State.RUNNING
@@ -68,13 +68,13 @@ final class InterruptedChange {
         TermIndex last = division.getRaftLog().getLastEntryTermIndex();
         RaftConfiguration conf = division.getRaftConf();
         RaftPeerId candidate = RaftPeerId.valueOf(request.getServerRequest().getRequestorId());
-        boolean isLeaving = conf.getPreviousPeers().size() == 2
+        boolean isJoint = conf.getPreviousPeers().size() == 2
                 && contains(conf.getPreviousPeers(), division.getId())
                 && contains(conf.getPreviousPeers(), candidate)
-                && conf.getCurrentPeers().size() == 1
-                && contains(conf.getCurrentPeers(), candidate);
+                && conf.getCurrentPeers().size() == 1;
+        boolean isLeaving = (isJoint || hasLeftOneVoter(division, conf)) && contains(conf.getCurrentPeers(), candidate);
         // A candidate without a committed entry has lost files, or was restored from an older copy.
-        // Like RollbackCheck, this can miss such a candidate after a restart, when the known commit index may be old.
+        // The known commit index may be old after a restart, but CommitRecord then keeps the candidate from starting.
         // Requiring later entries could block all elections, because the candidate may never have synced them.
         boolean hasLostEntries = request.getCandidateLastEntry().getIndex()
                 < division.getRaftLog().getLastCommittedIndex();
@@ -86,6 +86,17 @@ final class InterruptedChange {
                 .setCandidateLastEntry(
                         TermIndex.valueOf(last.getTerm(), last.getIndex() + 1).toProto())
                 .build();
+    }
+
+    /**
+     * Returns true if an uncommitted configuration has removed this peer and leaves one voter. That voter may still have the
+     * joint configuration, in which it needs this peer's vote. Both configurations commit nothing without that voter.
+     */
+    private static boolean hasLeftOneVoter(RaftServer.Division division, RaftConfiguration conf) {
+        return conf.getPreviousPeers().isEmpty()
+                && conf.getCurrentPeers().size() == 1
+                && conf.getPeer(division.getId(), RaftPeerRole.FOLLOWER, RaftPeerRole.LISTENER) == null
+                && conf.getLogEntryIndex() > division.getRaftLog().getLastCommittedIndex();
     }
 
     private static boolean contains(Collection<RaftPeer> peers, RaftPeerId id) {

@@ -1,11 +1,12 @@
 package flare.metadata.raft;
 
 import flare.metadata.PeerIds;
-import flare.metadata.state.ReplicatedState.Position;
+import flare.metadata.files.CommitRecord;
+import java.nio.file.Path;
 import java.time.Clock;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Predicate;
-import org.apache.ratis.proto.RaftProtos.TermIndexProto;
+import java.util.function.Supplier;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftConfiguration;
 import org.jspecify.annotations.Nullable;
@@ -23,13 +24,15 @@ public final class LocalGroup {
 
     private final String process;
     private final LogClock clock;
-    private final Predicate<Position> hasBetterCandidate;
+    private final Path dataDir;
+    private final Supplier<List<CommitRecord>> commitRecords;
     private final AtomicLong highestLeaderTerm = new AtomicLong();
     private volatile @Nullable Checked last;
 
-    /** @param hasBetterCandidate tests the last log entry of a candidate in the first election after the start */
-    public LocalGroup(String process, Clock clock, Predicate<Position> hasBetterCandidate) {
-        this.hasBetterCandidate = hasBetterCandidate;
+    /** @param commitRecords returns the records of the local peers without accessing a disk */
+    public LocalGroup(String process, Clock clock, Path dataDir, Supplier<List<CommitRecord>> commitRecords) {
+        this.dataDir = dataDir;
+        this.commitRecords = commitRecords;
         this.process = process;
         this.clock = new LogClock(ProposerId.of(RaftPeerId.valueOf(process)), clock, System::nanoTime);
     }
@@ -38,9 +41,12 @@ public final class LocalGroup {
         return process;
     }
 
-    /** Returns true if the local peers should not vote yet for a candidate whose log ends with this entry. */
-    boolean withholdsVote(TermIndexProto last) {
-        return highestLeaderTerm.get() == 0 && hasBetterCandidate.test(new Position(last.getTerm(), last.getIndex()));
+    Path dataDir() {
+        return dataDir;
+    }
+
+    List<CommitRecord> commitRecords() {
+        return commitRecords.get();
     }
 
     /** Returns the shared clock, so that a peer that starts after a clock jump does not accept the jump. */

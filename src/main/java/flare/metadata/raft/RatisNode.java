@@ -14,7 +14,6 @@ import flare.metadata.group.PeerLocation;
 import flare.metadata.group.RaftMembers;
 import flare.metadata.group.RaftTransport;
 import flare.metadata.group.SeedPort;
-import flare.metadata.state.ReplicatedState.Position;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
@@ -70,6 +69,7 @@ public final class RatisNode implements CommandLog, AutoCloseable {
     private final RaftServer server;
     private final PeerFailure failure;
     private final RollbackCheck rollback;
+    private final CommitRecorder commits;
     private final StoredConfiguration configuration;
     private final VoteFile votes;
     private final LocalDivision division;
@@ -137,6 +137,7 @@ public final class RatisNode implements CommandLog, AutoCloseable {
                 .setStateMachine(stateMachine)
                 .build();
         this.division = new LocalDivision(server, groupId);
+        this.commits = new CommitRecorder(directory, membership.identity(), division, local);
         this.leaderClient = new LeaderClient(clientId, properties, replicated.transport());
         this.calls = new GroupCalls(server, groupId, clientId, leaderClient, division::conf);
         this.readIndex = new ReadIndex(new RatisGroup(own, division::get, calls::query), ReadIndex.TIMEOUT);
@@ -148,6 +149,9 @@ public final class RatisNode implements CommandLog, AutoCloseable {
 
     /** Starts the peer, which may not have a leader yet. If this throws, the caller must call {@link #abandon}. */
     void open(RaftMembers members, List<RaftPeer> moved) throws IOException {
+        if (!membership.joins()) {
+            commits.forgetEarlierCluster();
+        }
         // Ratis keeps the first address that it learns for a peer, so these take precedence over those in the log.
         server.getServerRpc().addRaftPeers(moved);
         server.start();
@@ -159,6 +163,7 @@ public final class RatisNode implements CommandLog, AutoCloseable {
                 .setAddress(membership.own().host() + ":" + address().getPort())
                 .build());
         watches.start();
+        commits.start();
         if (local.isEmpty()) {
             StartupNotes.log(division, members);
         }
@@ -179,10 +184,6 @@ public final class RatisNode implements CommandLog, AutoCloseable {
     private RequestVoteRequestProto adjustVote(RequestVoteRequestProto request) {
         if (!request.getPreVote()) {
             permitVote(request.getCandidateTerm());
-        }
-        if (local.isPresent() && local.get().withholdsVote(request.getCandidateLastEntry())) {
-            // Ratis rejects a candidate with an empty log.
-            return request.toBuilder().clearCandidateLastEntry().build();
         }
         return started ? InterruptedChange.favorRemainingVoter(division.get(), request) : request;
     }
@@ -216,6 +217,7 @@ public final class RatisNode implements CommandLog, AutoCloseable {
     /** Stops the peer without closing the directory, which the caller still owns after a failed start. */
     void abandon() throws IOException {
         closing = true;
+        commits.stop();
         division.find().ifPresent(FailedApplier::watch);
         if (local.isPresent() && failed()) {
             // Stop the heartbeats first, because the other steps may wait for the disk.
@@ -262,15 +264,6 @@ public final class RatisNode implements CommandLog, AutoCloseable {
 
     public boolean isSoleVoter() {
         return division.isSoleVoter();
-    }
-
-    /** Returns the end of the log if this peer is a voter and no membership change is in progress. */
-    public Optional<Position> lastEntryIfElectable() {
-        return division.find()
-                .filter(peer -> peer.getRaftConf().getPreviousPeers().isEmpty()
-                        && peer.getRaftConf().getPeer(peer.getId()) != null)
-                .map(peer -> peer.getRaftLog().getLastEntryTermIndex())
-                .map(last -> new Position(last.getTerm(), last.getIndex()));
     }
 
     public boolean isJoining() {
@@ -354,6 +347,9 @@ public final class RatisNode implements CommandLog, AutoCloseable {
             watches.transferLeadership();
         }
         try (directory) {
+            if (!failed()) {
+                commits.finish();
+            }
             abandon();
         }
     }
@@ -378,6 +374,7 @@ public final class RatisNode implements CommandLog, AutoCloseable {
             StoredConfiguration.requireLoaded(current, division.conf().getLogEntryIndex());
             configuration.restoreIfLost(current);
             rollback.check(current, last);
+            commits.load(last);
         }
 
         @Override
@@ -435,6 +432,10 @@ public final class RatisNode implements CommandLog, AutoCloseable {
 
         @Override
         public CompletableFuture<Message> handleQuery(Message request) {
+            Optional<Message> recorded = RollbackCheck.respond(request, commits);
+            if (recorded.isPresent()) {
+                return CompletableFuture.completedFuture(recorded.get());
+            }
             if (PeerLocation.isRequest(request)) {
                 return CompletableFuture.completedFuture(location.toResponse(membership.id()));
             }

@@ -11,13 +11,16 @@ import java.net.Socket;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.stream.Stream;
+import org.apache.ratis.protocol.Message;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.util.NetUtils;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -41,6 +44,7 @@ final class RollbackCheck {
         static final Timeouts DEFAULT = new Timeouts(Duration.ofSeconds(3), Duration.ofSeconds(15));
     }
 
+    private static final ByteString RECORDED_INDEX = ByteString.copyFromUtf8("recorded-index ");
     private static final int CONNECT_TIMEOUT_MILLIS = 1_000;
 
     /** @param committed this peer's commit index; empty if the other peer does not know it or did not respond */
@@ -120,6 +124,25 @@ final class RollbackCheck {
         return responses.stream().map(CompletableFuture::join).toList();
     }
 
+    /** Ratis forgets the other peers' commit indexes at a restart. Older versions respond with an empty message. */
+    private OptionalLong queryRecord(PeerRpc rpc, RaftPeer other) {
+        return rpc.ask(other, group, Message.valueOf(RECORDED_INDEX.concat(own.toByteString()))).join().stream()
+                .map(response -> response.getContent().toStringUtf8())
+                .filter(text -> !text.isEmpty())
+                .mapToLong(Long::parseLong)
+                .max();
+    }
+
+    /** Returns the response to another peer's check, or empty if the request is of another kind. */
+    static Optional<Message> respond(Message request, CommitRecorder commits) {
+        if (!request.getContent().startsWith(RECORDED_INDEX)) {
+            return Optional.empty();
+        }
+        String peer = request.getContent().substring(RECORDED_INDEX.size()).toStringUtf8();
+        return Optional.of(
+                Message.valueOf(commits.indexOf(peer).map(String::valueOf).orElse("")));
+    }
+
     private Response query(RaftPeer other, Duration timeout) {
         long startNanos = System.nanoTime();
         try (PeerRpc rpc = new PeerRpc(timeout, transport)) {
@@ -128,7 +151,7 @@ final class RollbackCheck {
                     .mapToLong(info -> info.getCommitIndex())
                     .filter(index -> index > 0)
                     .max();
-            return new Response(other, committed, false);
+            return new Response(other, committed.isPresent() ? committed : queryRecord(rpc, other), false);
         } catch (IOException | RuntimeException e) {
             // The peers of one process start together, so they rarely respond to each other this early.
             if (!PeerIds.processOf(other.getId().toString()).equals(PeerIds.processOf(own.toString()))) {

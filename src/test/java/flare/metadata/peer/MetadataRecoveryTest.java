@@ -282,6 +282,7 @@ class MetadataRecoveryTest {
     private static List<String> children(Path directory) throws IOException {
         try (Stream<Path> children = Files.list(directory)) {
             return children.map(child -> directory.relativize(child).toString())
+                    .filter(name -> !name.startsWith("meta.index-"))
                     .sorted()
                     .toList();
         }

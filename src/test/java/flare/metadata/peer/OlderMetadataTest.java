@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import flare.cli.FlareCommand;
+import flare.io.DurableFiles;
 import flare.metadata.files.FoundPeer;
 import flare.testing.FreePorts;
 import java.io.IOException;
@@ -43,25 +44,53 @@ class OlderMetadataTest {
 
     @Test
     void aMajorityOfOlderCopiesDoesNotOutvoteTheNewestPeer() throws Exception {
+        putBackTwoOlderCopies();
+
+        process.delayStart(2, Duration.ofSeconds(1));
+        process.open();
+        await().atMost(DiskProcess.LIMIT)
+                .untilAsserted(() -> assertThat(process.metadata().notReadyReasons())
+                        .anyMatch(reason -> reason.contains("older copy")));
+        process.stop();
+
+        assertThat(FlareCommand.create().execute("metadata", "recover", "--accept-data-loss", root + "/disk-{0...2}"))
+                .isZero();
+        process.start();
+        assertThat(process.read("key")).isEqualTo(2);
+    }
+
+    @Test
+    void olderCopiesDoNotStartWithoutTheNewestPeerUnlessTheOperatorAcceptsTheLoss() throws Exception {
+        Path dataDir = Files.createDirectory(root.resolve("data"));
+        putBackTwoOlderCopies();
+        process.wipe(2);
+
+        assertThatThrownBy(process::open).hasMessageContainingAll("older copy", dataDir.toString());
+
+        DurableFiles.deleteTree(dataDir);
+        process.start();
+        assertThat(process.read("key")).isEqualTo(1);
+    }
+
+    private void putBackTwoOlderCopies() throws Exception {
         for (int disk : List.of(0, 1)) {
             SinglePeerTest.copyTree(process.meta(disk), aside(disk));
         }
         process.start();
         process.put("key", 2);
-        long written = process.metadata().status().committedIndex();
-        await().atMost(DiskProcess.LIMIT)
-                .until(() -> DiskProcess.get(process.metadata().peers().list()).stream()
-                        .allMatch(peer -> peer.appliedIndex() >= written));
+        // The later entries tell each peer how far the others have come.
+        for (int round = 0; round < 3; round++) {
+            process.put("other", round);
+            long written = process.metadata().status().committedIndex();
+            await().atMost(DiskProcess.LIMIT)
+                    .until(() -> DiskProcess.get(process.metadata().peers().list()).stream()
+                            .allMatch(peer -> peer.appliedIndex() >= written));
+        }
         process.stop();
         for (int disk : List.of(0, 1)) {
             process.wipe(disk);
             Files.move(aside(disk), process.meta(disk));
         }
-
-        process.delayStart(2, Duration.ofSeconds(3));
-        process.start();
-
-        assertThat(process.read("key")).isEqualTo(2);
     }
 
     @Test

@@ -40,9 +40,13 @@ class PeerDirectoriesTest {
                 "127.0.0.1:1");
         List<FoundPeer> peers = List.of(FoundPeer.in(voter), FoundPeer.in(joining));
 
-        assertThat(new PeerDirectories(peers, List.of(joining), Map.of(voter, WriteObstacle.FULL), true).blocking())
+        assertThat(new PeerDirectories(
+                                peers, List.of(joining), Map.of(voter, WriteObstacle.FULL), true, Path.of("data"))
+                        .blocking())
                 .contains(WriteObstacle.FULL);
-        assertThat(new PeerDirectories(peers, List.of(voter), Map.of(joining, WriteObstacle.FULL), true).blocking())
+        assertThat(new PeerDirectories(
+                                peers, List.of(voter), Map.of(joining, WriteObstacle.FULL), true, Path.of("data"))
+                        .blocking())
                 .isEmpty();
     }
 

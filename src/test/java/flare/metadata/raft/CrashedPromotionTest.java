@@ -1,15 +1,19 @@
 package flare.metadata.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import flare.io.DurableFiles;
 import flare.metadata.files.FoundPeer;
 import flare.metadata.files.StoppedPeer;
 import flare.metadata.group.RaftTransport;
 import flare.metadata.peer.LedgerState;
 import flare.metadata.peer.RaftCluster;
+import flare.metadata.peer.SinglePeerTest;
 import flare.metadata.state.ReplicatedState.Position;
 import java.io.IOException;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
@@ -114,6 +118,56 @@ class CrashedPromotionTest {
             assertThat(requests.wouldGrant("a", new Position(voter.last().term(), 1)))
                     .isFalse();
         }
+    }
+
+    /** The leader has sent the final configuration, but has crashed before it synced that entry. */
+    @Test
+    void electsTheRemainingVoterIfOnlyTheLeavingVoterHasStoredTheEndOfTheRemoval() throws Exception {
+        stop("b");
+        Position last = read("a").last();
+        LogEntryProto.Builder entry =
+                LogEntryProto.newBuilder().setTerm(last.term()).setIndex(last.index());
+        entry.getConfigurationEntryBuilder()
+                .addPeers(peer("a"))
+                .addOldPeers(peer("a"))
+                .addOldPeers(peer(listener));
+        store("b", entry.build());
+        store("a", entry.build());
+        entry.setIndex(last.index() + 1).getConfigurationEntryBuilder().clearOldPeers();
+        start("b");
+        try (VoteRequests requests = requestsToB()) {
+            assertThat(requests.append("a", last, entry.build())).isTrue();
+        }
+        stop("b");
+        assertThat(read("b").voters()).containsExactly(List.of("a"));
+
+        start("b");
+        start("a");
+
+        await().atMost(LIMIT).until(() -> node("a").isSoleVoter() && node("a").appliedIndex() > last.index());
+    }
+
+    @Test
+    void anOlderCopyOfTheRemainingVoterDoesNotStartAfterBothWereStopped() throws Exception {
+        Path older = root.resolve("older");
+        SinglePeerTest.copyTree(cluster.directory("a"), older);
+        store("a", configuration(read("a").last(), true));
+        assertCompletesTheChange();
+        stop("a");
+        stop("b");
+        DurableFiles.deleteTree(cluster.directory("a"));
+        Files.move(older, cluster.directory("a"));
+
+        assertThatThrownBy(() -> start("a")).hasMessageContaining("was restored from an older copy");
+
+        // An image of the whole machine also takes back the records in its data directory.
+        try (DirectoryStream<Path> records = Files.newDirectoryStream(root, "meta.index-*")) {
+            for (Path file : records) {
+                Files.delete(file);
+            }
+        }
+        start("b");
+        assertThatThrownBy(() -> start("a")).hasMessageContaining("knows that this peer had entry");
     }
 
     /** Gives b the higher priority, so that b would also reject a candidate whose log is equal to its own. */

@@ -3,6 +3,7 @@ package flare.metadata.raft;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import flare.metadata.PeerIds;
+import java.nio.file.Path;
 import java.time.Clock;
 import java.util.List;
 import java.util.stream.Stream;
@@ -18,7 +19,7 @@ class LocalGroupTest {
     private static final List<RaftPeer> LOCAL = peers("a", PeerIds.local("a", 1), PeerIds.local("a", 2));
     private static final List<RaftPeer> MIXED = peers("a", PeerIds.local("a", 1), "b");
 
-    private final LocalGroup group = new LocalGroup("a", Clock.systemUTC(), candidate -> false);
+    private final LocalGroup group = new LocalGroup("a", Clock.systemUTC(), Path.of("data"), List::of);
 
     @Test
     void onlyTheLatestLeaderConfirmsReadsAlone() {

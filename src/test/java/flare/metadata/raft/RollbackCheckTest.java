@@ -85,6 +85,7 @@ class RollbackCheckTest {
         Files.move(older, cluster.directory("c"));
         assertThatThrownBy(() -> cluster.start("c"))
                 .isInstanceOf(IOException.class)
+                .hasMessageContaining("knows that this peer had")
                 .hasMessageContaining("was restored from an older copy")
                 .hasMessageContaining("replace it with a peer that has a new id");
 
