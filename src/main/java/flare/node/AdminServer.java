@@ -44,6 +44,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
 import org.apache.pekko.actor.Cancellable;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.DispatcherSelector;
@@ -73,6 +74,8 @@ final class AdminServer {
     /** Slow responses send keep-alive bytes, so they do not reach this timeout. */
     private static final Duration IDLE_TIMEOUT = Duration.ofMinutes(10);
 
+    private static final Pattern SETUP_PATHS = Pattern.compile("/admin/(settings|nodes|raft)(/.*)?");
+
     private final ActorSystem<?> system;
     private final Settings settings;
     private final Metrics metrics;
@@ -85,6 +88,8 @@ final class AdminServer {
     private volatile @Nullable Console console;
     private volatile @Nullable PeerCalls peerCalls;
     private volatile boolean rejectsProxied;
+    /** The startup routes, which keep rejecting changes during {@link #serveDuring}. */
+    private volatile @Nullable AdminPort startupRoutes;
 
     AdminServer(
             ActorSystem<?> system, Settings settings, Metrics metrics, AuditLog audit, Supplier<List<String>> tokens) {
@@ -154,14 +159,19 @@ final class AdminServer {
         });
     }
 
-    /** Serves the admin API during a startup step that precedes the opening of the S3 port. */
+    /**
+     * Serves the admin API while the store waits for its voters. One disk failure could undo a change, so only changes that
+     * can end the wait are accepted.
+     */
     void serveDuring(Runnable step, ApiProcess api, Doctor doctor) {
         AdminPort starting = routes();
+        startupRoutes = starting;
         serve(api, settings.http().port(), new ClusterDoctor(api.status(), doctor, Optional.empty(), blocking()));
         try {
             step.run();
         } finally {
             port.set(starting);
+            startupRoutes = null;
         }
     }
 
@@ -224,7 +234,19 @@ final class AdminServer {
             request.discardEntityBytes(system);
             return CompletableFuture.completedStage(Console.starting());
         }
-        return open != null && Console.handles(request) ? open.handle(request) : routes().handle(request);
+        return open != null && Console.handles(request)
+                ? open.handle(request)
+                : routesFor(request).handle(request);
+    }
+
+    private AdminPort routesFor(HttpRequest request) {
+        AdminPort current = routes();
+        AdminPort starting = startupRoutes;
+        return starting == null
+                        || request.method().isSafe()
+                        || SETUP_PATHS.matcher(request.getUri().path()).matches()
+                ? current
+                : starting;
     }
 
     private AdminPort routes() {

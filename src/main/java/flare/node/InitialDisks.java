@@ -46,8 +46,8 @@ final class InitialDisks {
                 .filter(host -> countDisks(host) == 0)
                 .toList();
         if (!absent.isEmpty()) {
-            return Optional.of(
-                    "a new cluster needs all listed machines, but " + absent + " have not registered their disks");
+            return Optional.of("a new cluster needs all listed machines, but " + absent
+                    + " have not registered their disks. Start them, or take them off the list of peers");
         }
         return expectsMore ? Optional.of("the other peers are registering their disks") : Optional.empty();
     }
@@ -58,6 +58,15 @@ final class InitialDisks {
                 settings.raft().peers().isEmpty()
                         ? List.of(settings.node().disks().size())
                         : settings.node().peers().stream().map(this::countDisks).toList());
+    }
+
+    /** Returns the listed machines, except those whose data nodes have all been taken out of service. */
+    List<String> expectedMachines() {
+        return settings.node().peers().stream()
+                .filter(host -> countDisks(host) > 0
+                        || nodes.nodes().stream()
+                                .noneMatch(view -> host.equals(view.node().url().getHost())))
+                .toList();
     }
 
     private int countDisks(String host) {

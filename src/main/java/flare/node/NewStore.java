@@ -2,12 +2,17 @@ package flare.node;
 
 import flare.config.Settings;
 import flare.metadata.Command;
+import flare.metadata.RaftPeerView;
 import flare.metadata.WorkerCursor;
+import flare.metadata.peer.RaftMetadata;
 import flare.model.FlareException;
 import flare.worker.BlockingMetadata;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -15,12 +20,19 @@ import org.slf4j.LoggerFactory;
  * Delays the start of a new store with {@code flare.disks} until it has its voters and its coding. Until then, the S3
  * port stays closed. The flag {@link WorkerCursor#NEW_STORE} makes an interrupted first start continue to wait, whereas
  * a store that has been complete once starts with whatever it has left.
+ *
+ * <p>A restored store also begins with one voter, and waits in the same way ({@link WorkerCursor#RESTORED_STORE}). It may
+ * lack disks for good, so it needs only the voters that its remaining disks allow.
  */
 final class NewStore {
 
     private static final Logger LOG = LoggerFactory.getLogger(NewStore.class);
+    private static final String REPLICATING = "the metadata is still being replicated to the other disks";
     private static final Duration POLL_PAUSE = Duration.ofMillis(100);
     private static final Duration LOG_INTERVAL = Duration.ofSeconds(30);
+
+    /** The time that a restored store with fewer voters than expected gives late disks to join. */
+    private static final Duration SETTLE_TIME = Duration.ofSeconds(10);
 
     private final OpenedMetadata opened;
     private final BlockingMetadata metadata;
@@ -31,6 +43,7 @@ final class NewStore {
     private final boolean hasSeparateDataNodes;
 
     private volatile Optional<String> missing = Optional.empty();
+    private OptionalLong settledNanos = OptionalLong.empty();
 
     NewStore(Settings settings, OpenedMetadata opened, InitialDisks disks, InitialCoding coding) {
         this.opened = opened;
@@ -52,7 +65,7 @@ final class NewStore {
      *     remedy may be a command.
      */
     void awaitComplete(Consumer<Runnable> withAdminApi) {
-        if (opened.isIncomplete() && !completesWithin(LOG_INTERVAL)) {
+        if ((opened.isIncomplete() || opened.isRestored()) && !completesWithin(LOG_INTERVAL)) {
             withAdminApi.accept(() -> {
                 do {
                     LOG.warn("Still starting: this process {}", opened.step());
@@ -67,7 +80,7 @@ final class NewStore {
         long startNanos = System.nanoTime();
         for (Optional<String> reason = tryComplete(); reason.isPresent(); reason = tryComplete()) {
             missing = reason;
-            opened.setStep("is setting up a new store: " + reason.get());
+            opened.setStep("is setting up a " + (opened.isRestored() ? "restored" : "new") + " store: " + reason.get());
             Await.pause(POLL_PAUSE);
             if (System.nanoTime() - startNanos > limit.toNanos()) {
                 return false;
@@ -78,25 +91,58 @@ final class NewStore {
 
     /** Clears the flag if nothing is missing. Otherwise returns the reason for waiting. */
     private Optional<String> tryComplete() {
-        Optional<String> noCoding = hasSeparateDataNodes ? Optional.empty() : coding.notReadyReason();
         try {
-            if (noCoding.isPresent() || !metadata.isPaused(WorkerCursor.NEW_STORE)) {
-                return noCoding;
+            if (opened.isRestored()) {
+                // Voters cannot be added on full or read-only disks, which must not prevent reads.
+                return opened.raft().isReadOnly()
+                        ? Optional.empty()
+                        : clearUnless(WorkerCursor.RESTORED_STORE, this::describeUnfinishedRestore);
             }
-            Optional<String> reason = disks.describeMissing().or(this::describeMissingVoters);
-            if (reason.isEmpty()) {
-                metadata.submit(new Command.ControlWorker(WorkerCursor.NEW_STORE, Command.WorkerAction.RESUME));
-            }
-            return reason;
+            return coding.notReadyReason()
+                    .filter(reason -> !hasSeparateDataNodes)
+                    .or(() -> clearUnless(
+                            WorkerCursor.NEW_STORE,
+                            () -> disks.describeMissing().or(this::describeMissingVoters)));
         } catch (RuntimeException e) {
             // Requests fail while the leader changes, which it does whenever voters were added.
             return Optional.of(FlareException.rootMessage(e));
         }
     }
 
+    private Optional<String> clearUnless(String flag, Supplier<Optional<String>> obstacle) {
+        if (!metadata.isPaused(flag)) {
+            return Optional.empty();
+        }
+        Optional<String> reason = obstacle.get();
+        if (reason.isEmpty()) {
+            metadata.submit(new Command.ControlWorker(flag, Command.WorkerAction.RESUME));
+        }
+        return reason;
+    }
+
+    private Optional<String> describeUnfinishedRestore() {
+        List<RaftPeerView> members = metadata.await(opened.metadata().peers().list());
+        List<String> absent = disks.expectedMachines().stream()
+                .filter(host -> members.stream()
+                        .noneMatch(peer -> peer.host().equals(host) && (peer.voter() || peer.isReachable())))
+                .toList();
+        if (!absent.isEmpty() || !opened.raft().hasSettled() || !RaftMetadata.hasPlannedVoters(members)) {
+            settledNanos = OptionalLong.empty();
+            return Optional.of(
+                    absent.isEmpty()
+                            ? REPLICATING
+                            : "the machines " + absent
+                                    + " have not joined the restored metadata. Rename their meta/ directories"
+                                    + " and start them. If they are gone, run 'flare node lost' for their data nodes (docs/backup.md)");
+        }
+        long sinceNanos = settledNanos.orElseGet(System::nanoTime);
+        settledNanos = OptionalLong.of(sinceNanos);
+        return describeMissingVoters().filter(reason -> System.nanoTime() - sinceNanos < SETTLE_TIME.toNanos());
+    }
+
     private Optional<String> describeMissingVoters() {
         if (!opened.raft().hasSettled()) {
-            return Optional.of("the metadata is still being replicated to the other disks");
+            return Optional.of(REPLICATING);
         }
         int expected = disks.expectedVoters();
         long voters = opened.metadata().status().voters().size();

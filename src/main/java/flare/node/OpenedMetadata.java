@@ -64,6 +64,7 @@ final class OpenedMetadata {
 
     private boolean createdCluster;
     private boolean incomplete;
+    private boolean restored;
 
     OpenedMetadata(
             ActorSystem<?> system,
@@ -118,6 +119,11 @@ final class OpenedMetadata {
     /** Returns true if the store had yet to get its voters and its coding when it was opened. See {@link NewStore}. */
     boolean isIncomplete() {
         return incomplete;
+    }
+
+    /** Returns true if the store had yet to get its voters back after a restore when it was opened. */
+    boolean isRestored() {
+        return restored;
     }
 
     void setStep(String phrase) {
@@ -286,6 +292,9 @@ final class OpenedMetadata {
         incomplete = disks.isPresent()
                 && retry(() -> markIfNew(WorkerCursor.NEW_STORE))
                 && retry(() -> metadata().read(new Query.GetCounts())).objects() == 0;
+        restored = disks.isPresent()
+                && retry(() -> metadata().read(new Query.GetWorker(WorkerCursor.RESTORED_STORE)))
+                        .paused();
         UUID proposed = UUID.randomUUID();
         ClusterState state = retry(() -> metadata().submit(new Command.InitCluster(proposed, seed)));
         createdCluster = state.clusterId().equals(proposed);

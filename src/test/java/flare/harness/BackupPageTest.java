@@ -1,12 +1,16 @@
 package flare.harness;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.SoftAssertions.assertSoftly;
 import static org.awaitility.Awaitility.await;
 
 import flare.metadata.PeerIds;
 import flare.testing.FreePorts;
 import flare.testing.Seed;
 import java.io.IOException;
+import java.net.ConnectException;
+import java.net.InetAddress;
+import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -63,15 +67,7 @@ class BackupPageTest {
     @Test
     @EnabledOnOs(value = OS.LINUX, disabledReason = "needs several loopback addresses")
     void restoresAClusterWithAListOfPeers() throws Exception {
-        Files.writeString(root.resolve("hosts"), "127.0.0.1 node1.test\n127.0.0.2 node2.test\n127.0.0.3 node3.test\n");
-        for (int number = 1; number <= 3; number++) {
-            ServerProcess machine = prepare(number, 2);
-            machine.jvm("-Djdk.net.hosts.file=" + root.resolve("hosts"))
-                    .environment("FLARE_REQUIRE_MOUNTS", "false")
-                    .environment("FLARE_CLUSTER_SECRET", "0123456789abcdef0123456789abcdef")
-                    .environment("FLARE_ADVERTISE", machine.name())
-                    .arguments(List.of("--peers", "node{1...3}.test"));
-        }
+        prepareCluster(3, 2);
         startAll();
         for (ServerProcess machine : machines) {
             eventually(() -> assertThat(machine.log()).contains("  Coding "));
@@ -84,15 +80,53 @@ class BackupPageTest {
 
         List<String> steps = commands("On a cluster with a list of peers");
         run(restored, steps.subList(0, 1));
-        restored.start();
-        ServerProcess forgotten = machines.get(2).start();
-        assertThat(forgotten.awaitExit(LIMIT)).isNotZero();
-        assertThat(forgotten.log()).contains("this machine still has the old metadata");
         run(machines.get(0), steps.subList(1, steps.size()));
-        run(forgotten, steps.subList(1, steps.size()));
+        run(machines.get(2), steps.subList(1, steps.size()));
         startAll();
 
-        finishRestore(forgotten);
+        finishRestore(machines.get(2));
+    }
+
+    @Test
+    @Tag("full")
+    @EnabledOnOs(value = OS.LINUX, disabledReason = "needs several loopback addresses")
+    void anImportOnOneMachineTakesEffectOnlyWhenTheOtherIsMarkedLost() throws Exception {
+        prepareCluster(2, 1);
+        startAll();
+        ServerProcess restored = machines.get(0);
+        ServerProcess other = machines.get(1);
+        run(restored, List.of("flare metadata export backup.tar"));
+        restored.kill();
+        run(restored, List.of("flare metadata import backup.tar --replace --peers node1.test,node2.test /mnt/disk1"));
+
+        restored.start();
+        eventually(() -> assertThat(voters(restored)).isNotEmpty());
+
+        assertSoftly(softly -> {
+            softly.assertThat(other.isAlive()).as("the other machine runs").isTrue();
+            softly.assertThatThrownBy(
+                            () -> new Socket(InetAddress.getLoopbackAddress(), firstPort).close(), "the S3 port")
+                    .isInstanceOf(ConnectException.class);
+            softly.assertThatThrownBy(() -> run(restored, List.of("flare user add alice")), "a new user")
+                    .hasMessageContaining("[node2.test] have not joined");
+        });
+
+        run(restored, List.of("flare node lost --force $(flare node list | awk '/node2.test:/ { print $1; exit }')"));
+        eventually(() -> new Socket(InetAddress.getLoopbackAddress(), firstPort).close());
+        assertThat(other.awaitExit(LIMIT)).isNotZero();
+        assertThat(other.log()).contains("this machine still has the old metadata");
+    }
+
+    private void prepareCluster(int count, int disks) throws IOException {
+        Files.writeString(root.resolve("hosts"), "127.0.0.1 node1.test\n127.0.0.2 node2.test\n127.0.0.3 node3.test\n");
+        for (int number = 1; number <= count; number++) {
+            ServerProcess machine = prepare(number, disks);
+            machine.jvm("-Djdk.net.hosts.file=" + root.resolve("hosts"))
+                    .environment("FLARE_REQUIRE_MOUNTS", "false")
+                    .environment("FLARE_CLUSTER_SECRET", "0123456789abcdef0123456789abcdef")
+                    .environment("FLARE_ADVERTISE", machine.name())
+                    .arguments(List.of("--peers", "node{1..." + count + "}.test"));
+        }
     }
 
     private void backUp(ServerProcess machine) throws Exception {
@@ -105,6 +139,7 @@ class BackupPageTest {
     }
 
     private void finishRestore(ServerProcess machine) throws Exception {
+        assertThat(Set.copyOf(voters(machine))).hasSameSizeAs(machines);
         eventually(() -> {
             List<String> voters = voters(machine);
             assertThat(voters).hasSize(5);

@@ -68,7 +68,9 @@ public final class Restore {
         List<Long> ids = sessions(batch);
         ids.forEach(id -> SessionCommands.end(batch, id));
         sessions = ids.size();
-        new WorkerCommands(entry).control(new Command.ControlWorker(WorkerCursor.RECLAIM, Command.WorkerAction.PAUSE));
+        for (String name : List.of(WorkerCursor.RECLAIM, WorkerCursor.RESTORED_STORE)) {
+            new WorkerCommands(entry).control(new Command.ControlWorker(name, Command.WorkerAction.PAUSE));
+        }
     }
 
     private static List<Long> sessions(EntryBatch batch) {

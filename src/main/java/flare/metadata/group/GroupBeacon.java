@@ -14,7 +14,9 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.apache.ratis.grpc.GrpcUtil;
+import org.apache.ratis.protocol.Message;
 import org.apache.ratis.protocol.RaftGroupId;
+import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.exceptions.GroupMismatchException;
 import org.apache.ratis.thirdparty.io.grpc.StatusRuntimeException;
 import org.jspecify.annotations.Nullable;
@@ -33,6 +35,9 @@ public final class GroupBeacon implements AutoCloseable {
      * address has changed, a member first needs 5 s for its DNS cache to expire, plus one timeout and one period.
      */
     static final Duration LISTEN_TIME = Duration.ofSeconds(10);
+
+    /** Asks whether a restored group still waits for its voters. A peer confirms that by returning the same message. */
+    public static final Message RESTORE_PENDING = Message.valueOf("restore-pending");
 
     private static final Logger LOG = LoggerFactory.getLogger(GroupBeacon.class);
     private static final Duration PERIOD = Duration.ofSeconds(1);
@@ -96,10 +101,11 @@ public final class GroupBeacon implements AutoCloseable {
         try {
             for (RaftGroupId other : opened.groups(target.toPeer())) {
                 long restoredMillis = RestoredGroup.restoredMillis(other.getUuid());
-                if (restoredMillis > RestoredGroup.restoredMillis(group.getUuid())) {
+                if (restoredMillis > RestoredGroup.restoredMillis(group.getUuid()) && isInUse(opened, target, other)) {
                     onOutdated.accept(target.host() + " runs metadata that was restored at "
                             + Instant.ofEpochMilli(restoredMillis)
-                            + ", but this machine still has the old metadata. To join the restored metadata, rename meta/"
+                            + ", but this machine still has the old metadata. To join the restored metadata"
+                            + " and lose the writes that only the old metadata has, rename meta/"
                             + " on all disks of this machine, as in \"Restore\" in docs/backup.md. To keep the old metadata,"
                             + " stop that machine, and see \"Old and restored metadata\" in docs/disks.md.");
                 }
@@ -107,6 +113,17 @@ public final class GroupBeacon implements AutoCloseable {
         } catch (IOException | RuntimeException e) {
             LOG.debug("Cannot list the groups of {}", target, e);
         }
+    }
+
+    /** Returns false while the restored group accepts no writes, so that a mistaken import stops no other machine. */
+    private static boolean isInUse(PeerRpc opened, Member target, RaftGroupId restored) throws IOException {
+        RaftPeer peer = target.toPeer();
+        // Only the imported peer has its machine's plain name. Any other machine has joined on the operator's decision.
+        return opened.info(peer, restored).getGroup().getPeer(peer.getId()) == null
+                || opened.ask(peer, restored, RESTORE_PENDING)
+                        .join()
+                        .filter(response -> response.getContent().isEmpty())
+                        .isPresent();
     }
 
     /** Ratis leaves the server's exception wrapped for this call, unlike for most others. */

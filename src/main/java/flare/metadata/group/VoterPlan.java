@@ -60,6 +60,15 @@ public final class VoterPlan {
         return current.isEmpty() ? choose(1, eligible, manual) : current;
     }
 
+    /** Returns true if no reachable member is still to become a voter, or to learn of its promotion. */
+    public static boolean isReached(List<RaftPeerView> members) {
+        List<RaftPeerView> usable = members.stream()
+                .filter(peer -> peer.voter() || peer.isReachable())
+                .toList();
+        return voters(usable, manual(members)).stream()
+                .allMatch(peer -> peer.voter() && !peer.role().equals("listener"));
+    }
+
     /** Returns the ids of the members whose process has no local peers. */
     static Set<String> manual(List<RaftPeerView> members) {
         Set<String> automatic = members.stream()

@@ -10,6 +10,7 @@ import flare.metadata.FsckReport;
 import flare.metadata.Metadata;
 import flare.metadata.PeerIds;
 import flare.metadata.Query;
+import flare.metadata.RaftPeerView;
 import flare.metadata.RaftPeers;
 import flare.metadata.RaftStatus;
 import flare.metadata.Referent;
@@ -164,6 +165,11 @@ public final class RaftMetadata implements Metadata, AutoCloseable {
     /** Returns the number of voters that a store reaches at least, given the number of disks of each machine. */
     public static int expectedVoters(List<Integer> disks) {
         return VoterPlan.expectedVoters(disks);
+    }
+
+    /** Returns true if all members that should vote do so. */
+    public static boolean hasPlannedVoters(List<RaftPeerView> members) {
+        return VoterPlan.isReached(members);
     }
 
     /** Returns true if the directory has ever been used by a peer. */

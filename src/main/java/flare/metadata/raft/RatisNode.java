@@ -3,12 +3,15 @@ package flare.metadata.raft;
 import flare.config.RaftSettings;
 import flare.metadata.ChangeSignal;
 import flare.metadata.PeerIds;
+import flare.metadata.Query;
 import flare.metadata.RaftStatus;
+import flare.metadata.WorkerCursor;
 import flare.metadata.codec.EncodedEnvelope;
 import flare.metadata.files.MetaDirectory;
 import flare.metadata.files.StoredConfiguration;
 import flare.metadata.files.VoteFile;
 import flare.metadata.group.GroupAdmin;
+import flare.metadata.group.GroupBeacon;
 import flare.metadata.group.Membership;
 import flare.metadata.group.PeerLocation;
 import flare.metadata.group.RaftMembers;
@@ -435,6 +438,11 @@ public final class RatisNode implements CommandLog, AutoCloseable {
             Optional<Message> recorded = RollbackCheck.respond(request, commits);
             if (recorded.isPresent()) {
                 return CompletableFuture.completedFuture(recorded.get());
+            }
+            if (request.getContent().equals(GroupBeacon.RESTORE_PENDING.getContent())) {
+                boolean pending = live.read(state -> state.query(new Query.GetWorker(WorkerCursor.RESTORED_STORE)))
+                        .paused();
+                return CompletableFuture.completedFuture(pending ? request : Message.EMPTY);
             }
             if (PeerLocation.isRequest(request)) {
                 return CompletableFuture.completedFuture(location.toResponse(membership.id()));
