@@ -316,10 +316,7 @@ final class MetadataCommand extends CommandGroup {
                 out.println("keys      Encrypted objects need the key " + String.join(", ", imported.fileKeys())
                         + ". Copy the encryption-key file that contains it to " + directory);
             }
-            out.println("next      " + RecoverCommand.OTHER_MACHINES);
-            out.println("          Start the server as usual, and check the data ('flare scrub start', 'flare fsck').");
-            out.println("          Then run 'flare repair resume --orphans'. Until then, nothing is deleted "
-                    + "from the disks.");
+            RecoverCommand.printNextSteps(out);
         }
         out.flush();
     }

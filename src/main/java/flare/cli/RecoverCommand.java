@@ -36,7 +36,7 @@ final class RecoverCommand implements Runnable {
     private static final String LOSS =
             "The last writes may be missing, because only the lost voters may have stored them.";
 
-    static final String OTHER_MACHINES =
+    private static final String OTHER_MACHINES =
             "In a cluster, first rename every meta/ directory on the other machines (docs/backup.md).";
 
     @Spec
@@ -147,10 +147,11 @@ final class RecoverCommand implements Runnable {
         out.println("          disks disconnected: with only those disks, the server would use the old metadata.");
     }
 
-    private static void printNextSteps(PrintWriter out) {
+    static void printNextSteps(PrintWriter out) {
         out.println("next      " + OTHER_MACHINES);
-        out.println("          Start the server as usual. 'flare fsck --disks' then lists the damaged objects.");
-        out.println(
-                "          Then run 'flare repair resume --orphans'. Until then, nothing is deleted from the disks.");
+        out.println("          Start the server as usual, and run 'flare fsck --disks --repair' at once.");
+        out.println("          It recovers chunks from the trash, which expires after flare.data.trash-ttl.");
+        out.println("          Check the data ('flare fsck', 'flare scrub start'), and then run");
+        out.println("          'flare repair resume --orphans'. Until then, only the trash is deleted from the disks.");
     }
 }

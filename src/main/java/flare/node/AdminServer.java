@@ -74,7 +74,7 @@ final class AdminServer {
     /** Slow responses send keep-alive bytes, so they do not reach this timeout. */
     private static final Duration IDLE_TIMEOUT = Duration.ofMinutes(10);
 
-    private static final Pattern SETUP_PATHS = Pattern.compile("/admin/(settings|nodes|raft)(/.*)?");
+    private static final Pattern SETUP_PATHS = Pattern.compile("/admin/(settings|nodes|raft|fsck)(/.*)?");
 
     private final ActorSystem<?> system;
     private final Settings settings;
@@ -161,7 +161,7 @@ final class AdminServer {
 
     /**
      * Serves the admin API while the store waits for its voters. One disk failure could undo a change, so only changes that
-     * can end the wait are accepted.
+     * can end the wait are accepted. So is fsck, which must recover chunks before the trash expires.
      */
     void serveDuring(Runnable step, ApiProcess api, Doctor doctor) {
         AdminPort starting = routes();
