@@ -58,7 +58,7 @@ public final class RatisProperties {
         RaftProperties properties = new RaftProperties();
         // By default, Ratis stores its log under /tmp.
         RaftServerConfigKeys.setStorageDir(properties, List.of(directory.toFile()));
-        RaftConfigKeys.Rpc.setType(properties, SupportedRpcType.GRPC);
+        RaftConfigKeys.Rpc.setType(properties, new PromotionSafeGrpc());
         GrpcConfigKeys.setMessageSizeMax(properties, MAX_MESSAGE);
         GrpcConfigKeys.Server.setHost(properties, bind);
         GrpcConfigKeys.Server.setPort(properties, port);

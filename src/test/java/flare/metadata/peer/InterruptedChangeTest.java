@@ -60,6 +60,14 @@ class InterruptedChangeTest {
         assertCompletesTheChange();
     }
 
+    @Test
+    void electsALeaderIfBothPeersHaveTheJointConfiguration() throws Exception {
+        storeConfiguration(LISTENER, List.of(peer(VOTER)));
+        storeConfiguration(VOTER, List.of(peer(VOTER)));
+
+        assertCompletesTheChange();
+    }
+
     /** Only the leaving voter has stored the end of its removal here, which can prevent an election. */
     @Test
     void theRemainingVoterHasEveryWriteAfterAnInterruptedRemovalOfTheOther() throws Exception {
@@ -100,11 +108,19 @@ class InterruptedChangeTest {
 
     private void storeConfiguration(int disk, List<RaftPeerProto> voters, List<RaftPeerProto> old) throws IOException {
         StoppedPeer leader = StoppedPeer.read(process.meta(VOTER)).orElseThrow();
+        // In a joint configuration, a promoted peer is also a listener of the old configuration.
+        List<RaftPeerProto> oldListeners = voters.stream()
+                .filter(voter -> !old.isEmpty() && !old.contains(voter))
+                .map(voter ->
+                        voter.toBuilder().setStartupRole(RaftPeerRole.LISTENER).build())
+                .toList();
         LogEntryProto entry = LogEntryProto.newBuilder()
                 .setTerm(leader.last().term())
                 .setIndex(leader.last().index())
-                .setConfigurationEntry(
-                        RaftConfigurationProto.newBuilder().addAllPeers(voters).addAllOldPeers(old))
+                .setConfigurationEntry(RaftConfigurationProto.newBuilder()
+                        .addAllPeers(voters)
+                        .addAllOldPeers(old)
+                        .addAllOldListeners(oldListeners))
                 .build();
         Path file = Path.of("raft", leader.identity().group().toString(), "current", "raft-meta.conf");
         Files.write(process.meta(disk).resolve(file), entry.toByteArray());
