@@ -8,6 +8,7 @@ import static org.awaitility.Awaitility.await;
 import flare.io.DurableFiles;
 import flare.metadata.Command;
 import flare.metadata.Query;
+import flare.metadata.files.CommitRecord;
 import flare.metadata.files.MetaDirectory;
 import flare.metadata.group.RaftMembers.Member;
 import flare.metadata.peer.LedgerState;
@@ -128,6 +129,10 @@ class BootstrapTest {
         DurableFiles.deleteTree(c);
         Files.createDirectories(c);
         Files.write(c.resolve("founding"), mark);
+        // The others would have no commit index for a founder that has never run.
+        for (String other : List.of("a", "b")) {
+            Files.deleteIfExists(CommitRecord.inPeer(cluster.directory(other)));
+        }
 
         CompletableFuture<RaftMetadata> marked = cluster.startAsync("c");
         cluster.start("a");
