@@ -16,7 +16,7 @@ final class CommaList {
     private static final String LDAP_MAPPING =
             "\\s*(?i:cn|ou|uid|gidNumber|o|dc)=" + VALUE + "(?:,\\s*[A-Za-z]++=" + VALUE + ")++=[^,]*";
 
-    /** The end of an LDAP name with Flare's group. */
+    /** Matches an element that may be the remainder of an LDAP name that was split at a comma. */
     private static final Pattern LDAP_SUFFIX = Pattern.compile("(?is)dc=.*=.*|ou?=.*,.*");
 
     private static final Pattern ELEMENT = Pattern.compile(LDAP_MAPPING + "|[^,]+");

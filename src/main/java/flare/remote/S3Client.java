@@ -83,7 +83,7 @@ public final class S3Client {
             }
         }
 
-        /** Uses path style, and ignores the proxy variables. */
+        /** Uses path-style addressing and ignores the proxy environment variables. */
         public Connection(Endpoint endpoint, Optional<Credentials> credentials, Optional<SSLContext> trust) {
             this(endpoint, credentials, trust, false, new Proxies(Map.of()));
         }

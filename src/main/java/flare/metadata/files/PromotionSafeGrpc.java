@@ -27,7 +27,7 @@ import org.apache.ratis.server.leader.LogAppenderBase;
  */
 public final class PromotionSafeGrpc implements RpcType {
 
-    /** Ratis instantiates the class that has this name. */
+    /** Returns the class name, because Ratis loads a custom RPC type by its name. */
     @Override
     public String name() {
         return PromotionSafeGrpc.class.getName();
@@ -50,7 +50,7 @@ public final class PromotionSafeGrpc implements RpcType {
         @Override
         public LogAppender newLogAppender(RaftServer.Division server, LeaderState leader, FollowerInfo follower) {
             RaftPeerId id = follower.getId();
-            // Ratis creates only one appender for the leader itself, as a listener.
+            // If the leader is the promoted peer, it gets only a listener's appender, so there is no duplicate.
             boolean isFirstOfTwo =
                     isFirstAppender(leader, id) && hasBothRoles(server.getRaftConf(), id) && !id.equals(server.getId());
             return isFirstOfTwo

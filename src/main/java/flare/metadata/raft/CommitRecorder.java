@@ -21,7 +21,7 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Maintains one peer's {@link CommitRecord}s. They are written in the background, and a failed write stops nothing. */
+/** Writes one peer's {@link CommitRecord}s in the background. A write failure does not stop the peer. */
 final class CommitRecorder {
 
     private static final Logger LOG = LoggerFactory.getLogger(CommitRecorder.class);
