@@ -41,8 +41,7 @@ final class FaultyDisks {
         disks = mounted.all();
         Path library = directory.resolve("disk-faults.so");
         Path control = directory.resolve("disk-faults");
-        LoopImage.run(
-                "cc", "-Wall", "-Wextra", "-Werror", "-shared", "-fPIC", "-o", library.toString(), SOURCE, "-ldl");
+        Programs.run("cc", "-Wall", "-Wextra", "-Werror", "-shared", "-fPIC", "-o", library.toString(), SOURCE, "-ldl");
         try (FileChannel file = FileChannel.open(
                 control, StandardOpenOption.CREATE, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
             slots = file.map(FileChannel.MapMode.READ_WRITE, 0, SLOTS * SLOT_BYTES);

@@ -1,10 +1,11 @@
 package flare.harness;
 
+import static flare.harness.Programs.run;
+
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -153,18 +154,6 @@ public final class LoopImage implements AutoCloseable {
             unmount();
         } catch (IOException e) {
             // The image was not mounted.
-        }
-    }
-
-    public static void run(String... command) throws IOException {
-        Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
-        String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        try {
-            if (process.waitFor() != 0) {
-                throw new IOException(String.join(" ", command) + ": " + output.strip());
-            }
-        } catch (InterruptedException e) {
-            throw new IOException(e);
         }
     }
 }

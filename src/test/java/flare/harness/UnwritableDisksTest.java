@@ -89,7 +89,7 @@ class UnwritableDisksTest {
                 Files.delete(file);
             }
         }
-        LoopImage.run("sync", "-f", image.mountPoint().toString());
+        Programs.run("sync", "-f", image.mountPoint().toString());
         Path other = image.fill("other");
         server.start();
         awaitObjects(server, client);
@@ -129,13 +129,13 @@ class UnwritableDisksTest {
 
         images.subList(0, 2).forEach(LoopImage::close);
         for (Path disk : disks.subList(2, 6)) {
-            LoopImage.run("mount", "-o", "remount,ro", disk.toString());
+            Programs.run("mount", "-o", "remount,ro", disk.toString());
         }
         server.start();
         awaitObjects(server, client);
 
         for (Path disk : disks.subList(2, 6)) {
-            LoopImage.run("mount", "-o", "remount,rw", disk.toString());
+            Programs.run("mount", "-o", "remount,rw", disk.toString());
         }
         eventually(server, () -> client.put("later", new byte[1]) == 200);
         int logged = server.log().length();
@@ -176,10 +176,10 @@ class UnwritableDisksTest {
             images.add(image);
             if (options.length > 0) {
                 String file = directory.resolve(name + ".img").toString();
-                LoopImage.run("umount", image.mountPoint().toString());
-                LoopImage.run(Stream.concat(Stream.of("mkfs.ext4", "-qF", file), Stream.of(options))
+                Programs.run("umount", image.mountPoint().toString());
+                Programs.run(Stream.concat(Stream.of("mkfs.ext4", "-qF", file), Stream.of(options))
                         .toArray(String[]::new));
-                LoopImage.run("mount", "-o", "loop", file, image.mountPoint().toString());
+                Programs.run("mount", "-o", "loop", file, image.mountPoint().toString());
             }
             return image;
         } catch (IOException e) {
@@ -189,7 +189,7 @@ class UnwritableDisksTest {
 
     /** Lets ext4 turn read-only as it does after an error. A remount would fail while files are open. */
     private static void makeReadOnly(LoopImage image) throws IOException {
-        LoopImage.run(
+        Programs.run(
                 "mount",
                 "-o",
                 "remount,errors=remount-ro,abort",

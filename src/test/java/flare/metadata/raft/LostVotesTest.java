@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import flare.harness.LoopImage;
+import flare.harness.Programs;
 import flare.metadata.group.RaftTransport;
 import flare.metadata.peer.LedgerState;
 import flare.metadata.peer.RaftCluster;
@@ -98,7 +99,7 @@ class LostVotesTest {
                         break;
                     }
                     if (!renamesKept) {
-                        LoopImage.run("chattr", "-f", "-R", "-D", raft.toString());
+                        Programs.run("chattr", "-f", "-R", "-D", raft.toString());
                     }
                     last = new Vote(last.term + 1, CANDIDATES.get(cycle % 2));
                     assertThat(requests.isGranted(last.candidate, last.term)).isTrue();
