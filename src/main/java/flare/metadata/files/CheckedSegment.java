@@ -47,7 +47,7 @@ record CheckedSegment(Segment segment, long last, int end, int tornEnd) {
             return;
         }
         LOG.warn(
-                "{}: discarding log entry {}, which was partially written before a crash ({} bytes at offset {})",
+                "{}: discarding log entry {}, which was partially written before a crash or a write error ({} bytes at offset {})",
                 segment.file(),
                 last + 1,
                 tornEnd - end,

@@ -7,6 +7,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.zip.CRC32C;
@@ -26,6 +27,9 @@ import java.util.zip.CRC32C;
  *   <li>no valid entry from a later sync follows it (entries from the same sync are discarded with it);
  *   <li>correcting its length or a single bit does not make it valid.
  * </ul>
+ *
+ * <p>A write that fails partway also leaves a torn entry. When Ratis then closes the segment, it appends the bytes that
+ * it has already written a second time, and truncates the file after them.
  *
  * <pre>
  * "RaftLog1"  (length:varint  entry  crc32c of both:4)*  zeros
@@ -47,6 +51,9 @@ final class TornTail {
      * chance, so larger entries are tested only if a valid entry follows them.
      */
     private static final int MAX_BIT_FLIP_TEST_BYTES = 64 << 10;
+    /** A shorter repetition of only a part of a write could be a coincidence. */
+    private static final int MIN_REPEATED_BYTES = 16;
+
     /** The CRC-32C polynomial in reversed bit order. */
     private static final int POLYNOMIAL = 0x82f63b78;
 
@@ -81,8 +88,10 @@ final class TornTail {
         boolean begun = limit >= HEADER.length && bytes.slice(0, HEADER.length).equals(ByteBuffer.wrap(HEADER));
         int at = begun ? HEADER.length : 0;
         long index = segment.first();
-        while (isValid(at)) {
+        List<Integer> starts = new ArrayList<>(List.of(at));
+        while (isValid(at) && !repeatsEarlierIndex(at, index)) {
             at = Math.toIntExact(end(at));
+            starts.add(at);
             index++;
         }
         boolean closed = segment.last().isPresent();
@@ -98,10 +107,34 @@ final class TornTail {
         }
         boolean synced = closed || nextValidEntry(at, index + MAX_ENTRIES_PER_SYNC) < limit;
         int next = nextValidEntry(at, index);
-        if (synced || !begun || isNearlyValid(at, next) || !lacksSector(at, next)) {
+        int unsynced = (int) Math.min(Math.min(index - reached, MAX_ENTRIES_PER_SYNC), starts.size());
+        boolean incomplete = (next == limit && end(at) > limit) || lacksSector(at, next);
+        boolean torn = (incomplete && !isNearlyValid(at, next))
+                || endsWithRepeatedWrite(starts.subList(starts.size() - unsynced, starts.size()), at);
+        if (synced || !begun || !torn) {
             throw damaged(at, index, "and a crash cannot explain the damage");
         }
         return new CheckedSegment(segment, index - 1, at, contentEnd());
+    }
+
+    private boolean repeatsEarlierIndex(int at, long expected) {
+        long found = index(at);
+        return segment.first() <= found && found < expected;
+    }
+
+    /** Returns true if a write began at one of the offsets, failed at or after {@code at}, and was then repeated. */
+    private boolean endsWithRepeatedWrite(List<Integer> starts, int at) {
+        byte[] data = bytes.array();
+        int end = contentEnd();
+        for (int start : starts) {
+            for (int length = Math.min(end - at, (end - start) / 2); length > 0; length--) {
+                if ((length >= MIN_REPEATED_BYTES || start + 2 * length == end)
+                        && Arrays.equals(data, start, start + length, data, end - length, end)) {
+                    return true;
+                }
+            }
+        }
+        return false;
     }
 
     private IOException damaged(int at, long index, String detail) {

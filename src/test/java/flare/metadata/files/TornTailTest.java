@@ -8,7 +8,9 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Random;
+import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -48,6 +50,40 @@ class TornTailTest {
                         .isEqualTo(Arrays.copyOf(synced, ALLOCATED));
             }
         }
+    }
+
+    /** After a short write and an error, Ratis writes the same bytes again when it closes the segment. */
+    @Test
+    void discardsAShortWriteAndItsRepetition() throws Exception {
+        byte[] whole = segment(random(40), random(150), random(30), random(60));
+        List<Integer> bounds = SegmentBytes.bounds(whole);
+        int start = bounds.get(1);
+        for (int cut = start + 1; cut < whole.length; cut++) {
+            int end = new TreeSet<>(bounds).headSet(cut, true).last();
+            for (int repeated : new int[] {cut - start, Math.min(cut - start, 20), 0}) {
+                byte[] written = Arrays.copyOf(whole, cut + repeated);
+                System.arraycopy(whole, start, written, cut, repeated);
+                Files.write(open(), written);
+
+                CheckedSegment checked = TornTail.check(directory, FIRST).get(0);
+
+                assertThat(checked.last())
+                        .as("cut at %d, %d bytes repeated", cut, repeated)
+                        .isEqualTo(FIRST + bounds.indexOf(end) - 1);
+                assertThat(checked.end()).isEqualTo(end);
+            }
+        }
+    }
+
+    @Test
+    void aRepeatedWriteDoesNotExplainDamageBeforeIt() throws Exception {
+        byte[] whole = segment(random(40), random(300));
+        int start = SegmentBytes.bounds(whole).get(1);
+        byte[] written = Arrays.copyOf(whole, start + 400);
+        System.arraycopy(whole, start, written, start + 200, 200);
+        written[30] ^= 0x11;
+
+        refuses(open(), written);
     }
 
     @Test
