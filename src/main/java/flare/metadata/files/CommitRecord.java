@@ -16,7 +16,6 @@ import java.util.TreeMap;
 import java.util.UUID;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import java.util.zip.CRC32C;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -99,8 +98,6 @@ public record CommitRecord(Path file, UUID group, Map<String, Long> indexes) {
     private String render() {
         StringBuilder body = new StringBuilder("flare-commit-indexes 1\ngroup " + group + "\n");
         new TreeMap<>(indexes).forEach((peer, index) -> body.append(index + " " + peer + "\n"));
-        CRC32C crc = new CRC32C();
-        crc.update(body.toString().getBytes(StandardCharsets.UTF_8));
-        return body + "crc32c " + Long.toHexString(crc.getValue()) + "\n";
+        return ChecksumLine.appendTo(body);
     }
 }

@@ -15,7 +15,6 @@ import java.util.UUID;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import java.util.zip.CRC32C;
 
 /**
  * A peer's metadata directory, locked by one process. It contains the peer's {@code identity}, the Ratis directory
@@ -354,9 +353,7 @@ public final class MetaDirectory implements AutoCloseable {
 
     private static String render(Identity identity) {
         String body = FORMAT + "\npeer " + identity.peer() + "\ngroup " + identity.group() + "\n";
-        CRC32C crc = new CRC32C();
-        crc.update(body.getBytes(StandardCharsets.UTF_8));
-        return body + "crc32c " + Long.toHexString(crc.getValue()) + "\n";
+        return ChecksumLine.appendTo(body);
     }
 
     private Path identityFile() {

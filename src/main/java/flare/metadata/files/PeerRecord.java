@@ -9,7 +9,6 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.zip.CRC32C;
 
 /**
  * The file {@code local-peer} in the metadata directory of a process with {@code flare.disks}.
@@ -70,8 +69,6 @@ public record PeerRecord(int port, Optional<Origin> origin) {
                 + origin.map(known ->
                                 "cluster " + known.cluster + "\nepoch " + known.epoch + "\ngroup " + known.group + "\n")
                         .orElse("");
-        CRC32C crc = new CRC32C();
-        crc.update(body.getBytes(StandardCharsets.UTF_8));
-        return body + "crc32c " + Long.toHexString(crc.getValue()) + "\n";
+        return ChecksumLine.appendTo(body);
     }
 }

@@ -13,7 +13,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.zip.CRC32C;
 import org.apache.ratis.io.MD5Hash;
 import org.apache.ratis.util.MD5FileUtil;
 import org.jspecify.annotations.Nullable;
@@ -145,11 +144,6 @@ public final class SnapshotDigests {
                 .append(' ')
                 .append(name)
                 .append('\n'));
-        CRC32C crc = new CRC32C();
-        crc.update(body.toString().getBytes(StandardCharsets.UTF_8));
-        return body.append("crc32c ")
-                .append(Long.toHexString(crc.getValue()))
-                .append('\n')
-                .toString();
+        return ChecksumLine.appendTo(body);
     }
 }
