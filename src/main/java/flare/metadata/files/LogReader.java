@@ -1,6 +1,7 @@
 package flare.metadata.files;
 
 import flare.metadata.files.LogFiles.Segment;
+import flare.metadata.state.ReplicatedState.Position;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -25,6 +26,26 @@ final class LogReader {
         return LogFiles.segments(current).stream()
                 .sorted(Comparator.comparingLong(Segment::first))
                 .toList();
+    }
+
+    /** Returns the term of the last entry in the log or a snapshot, or 0 if there is none. */
+    static long lastTerm(Path current) throws IOException {
+        List<Segment> segments = segments(current);
+        List<LogEntryProto> entries = List.of();
+        for (int index = segments.size() - 1; index >= 0 && entries.isEmpty(); index--) {
+            entries = entries(segments.get(index));
+        }
+        return entries.stream()
+                .mapToLong(LogEntryProto::getTerm)
+                .reduce(snapshotPosition(current).term(), Math::max);
+    }
+
+    /** Returns the position of the newest snapshot, or that before the first entry if there is none. */
+    static Position snapshotPosition(Path current) throws IOException {
+        return Snapshots.newestFirst(current.resolveSibling("sm")).stream()
+                .map(Snapshots::position)
+                .findFirst()
+                .orElse(new Position(0, -1));
     }
 
     /** Returns the segment's entries up to the first one that is torn or damaged. */

@@ -89,16 +89,6 @@ public final class RatisProperties {
         return properties;
     }
 
-    /**
-     * Keeps Ratis from deleting a peer's log and snapshots. If it has one storage directory and cannot list it, it
-     * formats that directory. If it has several, it fails instead. The added directory is never created.
-     */
-    public static void forbidFormatting(RaftProperties properties, Path directory) {
-        RaftServerConfigKeys.setStorageDir(
-                properties,
-                List.of(directory.toFile(), directory.resolve("unused").toFile()));
-    }
-
     /** Returns the properties for status and admin calls. */
     public static RaftProperties client(Duration limit) {
         RaftProperties properties = new RaftProperties();

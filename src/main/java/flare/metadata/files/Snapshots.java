@@ -5,6 +5,7 @@ import flare.metadata.rows.DamagedStateException;
 import flare.metadata.state.ReplicatedState;
 import flare.metadata.state.ReplicatedState.Position;
 import flare.telemetry.CrashPoint;
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -76,8 +77,8 @@ public final class Snapshots implements StateMachineStorage {
 
     @Override
     public void init(RaftStorage storage) throws IOException {
-        root = storage.getStorageDir().getStateMachineDir().toPath();
-        incoming = storage.getStorageDir().getTmpDir().toPath();
+        root = storage.getStorageDir().getStateMachineDir().toPath().normalize();
+        incoming = storage.getStorageDir().getTmpDir().toPath().normalize();
         Files.createDirectories(root);
         removeUnfinished();
         // Delete partly received snapshots, because transfers are not resumed after a restart.
@@ -139,8 +140,7 @@ public final class Snapshots implements StateMachineStorage {
         DurableFiles.rename(temporary, directory().resolve(PREFIX + suffix));
         DurableFiles.sync(Objects.requireNonNull(directory().getParent()));
         CrashPoint.SNAPSHOT_RENAMED.reached();
-        // A rescan would fall back to an older snapshot after a read error, although Ratis purges the log up to this
-        // one.
+        // Do not rescan: a read error would select an older snapshot, whose later log entries Ratis then purges.
         setLatest(new Snapshot(directory().resolve(PREFIX + suffix), position, written.digests()));
         LOG.info(
                 "Took a snapshot of the metadata at index {} in {} ms",
@@ -222,6 +222,17 @@ public final class Snapshots implements StateMachineStorage {
     @Override
     public @Nullable SnapshotInfo getLatestSnapshot() {
         return latestInfo;
+    }
+
+    /** Returns the plain path, because the one from {@link FormatGuard} contains "..". */
+    @Override
+    public File getSnapshotDir() {
+        return directory().toFile();
+    }
+
+    @Override
+    public File getTmpDir() {
+        return Objects.requireNonNull(incoming).toFile();
     }
 
     @Override

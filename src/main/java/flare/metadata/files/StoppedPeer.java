@@ -55,10 +55,7 @@ public record StoppedPeer(
 
     private static StoppedPeer read(Path root, Identity identity) throws IOException {
         Path current = MetaDirectory.current(root, identity);
-        Position last = snapshotDirectories(current).stream()
-                .map(Snapshots::position)
-                .findFirst()
-                .orElse(new Position(0, -1));
+        Position last = LogReader.snapshotPosition(current);
         long snapshotIndex = last.index();
         LogEntryProto members = LogFiles.configurationEntry(current).orElse(LogEntryProto.getDefaultInstance());
         Optional<String> damage = Files.exists(current.resolve("raft-meta"))

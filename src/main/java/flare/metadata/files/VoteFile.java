@@ -12,7 +12,6 @@ import java.util.OptionalLong;
 import java.util.Properties;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.zip.CRC32C;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -36,23 +35,24 @@ public final class VoteFile {
     private static final Logger LOG = LoggerFactory.getLogger(VoteFile.class);
     private static final Pattern BASE = Pattern.compile("flare-base-term 1\nterm (\\d{1,18})\n.*\n");
 
-    private final Path root;
     private final Path file;
     private final Path baseFile;
     private long baseTerm;
 
     private VoteFile(Path root, Identity identity) throws IOException {
-        this.root = root;
         this.file = MetaDirectory.current(root, identity).resolve(NAME);
         this.baseFile = root.resolve("base-term");
         this.baseTerm = readBase(baseFile);
     }
 
-    /** Repairs an incomplete vote file. Call it before Ratis starts. A missing file is left to the caller's checks. */
+    /** Repairs a file that is incomplete or older than the log, but not a missing one. Call it before Ratis starts. */
     public static VoteFile open(MetaDirectory directory, Identity identity) throws IOException {
         VoteFile votes = new VoteFile(directory.root(), identity);
-        if (!Files.notExists(votes.file) && votes.readTerm().isEmpty()) {
-            votes.repair();
+        if (!Files.notExists(votes.file)) {
+            long logTerm = LogReader.lastTerm(directory.current(identity));
+            if (votes.readTerm().orElse(-1) < logTerm) {
+                votes.repair(logTerm);
+            }
         }
         return votes;
     }
@@ -61,6 +61,16 @@ public final class VoteFile {
     public void requireLoaded(long loadedTerm) throws IOException {
         if (!readTerm().equals(OptionalLong.of(loadedTerm))) {
             throw new IOException("Cannot read " + file + ". Check the disk, and start again.");
+        }
+    }
+
+    /** Throws unless the file keeps this peer from casting another vote in the term. */
+    public void requireVote(long term) throws IOException {
+        String text = Files.readString(file, StandardCharsets.ISO_8859_1);
+        long stored = parseTerm(text).orElse(-1);
+        if (stored < term || (stored == term && text.lines().anyMatch("votedFor="::equals))) {
+            throw new IOException("Cannot store the Raft vote of term " + term + " in " + file
+                    + ": a slow write has replaced it. Check the disk, and start again.");
         }
     }
 
@@ -85,17 +95,19 @@ public final class VoteFile {
         DurableFiles.replace(file, ("term=" + term + "\nvotedFor=\n").getBytes(StandardCharsets.US_ASCII));
     }
 
-    private void repair() throws IOException {
-        long logTerm = StoppedPeer.read(root).map(peer -> peer.last().term()).orElse(0L);
+    private void repair(long logTerm) throws IOException {
         long term = Math.max(baseTerm, logTerm) + TERM_MARGIN + 1;
         permit(term);
         write(file, term);
-        LOG.warn("{} was incomplete, probably because of a write error. Continuing in Raft term {}.", file, term);
+        LOG.warn("{} was incomplete or outdated after a failed or slow write. Continuing in Raft term {}.", file, term);
     }
 
-    /** Returns empty if the file is incomplete. A cut last line may still parse, but with a wrong term or candidate. */
     private OptionalLong readTerm() throws IOException {
-        String text = Files.readString(file, StandardCharsets.ISO_8859_1);
+        return parseTerm(Files.readString(file, StandardCharsets.ISO_8859_1));
+    }
+
+    /** Returns empty if the text is incomplete. A truncated line may still parse, but with a wrong term or candidate. */
+    private static OptionalLong parseTerm(String text) throws IOException {
         Properties fields = new Properties();
         try {
             fields.load(new StringReader(text));
@@ -124,8 +136,6 @@ public final class VoteFile {
 
     private static String renderBase(long term) {
         String body = "flare-base-term 1\nterm " + term + "\n";
-        CRC32C crc = new CRC32C();
-        crc.update(body.getBytes(StandardCharsets.US_ASCII));
-        return body + "crc32c " + Long.toHexString(crc.getValue()) + "\n";
+        return ChecksumLine.appendTo(body);
     }
 }

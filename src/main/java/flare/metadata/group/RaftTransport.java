@@ -2,10 +2,8 @@ package flare.metadata.group;
 
 import java.io.IOException;
 import java.util.Optional;
-import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.LongPredicate;
-import java.util.function.UnaryOperator;
 import javax.net.ssl.X509ExtendedKeyManager;
 import javax.net.ssl.X509ExtendedTrustManager;
 import org.apache.ratis.conf.Parameters;
@@ -19,6 +17,21 @@ import org.apache.ratis.thirdparty.io.grpc.netty.NettyServerBuilder;
 
 /** The transport between Raft peers: plain TCP or mutual TLS. */
 public final class RaftTransport {
+
+    /** The peer's part in handling a request for its vote. */
+    public interface Voter {
+        /** Returns true if the peer must not respond. */
+        boolean abstains();
+
+        /** Returns the request that Ratis is to decide on. */
+        RequestVoteRequestProto adjust(RequestVoteRequestProto request);
+
+        /** Makes the last vote durable, or throws. */
+        void sync();
+
+        /** Returns true if the vote that Ratis has cast in this term is stored and cannot be overwritten by an older one. */
+        boolean confirm(long term);
+    }
 
     private final Optional<GrpcTlsConfig> tls;
 
@@ -68,24 +81,14 @@ public final class RaftTransport {
         return parameters;
     }
 
-    /**
-     * @param isDurable tests whether the peer may acknowledge the log up to an index
-     * @param syncVote makes the last vote durable, or throws
-     * @param abstains tests whether the peer must not respond to a request for its vote
-     * @param adjustVote returns the vote request that Ratis is to decide on
-     */
-    public Parameters parameters(
-            RaftPeerId own,
-            LongPredicate isDurable,
-            Runnable syncVote,
-            BooleanSupplier abstains,
-            UnaryOperator<RequestVoteRequestProto> adjustVote) {
+    /** @param isDurable tests whether the peer may acknowledge the log up to an index */
+    public Parameters parameters(RaftPeerId own, LongPredicate isDurable, Voter voter) {
         Parameters parameters = parameters();
         GrpcConfigKeys.Server.setServicesCustomizer(
                 parameters,
                 (server, services) -> server.intercept(new PeerIdInterceptor(own))
-                        .intercept(new DurableReplies(isDurable, syncVote))
-                        .intercept(new VoteInterceptor(abstains, adjustVote)));
+                        .intercept(new DurableReplies(isDurable, voter::sync))
+                        .intercept(new VoteInterceptor(voter)));
         return parameters;
     }
 

@@ -1,9 +1,10 @@
 package flare.metadata.group;
 
-import java.util.function.BooleanSupplier;
-import java.util.function.UnaryOperator;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.proto.grpc.RaftServerProtocolServiceGrpc;
+import org.apache.ratis.thirdparty.io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
 import org.apache.ratis.thirdparty.io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
 import org.apache.ratis.thirdparty.io.grpc.Metadata;
 import org.apache.ratis.thirdparty.io.grpc.ServerCall;
@@ -12,7 +13,7 @@ import org.apache.ratis.thirdparty.io.grpc.ServerInterceptor;
 import org.apache.ratis.thirdparty.io.grpc.Status;
 
 /**
- * Lets the peer abstain from an election, or change a vote request before Ratis decides on it.
+ * Lets the peer abstain from an election, change a vote request before Ratis decides on it, or withhold its vote.
  *
  * <p>A listener must abstain, as if it were stopped. In Ratis 3.3.0, a listener votes against every candidate. If a sole
  * voter crashes while it promotes a listener, that vote would keep it from ever being elected again.
@@ -22,12 +23,10 @@ final class VoteInterceptor implements ServerInterceptor {
     private static final String REQUEST_VOTE =
             RaftServerProtocolServiceGrpc.getRequestVoteMethod().getFullMethodName();
 
-    private final BooleanSupplier abstains;
-    private final UnaryOperator<RequestVoteRequestProto> adjust;
+    private final RaftTransport.Voter voter;
 
-    VoteInterceptor(BooleanSupplier abstains, UnaryOperator<RequestVoteRequestProto> adjust) {
-        this.abstains = abstains;
-        this.adjust = adjust;
+    VoteInterceptor(RaftTransport.Voter voter) {
+        this.voter = voter;
     }
 
     @Override
@@ -36,15 +35,30 @@ final class VoteInterceptor implements ServerInterceptor {
         if (!call.getMethodDescriptor().getFullMethodName().equals(REQUEST_VOTE)) {
             return next.startCall(call, headers);
         }
-        if (abstains.getAsBoolean()) {
+        if (voter.abstains()) {
             call.close(Status.FAILED_PRECONDITION.withDescription("A listener does not vote"), new Metadata());
             return new ServerCall.Listener<>() {};
         }
-        return new SimpleForwardingServerCallListener<>(next.startCall(call, headers)) {
+        AtomicBoolean preVote = new AtomicBoolean();
+        ServerCall<Q, A> confirming = new SimpleForwardingServerCall<>(call) {
+            @Override
+            public void sendMessage(A message) {
+                RequestVoteReplyProto reply = (RequestVoteReplyProto) message;
+                if (!preVote.get() && reply.getServerReply().getSuccess() && !voter.confirm(reply.getTerm())) {
+                    throw Status.UNAVAILABLE
+                            .withDescription("The voter's own election has not ended")
+                            .asRuntimeException();
+                }
+                super.sendMessage(message);
+            }
+        };
+        return new SimpleForwardingServerCallListener<>(next.startCall(confirming, headers)) {
             @Override
             @SuppressWarnings("unchecked") // The method's name determines the type of its requests.
             public void onMessage(Q message) {
-                super.onMessage((Q) adjust.apply((RequestVoteRequestProto) message));
+                RequestVoteRequestProto request = (RequestVoteRequestProto) message;
+                preVote.set(request.getPreVote());
+                super.onMessage((Q) voter.adjust(request));
             }
         };
     }

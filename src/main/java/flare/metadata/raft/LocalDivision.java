@@ -112,16 +112,8 @@ final class LocalDivision implements LogDiskWatch.Log {
         // A slow write must not count. Ratis changes and stores the term either under this lock or on an election
         // thread, which it starts under this lock.
         synchronized (division) {
-            return !hasElectionThread(division.getThreadGroup()) && !isTermStored(division);
+            return new ElectionThreads(division.getThreadGroup()).list().isEmpty() && !isTermStored(division);
         }
-    }
-
-    private static boolean hasElectionThread(ThreadGroup group) {
-        Thread[] threads = new Thread[2 * group.activeCount() + 1];
-        int count = group.enumerate(threads);
-        return Stream.of(threads)
-                .limit(count)
-                .anyMatch(thread -> thread.getName().matches(".*-LeaderElection\\d+"));
     }
 
     private boolean isTermStored(RaftServer.Division division) throws IOException {

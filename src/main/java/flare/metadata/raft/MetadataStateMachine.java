@@ -142,7 +142,7 @@ final class MetadataStateMachine extends BaseStateMachine {
             host.storageReady();
             snapshots.init(storage);
             live.open(snapshots.latest());
-            Path current = storage.getStorageDir().getCurrentDir().toPath();
+            Path current = storage.getStorageDir().getCurrentDir().toPath().normalize();
             host.logRecovered(current, LogGap.close(current, live.state(), snapshots));
             Snapshots.Snapshot latest = snapshots.latest();
             if (latest != null) {

@@ -131,9 +131,6 @@ public final class PeerStart {
         RaftProperties properties = replicated.local().isPresent()
                 ? RatisProperties.ofLocalPeer(settings, alone, directory.raft(), bind, port)
                 : RatisProperties.of(settings, alone, directory.raft(), bind, port);
-        if (!directory.unidentified()) {
-            RatisProperties.forbidFormatting(properties, directory.raft());
-        }
         RatisNode node = new RatisNode(settings, properties, membership, directory, replicated, onFailure);
         try {
             node.open(members, moved);

@@ -2,36 +2,24 @@ package flare.metadata.raft;
 
 import flare.config.RaftSettings;
 import flare.metadata.ChangeSignal;
-import flare.metadata.PeerIds;
-import flare.metadata.Query;
 import flare.metadata.RaftStatus;
-import flare.metadata.WorkerCursor;
 import flare.metadata.codec.EncodedEnvelope;
 import flare.metadata.files.MetaDirectory;
-import flare.metadata.files.StoredConfiguration;
-import flare.metadata.files.VoteFile;
 import flare.metadata.group.GroupAdmin;
-import flare.metadata.group.GroupBeacon;
 import flare.metadata.group.Membership;
-import flare.metadata.group.PeerLocation;
 import flare.metadata.group.RaftMembers;
 import flare.metadata.group.RaftTransport;
 import flare.metadata.group.SeedPort;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
-import java.nio.file.Path;
 import java.time.Clock;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import org.apache.ratis.conf.RaftProperties;
-import org.apache.ratis.proto.RaftProtos.LogEntryProto;
-import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.protocol.ClientId;
-import org.apache.ratis.protocol.Message;
 import org.apache.ratis.protocol.RaftGroup;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeer;
@@ -71,10 +59,8 @@ public final class RatisNode implements CommandLog, AutoCloseable {
     private final ThreadGroup threads;
     private final RaftServer server;
     private final PeerFailure failure;
-    private final RollbackCheck rollback;
     private final CommitRecorder commits;
-    private final StoredConfiguration configuration;
-    private final VoteFile votes;
+    private final Votes votes;
     private final LocalDivision division;
     private final LeaderClient leaderClient;
     private final ReadIndex readIndex;
@@ -84,8 +70,6 @@ public final class RatisNode implements CommandLog, AutoCloseable {
     private final Proposer proposer;
     private final Optional<LocalGroup> local;
     private final GroupCalls calls;
-    private final ChangeSignal changes;
-    private volatile boolean started;
     private volatile boolean closing;
 
     /** Creates the peer. The caller remains responsible for closing {@code directory} until {@link #open} succeeds. */
@@ -99,23 +83,15 @@ public final class RatisNode implements CommandLog, AutoCloseable {
             throws IOException {
         this.membership = membership;
         this.directory = directory;
-        this.votes = VoteFile.open(directory, membership.identity());
         this.live = new LiveState(directory.state(), replicated.opener());
         RaftGroupId groupId = membership.group();
         RaftPeerId own = membership.peer().getId();
         ClientId clientId = ProposerId.newClientId(own);
         this.local = replicated.local();
-        this.changes = replicated.changes();
         LogClock clock = local.map(LocalGroup::clock)
                 .orElseGet(() -> new LogClock(ProposerId.of(own), replicated.clock(), System::nanoTime));
         this.failure = new PeerFailure(membership.id(), directory.root(), local.isPresent(), onFailure);
-        this.rollback = new RollbackCheck(groupId, own, membership.initialPeers(), replicated.transport());
-        this.configuration = new StoredConfiguration(
-                directory,
-                membership.id(),
-                settings.peers().isEmpty(),
-                settings.join() || PeerIds.isLocal(membership.id()));
-        StateMachineHost host = new StateMachineHost();
+        StateMachineHost host = new StateMachineHost(this, settings, membership, replicated);
         this.stateMachine = new MetadataStateMachine(
                 live,
                 clock,
@@ -123,6 +99,8 @@ public final class RatisNode implements CommandLog, AutoCloseable {
                         settings.snapshotEntries(), settings.snapshotBytes().bytes(), System::nanoTime),
                 host);
         this.threads = new ThreadGroup("raft-" + membership.id());
+        this.votes = new Votes(directory, membership.identity(), this::division, failure);
+        host.guardStorage(properties);
         this.server = RaftServer.newBuilder()
                 .setThreadGroup(threads)
                 .setServerId(membership.peer().getId())
@@ -132,9 +110,7 @@ public final class RatisNode implements CommandLog, AutoCloseable {
                                 .map(replicated.transport()::resolve)
                                 .toList()))
                 .setProperties(properties)
-                .setParameters(replicated
-                        .transport()
-                        .parameters(own, this::isDurable, this::syncVote, () -> !prepareVote(), this::adjustVote))
+                .setParameters(replicated.transport().parameters(own, this::isDurable, votes))
                 // RECOVER formats the directory only if it looks new. The default option would always format it.
                 .setOption(RaftStorage.StartupOption.RECOVER)
                 .setStateMachine(stateMachine)
@@ -159,7 +135,7 @@ public final class RatisNode implements CommandLog, AutoCloseable {
         server.getServerRpc().addRaftPeers(moved);
         server.start();
         stopListenerTimer();
-        started = true;
+        votes.peerStarted();
         watches.watchDirectory();
         // Use the bound port, because the configured port may be 0.
         peers.setAddress(RaftPeer.newBuilder(membership.peer())
@@ -174,41 +150,6 @@ public final class RatisNode implements CommandLog, AutoCloseable {
 
     private boolean isDurable(long index) {
         return !failed() && index <= division.flushed();
-    }
-
-    /** Called for each vote request. Returns true if this peer may respond. */
-    private boolean prepareVote() {
-        if (started) {
-            InterruptedChange.resumeVoting(division.get());
-        }
-        return !division.info().isListener();
-    }
-
-    private RequestVoteRequestProto adjustVote(RequestVoteRequestProto request) {
-        if (!request.getPreVote()) {
-            permitVote(request.getCandidateTerm());
-        }
-        return started ? InterruptedChange.favorRemainingVoter(division.get(), request) : request;
-    }
-
-    private void permitVote(long term) {
-        try {
-            votes.permit(term);
-        } catch (IOException e) {
-            failure.report(e);
-            throw new UncheckedIOException(e);
-        }
-    }
-
-    private void syncVote() {
-        try {
-            if (!directory.renamesDurable()) {
-                votes.sync();
-            }
-        } catch (IOException e) {
-            failure.report(e);
-            throw new UncheckedIOException(e);
-        }
     }
 
     private void stopListenerTimer() throws IOException {
@@ -232,6 +173,8 @@ public final class RatisNode implements CommandLog, AutoCloseable {
         leaderClient.close();
         server.close();
         live.close();
+        // Keep the directory locked until no election can overwrite a vote of the peer's next run.
+        new ElectionThreads(threads).awaitEnd(ChronoUnit.CENTURIES.getDuration());
     }
 
     public String peer() {
@@ -361,122 +304,39 @@ public final class RatisNode implements CommandLog, AutoCloseable {
         return peers;
     }
 
-    private final class StateMachineHost implements MetadataStateMachine.Host {
-        private final ProposerId.Voters voters = new ProposerId.Voters();
-        private final PeerLocation location = PeerLocation.of(directory.root());
+    boolean isClosing() {
+        return closing;
+    }
 
-        @Override
-        public void storageReady() throws IOException {
-            directory.writeIdentity(membership.identity());
-        }
+    PeerFailure failure() {
+        return failure;
+    }
 
-        @Override
-        public void logRecovered(Path current, long last) throws IOException {
-            directory.requireExpectedIndex(last);
-            votes.requireLoaded(division.storedTerm());
-            StoredConfiguration.requireLoaded(current, division.conf().getLogEntryIndex());
-            configuration.restoreIfLost(current);
-            rollback.check(current, last);
-            commits.load(last);
-        }
+    LocalDivision division() {
+        return division;
+    }
 
-        @Override
-        public void configurationApplied(LogEntryProto entry) throws IOException {
-            configuration.ensureStored(membership.identity(), entry);
-            if (local.isEmpty() && entry.getConfigurationEntry().getPeersCount() > 1) {
-                configuration.recordOtherVoters();
-            }
-        }
+    Votes votes() {
+        return votes;
+    }
 
-        @Override
-        public boolean allowsSnapshot() throws IOException {
-            if (local.isPresent() && failure.happened()) {
-                return false;
-            }
-            // Ratis can stop by itself, for example if it cannot rename a deleted segment. That counts as a shutdown.
-            return watches.directory().isEmpty()
-                    || watches.directory()
-                            .get()
-                            .allowsSnapshot(() -> closing || !division.info().isAlive());
-        }
+    CommitRecorder commits() {
+        return commits;
+    }
 
-        @Override
-        public void beforeLogSync() throws IOException {
-            if (watches.directory().isPresent()) {
-                watches.directory().get().requireLogFiles();
-            }
-        }
+    PeerWatches watches() {
+        return watches;
+    }
 
-        @Override
-        public void leaderChanged(RaftPeerId leader) {
-            permitVote(division.info().getCurrentTerm());
-            if (!division.isSoleVoter()) {
-                // A leader must not forget its own vote, and a follower must not forget the leader's term.
-                syncVote();
-            }
-            local.ifPresent(group -> group.elected(division.info().getCurrentTerm()));
-            leaderClient.leaderChanged(leader);
-        }
+    LeaderClient leaderClient() {
+        return leaderClient;
+    }
 
-        @Override
-        public void changed() {
-            changes.raise();
-        }
+    ReadIndex readIndex() {
+        return readIndex;
+    }
 
-        @Override
-        public void changeLogUpdated() {
-            changes.wakeLogReaders();
-        }
-
-        @Override
-        public List<Long> voters() {
-            return voters.of(division.conf());
-        }
-
-        @Override
-        public CompletableFuture<Message> handleQuery(Message request) {
-            Optional<Message> recorded = RollbackCheck.respond(request, commits);
-            if (recorded.isPresent()) {
-                return CompletableFuture.completedFuture(recorded.get());
-            }
-            if (request.getContent().equals(GroupBeacon.RESTORE_PENDING.getContent())) {
-                boolean pending = live.read(state -> state.query(new Query.GetWorker(WorkerCursor.RESTORED_STORE)))
-                        .paused();
-                return CompletableFuture.completedFuture(pending ? request : Message.EMPTY);
-            }
-            if (PeerLocation.isRequest(request)) {
-                return CompletableFuture.completedFuture(location.toResponse(membership.id()));
-            }
-            return failure.happened() || closing
-                    ? CompletableFuture.completedFuture(Message.EMPTY)
-                    : readIndex.handle(request);
-        }
-
-        @Override
-        public void snapshotDue() {
-            calls.takeSnapshot();
-        }
-
-        @Override
-        public boolean isFollowerCatchingUp() {
-            return CatchUp.isInProgress(division.info(), snapshotIndex());
-        }
-
-        @Override
-        public void closed() {
-            if (!closing && !failure.happened()) {
-                watches.peerEnded();
-            }
-        }
-
-        @Override
-        public boolean isReplaceable() {
-            return failure.isReplaceable();
-        }
-
-        @Override
-        public void failed(Throwable cause) {
-            failure.report(cause);
-        }
+    GroupCalls calls() {
+        return calls;
     }
 }

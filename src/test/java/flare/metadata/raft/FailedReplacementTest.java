@@ -11,6 +11,7 @@ import flare.metadata.group.RaftMembers;
 import flare.metadata.group.RaftTransport;
 import flare.metadata.peer.LedgerState;
 import flare.metadata.peer.RaftCluster;
+import flare.metadata.peer.RaftMetadata;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,7 +19,10 @@ import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
 import java.util.UUID;
+import java.util.concurrent.FutureTask;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
+import org.apache.ratis.thirdparty.io.grpc.StatusRuntimeException;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -51,6 +55,63 @@ class FailedReplacementTest {
             cluster.startAll(PEERS);
             awaitSessions(cluster);
             assertThat(cluster.failures).isEmpty();
+        }
+    }
+
+    /** The thread imitates an election of Ratis whose write of an older vote finishes late. */
+    @Test
+    void aVoteThatAnEarlierElectionOverwritesIsNotGranted() throws Exception {
+        try (RaftCluster cluster = new RaftCluster(root, 2)) {
+            cluster.startAll(List.of("a", "b"));
+            awaitSessions(cluster);
+            cluster.stopAll();
+            Path file = current("a").resolve("raft-meta");
+            FutureTask<Path> lateWrite = new FutureTask<>(() -> {
+                await().atMost(LIMIT).until(() -> Files.readString(file).contains("term=500"));
+                return Files.writeString(file, "term=499\nvotedFor=a\n");
+            });
+
+            assertThatThrownBy(() -> startAndAsk(
+                            cluster, "b", 500, threads -> new Thread(threads, lateWrite, "a-LeaderElection0").start()))
+                    .isInstanceOf(StatusRuntimeException.class);
+            assertThat(lateWrite.get()).content().contains("term=499");
+            assertThat(startAndAsk(cluster, "b", 500)).isTrue();
+        }
+    }
+
+    @Test
+    void aSoleVoterContinuesInALaterTermIfItsVoteFileIsEmptyOrOlderThanItsLog() throws Exception {
+        try (RaftCluster cluster = new RaftCluster(root, 1)) {
+            RaftMetadata peer = cluster.start("a");
+            awaitSessions(cluster);
+            for (String content : List.of("", "term=1\nvotedFor=a\n")) {
+                long term = peer.status().term();
+                cluster.stopAll();
+                Files.writeString(current("a").resolve("raft-meta"), content);
+
+                peer = cluster.start("a");
+
+                assertThat(peer.status().term()).isGreaterThan(term);
+                awaitSessions(cluster);
+            }
+        }
+    }
+
+    /** To Ratis, failed lookups of the vote file and its directory look like this missing directory. */
+    @Test
+    void failedLookupsDeleteNoSnapshot() throws Exception {
+        try (RaftCluster cluster = new RaftCluster(root, 1)) {
+            cluster.start("a");
+            awaitSessions(cluster);
+            cluster.stopAll();
+            List<Path> snapshots = DurableFiles.files(group("a").resolve("sm"));
+
+            assertThatThrownBy(() -> startWithout(cluster, current("a"))).isInstanceOf(IOException.class);
+
+            assertThat(snapshots).isNotEmpty().allMatch(Files::exists);
+            Files.move(root.resolve("hidden"), current("a"));
+            cluster.start("a");
+            awaitSessions(cluster);
         }
     }
 
@@ -103,27 +164,35 @@ class FailedReplacementTest {
             awaitSessions(cluster);
             cluster.stopAll();
             Path group = group("a");
-            RaftMembers members = RaftMembers.of(cluster.settings("a"), "127.0.0.1");
-            PeerStart start = new PeerStart(
-                    cluster.settings("a"),
-                    "127.0.0.1",
-                    new RatisNode.Replicated(LedgerState::open, Clock.systemUTC(), RaftTransport.plain()),
-                    List.of(),
-                    failure -> {});
-            PeerStart.Enrollment hidesTheGroup = directory -> {
-                Membership membership = Membership.resume(directory, members, members.own());
-                Files.move(group, root.resolve("hidden"));
-                return membership;
-            };
 
-            assertThatThrownBy(() -> start.start(cluster.directory("a"), members, hidesTheGroup)
-                            .close())
-                    .isInstanceOf(IOException.class);
+            assertThatThrownBy(() -> startWithout(cluster, group)).isInstanceOf(IOException.class);
             assertThat(group).doesNotExist();
         }
     }
 
+    /** Hides a directory after Flare has checked it. */
+    private void startWithout(RaftCluster cluster, Path hidden) throws IOException {
+        RaftMembers members = RaftMembers.of(cluster.settings("a"), "127.0.0.1");
+        PeerStart start = new PeerStart(
+                cluster.settings("a"),
+                "127.0.0.1",
+                new RatisNode.Replicated(LedgerState::open, Clock.systemUTC(), RaftTransport.plain()),
+                List.of(),
+                failure -> {});
+        PeerStart.Enrollment hides = directory -> {
+            Membership membership = Membership.resume(directory, members, members.own());
+            Files.move(hidden, root.resolve("hidden"));
+            return membership;
+        };
+        start.start(cluster.directory("a"), members, hides).close();
+    }
+
     private boolean startAndAsk(RaftCluster cluster, String candidate, long term) throws IOException {
+        return startAndAsk(cluster, candidate, term, threads -> {});
+    }
+
+    private boolean startAndAsk(RaftCluster cluster, String candidate, long term, Consumer<ThreadGroup> beforeRequest)
+            throws IOException {
         UUID group = UUID.fromString(group("a").getFileName().toString());
         RatisNode.Replicated replicated =
                 new RatisNode.Replicated(LedgerState::open, Clock.systemUTC(), RaftTransport.plain());
@@ -135,6 +204,7 @@ class FailedReplacementTest {
                         failure -> cluster.failures.put("a", failure));
                 VoteRequests requests = new VoteRequests("a", voter.address().getPort(), group)) {
             requests.awaitVoter();
+            beforeRequest.accept(voter.division().get().getThreadGroup());
             return requests.isGranted(candidate, term);
         }
     }

@@ -1,0 +1,182 @@
+package flare.metadata.raft;
+
+import flare.config.RaftSettings;
+import flare.metadata.ChangeSignal;
+import flare.metadata.PeerIds;
+import flare.metadata.Query;
+import flare.metadata.WorkerCursor;
+import flare.metadata.files.FormatGuard;
+import flare.metadata.files.MetaDirectory;
+import flare.metadata.files.StoredConfiguration;
+import flare.metadata.group.GroupBeacon;
+import flare.metadata.group.Membership;
+import flare.metadata.group.PeerLocation;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.apache.ratis.conf.RaftProperties;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.protocol.Message;
+import org.apache.ratis.protocol.RaftPeerId;
+
+/**
+ * Connects the state machine's callbacks to the other parts of a peer. Most parts need the Ratis server, which needs the
+ * state machine, so they are looked up in the node when a callback arrives.
+ */
+final class StateMachineHost implements MetadataStateMachine.Host {
+
+    private final RatisNode node;
+    private final Membership membership;
+    private final MetaDirectory directory;
+    private final PeerFailure failure;
+    private final Optional<LocalGroup> local;
+    private final ChangeSignal changes;
+    private final RollbackCheck rollback;
+    private final StoredConfiguration configuration;
+    private final PeerLocation location;
+    private final boolean isUsed;
+    private final ProposerId.Voters voters = new ProposerId.Voters();
+
+    StateMachineHost(RatisNode node, RaftSettings settings, Membership membership, RatisNode.Replicated replicated) {
+        this.node = node;
+        this.membership = membership;
+        this.directory = node.directory();
+        this.isUsed = !directory.unidentified();
+        this.failure = node.failure();
+        this.local = replicated.local();
+        this.changes = replicated.changes();
+        this.location = PeerLocation.of(directory.root());
+        this.rollback = new RollbackCheck(
+                membership.group(), membership.peer().getId(), membership.initialPeers(), replicated.transport());
+        this.configuration = new StoredConfiguration(
+                directory,
+                membership.id(),
+                settings.peers().isEmpty(),
+                settings.join() || PeerIds.isLocal(membership.id()));
+    }
+
+    /** Call this after the repair of the vote file, and before the Ratis server is built. */
+    void guardStorage(RaftProperties properties) throws IOException {
+        if (isUsed) {
+            FormatGuard.engage(directory.root(), membership.identity(), properties);
+        }
+    }
+
+    @Override
+    public void storageReady() throws IOException {
+        if (isUsed) {
+            FormatGuard.release(directory.root(), membership.identity());
+        }
+        directory.writeIdentity(membership.identity());
+    }
+
+    @Override
+    public void logRecovered(Path current, long last) throws IOException {
+        directory.requireExpectedIndex(last);
+        node.votes().requireLoaded();
+        StoredConfiguration.requireLoaded(current, node.division().conf().getLogEntryIndex());
+        configuration.restoreIfLost(current);
+        rollback.check(current, last);
+        node.commits().load(last);
+    }
+
+    @Override
+    public void configurationApplied(LogEntryProto entry) throws IOException {
+        configuration.ensureStored(membership.identity(), entry);
+        if (local.isEmpty() && entry.getConfigurationEntry().getPeersCount() > 1) {
+            configuration.recordOtherVoters();
+        }
+    }
+
+    @Override
+    public boolean allowsSnapshot() throws IOException {
+        if (local.isPresent() && failure.happened()) {
+            return false;
+        }
+        // Ratis can stop by itself, for example if it cannot rename a deleted segment. That counts as a shutdown.
+        return node.watches().directory().isEmpty()
+                || node.watches()
+                        .directory()
+                        .get()
+                        .allowsSnapshot(() ->
+                                node.isClosing() || !node.division().info().isAlive());
+    }
+
+    @Override
+    public void beforeLogSync() throws IOException {
+        if (node.watches().directory().isPresent()) {
+            node.watches().directory().get().requireLogFiles();
+        }
+    }
+
+    @Override
+    public void leaderChanged(RaftPeerId leader) {
+        node.votes().leaderChanged(leader);
+        local.ifPresent(group -> group.elected(node.division().info().getCurrentTerm()));
+        node.leaderClient().leaderChanged(leader);
+    }
+
+    @Override
+    public void changed() {
+        changes.raise();
+    }
+
+    @Override
+    public void changeLogUpdated() {
+        changes.wakeLogReaders();
+    }
+
+    @Override
+    public List<Long> voters() {
+        return voters.of(node.division().conf());
+    }
+
+    @Override
+    public CompletableFuture<Message> handleQuery(Message request) {
+        Optional<Message> recorded = RollbackCheck.respond(request, node.commits());
+        if (recorded.isPresent()) {
+            return CompletableFuture.completedFuture(recorded.get());
+        }
+        if (request.getContent().equals(GroupBeacon.RESTORE_PENDING.getContent())) {
+            boolean pending = node.live()
+                    .read(state -> state.query(new Query.GetWorker(WorkerCursor.RESTORED_STORE)))
+                    .paused();
+            return CompletableFuture.completedFuture(pending ? request : Message.EMPTY);
+        }
+        if (PeerLocation.isRequest(request)) {
+            return CompletableFuture.completedFuture(location.toResponse(membership.id()));
+        }
+        return failure.happened() || node.isClosing()
+                ? CompletableFuture.completedFuture(Message.EMPTY)
+                : node.readIndex().handle(request);
+    }
+
+    @Override
+    public void snapshotDue() {
+        node.calls().takeSnapshot();
+    }
+
+    @Override
+    public boolean isFollowerCatchingUp() {
+        return CatchUp.isInProgress(node.division().info(), node.snapshotIndex());
+    }
+
+    @Override
+    public void closed() {
+        if (!node.isClosing() && !failure.happened()) {
+            node.watches().peerEnded();
+        }
+    }
+
+    @Override
+    public boolean isReplaceable() {
+        return failure.isReplaceable();
+    }
+
+    @Override
+    public void failed(Throwable cause) {
+        failure.report(cause);
+    }
+}
