@@ -47,6 +47,10 @@ public final class MemoryNode implements DataNode {
     private final Map<UUID, MemoryNode> peers;
     private final Hooks hooks;
     public volatile boolean up = true;
+
+    /** If false, repair does not choose the node for new copies, as with a full or failed disk. */
+    public boolean writable = true;
+
     /** If true, pulls never complete, even if the node looks healthy. */
     public boolean hangs;
 

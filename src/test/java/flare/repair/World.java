@@ -140,7 +140,7 @@ public final class World {
     /** Returns a placement that picks the running nodes with the lowest ids. */
     public Placement placement() {
         return (FakePlacement) (chunk, copies, barred) -> CompletableFuture.completedStage(nodes.stream()
-                .filter(node -> node.up)
+                .filter(node -> node.up && node.writable)
                 .map(node -> new NodeId(node.number))
                 .filter(id -> !barred.contains(id))
                 .limit(copies)
@@ -226,7 +226,8 @@ public final class World {
     }
 
     private HealTargets.NodeChecks sight() {
-        return new HealTargets.NodeChecks(id -> node(id.value()).up, id -> node(id.value()).up);
+        return new HealTargets.NodeChecks(
+                id -> node(id.value()).up, id -> node(id.value()).up && node(id.value()).writable);
     }
 
     private Copier copier(BlockingMetadata asked, Placement placement) {

@@ -4,6 +4,7 @@ import flare.config.RepairSettings;
 import flare.data.DataNode;
 import flare.data.DataNodes;
 import flare.metadata.Command;
+import flare.metadata.CopyStatus;
 import flare.metadata.Query;
 import flare.model.BlobId;
 import flare.model.ChunkId;
@@ -29,6 +30,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.LongSupplier;
+import java.util.stream.IntStream;
 
 /**
  * Reclaims the space of unreferenced data. It first marks the copies of dead blobs as FREED. It deletes a FREED copy
@@ -213,8 +215,8 @@ public class ReclaimWorker implements Worker {
         List<Command.FreedCopy> unread =
                 rows.stream().filter(row -> row.index() < below).toList();
         Set<Command.FreedCopy> kept = keptCopies.keepNeeded(unread);
-        List<Command.FreedCopy> due =
-                unread.stream().filter(row -> !kept.contains(row)).toList();
+        List<Command.FreedCopy> due = retainFreed(
+                node.id(), unread.stream().filter(row -> !kept.contains(row)).toList());
         deletion.kept = kept.size();
         if (node.state() == NodeState.LOST) {
             // A LOST node cannot confirm deletions, so clear its rows now. If the node comes back, the orphan sweep
@@ -237,6 +239,19 @@ public class ReclaimWorker implements Worker {
             consecutiveFailures.putIfAbsent(node.id(), 0);
         }
         return deletion;
+    }
+
+    /** Omits the copies that repair has adopted since they were listed. Their chunks no longer appear to need them. */
+    private List<Command.FreedCopy> retainFreed(NodeId node, List<Command.FreedCopy> rows) {
+        if (rows.isEmpty()) {
+            return rows;
+        }
+        List<CopyStatus> statuses = metadata.read(new Query.ExplainCopies(
+                node, rows.stream().map(Command.FreedCopy::chunk).toList()));
+        return IntStream.range(0, rows.size())
+                .filter(i -> statuses.get(i) == CopyStatus.FREED)
+                .mapToObj(rows::get)
+                .toList();
     }
 
     /** Returns true if the node timed out recently. Such a node is skipped, because it would delay the others. */

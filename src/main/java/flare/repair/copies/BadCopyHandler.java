@@ -88,6 +88,11 @@ public final class BadCopyHandler {
                 .isEmpty();
     }
 
+    /** Like {@link #recoverUnavailable}, but reads the recorded copies of a chunk only if a dropped copy is good. */
+    public boolean recoverFromDropped(List<ChunkId> ids) {
+        return recoverUnavailable(recovery.findWithUnrecordedCopy(lookUp(ids)));
+    }
+
     private Round verify(List<ChunkRecord> chunks, Set<NodeId> lost) {
         long checkedAt = metadata.appliedIndex();
         List<ChunkRecord> reachable =

@@ -38,11 +38,7 @@ final class CopyRecovery {
         if (chunks.isEmpty()) {
             return found;
         }
-        List<NodeId> nodes = metadata.read(new Query.ListNodes()).stream()
-                .map(Query.NodeUsage::node)
-                .filter(node -> node.state() == NodeState.ACTIVE || node.state() == NodeState.DRAINING)
-                .map(NodeInfo::id)
-                .toList();
+        List<NodeId> nodes = listServingNodes();
         cancelDeletions(chunks, nodes);
         // No other status qualifies: the chunk may have been deleted, or a transfer or deletion may be in flight.
         for (CopyStatus status : List.of(CopyStatus.LOCATED, CopyStatus.UNLOCATED)) {
@@ -62,6 +58,28 @@ final class CopyRecovery {
                     }));
         }
         return found;
+    }
+
+    /** Returns the chunks that have a good copy on a node outside their record. Does not search the trash. */
+    List<ChunkId> findWithUnrecordedCopy(List<ChunkRecord> chunks) {
+        List<NodeId> nodes = listServingNodes();
+        List<ChunkRecord> unrecorded = chunks.stream()
+                .map(chunk -> chunk.withNodes(nodes.stream()
+                        .filter(node -> !chunk.nodes().contains(node))
+                        .toList()))
+                .toList();
+        return verifier.verify(unrecorded).entrySet().stream()
+                .filter(chunk -> chunk.getValue().containsValue(Verdict.GOOD))
+                .map(Map.Entry::getKey)
+                .toList();
+    }
+
+    private List<NodeId> listServingNodes() {
+        return metadata.read(new Query.ListNodes()).stream()
+                .map(Query.NodeUsage::node)
+                .filter(node -> node.state() == NodeState.ACTIVE || node.state() == NodeState.DRAINING)
+                .map(NodeInfo::id)
+                .toList();
     }
 
     /** Clears the FREED rows of chunks that await a rebuild. Reclaim does the same, but it may be paused or behind. */

@@ -12,6 +12,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
 /**
@@ -43,6 +44,7 @@ final class HealQueue {
 
     private final BlockingMetadata metadata;
     private final SourceSearch search;
+    private final Consumer<ChunkId> onBlocked;
     private final RepairSettings settings;
     private final LongSupplier nanoTime;
     private final Map<ChunkId, Long> deferredUntilNanos = new HashMap<>();
@@ -52,9 +54,16 @@ final class HealQueue {
     private long left;
     private String obstacle = "";
 
-    HealQueue(BlockingMetadata metadata, SourceSearch search, RepairSettings settings, LongSupplier nanoTime) {
+    /** @param onBlocked receives each chunk that cannot be healed now */
+    HealQueue(
+            BlockingMetadata metadata,
+            SourceSearch search,
+            Consumer<ChunkId> onBlocked,
+            RepairSettings settings,
+            LongSupplier nanoTime) {
         this.metadata = metadata;
         this.search = search;
+        this.onBlocked = onBlocked;
         this.settings = settings;
         this.nanoTime = nanoTime;
         this.backoffUntilNanos = nanoTime.getAsLong();
@@ -135,7 +144,7 @@ final class HealQueue {
         } else {
             pass.deferralsOverflowed = true;
         }
-        skip(reason);
+        skip(chunk, reason);
     }
 
     /** Returns the number of chunks with too few or too many copies. Large numbers are estimates. */
@@ -230,7 +239,7 @@ final class HealQueue {
             }
             Optional<String> reason = obstacleOf(item, targets);
             if (reason.isPresent()) {
-                skip(reason.get());
+                skip(item.chunk(), reason.get());
             } else if (deferredUntilNanos.containsKey(item.chunk().id())) {
                 pass.skipped = true;
             } else if (isFull(budget, due, item)) {
@@ -270,7 +279,8 @@ final class HealQueue {
                 || (surplus && due.size() >= settings.parallel());
     }
 
-    private void skip(String reason) {
+    private void skip(ChunkRecord chunk, String reason) {
+        onBlocked.accept(chunk.id());
         pass.skipped = true;
         obstacle = reason;
     }

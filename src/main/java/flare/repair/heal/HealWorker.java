@@ -58,6 +58,10 @@ public final class HealWorker implements Worker {
     private final HealQueue queue;
     private final UnrecoverableShards unrecoverable;
     private final SourceSearch search;
+
+    /** Checks the dropped copies of blocked chunks. Without a transfer, healing would not notice that the others fail. */
+    private final SourceSearch droppedSearch;
+
     private final LongSupplier nanoTime;
 
     private long leftoversDueNanos;
@@ -86,12 +90,13 @@ public final class HealWorker implements Worker {
         this.metadata = metadata;
         this.copier = copier;
         this.unrecoverable = new UnrecoverableShards(metadata);
-        this.search = new SourceSearch(copier.badCopies(), settings.interval(), nanoTime);
+        this.search = new SourceSearch(copier.badCopies()::recoverUnavailable, settings.interval(), nanoTime);
+        this.droppedSearch = new SourceSearch(copier.badCopies()::recoverFromDropped, settings.interval(), nanoTime);
         this.evacuation = new Evacuation(metadata, copier, unrecoverable, search, settings, nanoTime);
         this.excess = new ExcessCopies(copier);
         this.settings = settings;
         this.checks = checks;
-        this.queue = new HealQueue(metadata, search, settings, nanoTime);
+        this.queue = new HealQueue(metadata, search, droppedSearch::add, settings, nanoTime);
         this.nanoTime = nanoTime;
         this.stepBeganNanos = nanoTime.getAsLong();
         this.leftoversDueNanos = stepBeganNanos;
@@ -121,7 +126,9 @@ public final class HealWorker implements Worker {
                 .mapToLong(Query.NodeUsage::copies)
                 .sum();
         if (tooManyLost(usages)) {
-            return new Step.Idle(settings.interval());
+            // Move no data, but keep reading the queue, because a dropped copy may now be the last one.
+            queue.next(new HealTargets(targets.sources(), Set.of()));
+            return droppedSearch.step() ? new Step.Busy(0) : new Step.Idle(settings.interval());
         }
         Optional<Step> step = isTurnToEvacuate()
                 ? evacuate(usages, targets).or(() -> heal(usages, targets))
@@ -130,7 +137,7 @@ public final class HealWorker implements Worker {
             return step.get();
         }
         // Search only when nothing else can be done, because a search of a large disk takes minutes.
-        if (search.step()) {
+        if (droppedSearch.step() || search.step()) {
             return new Step.Busy(0);
         }
         aheadNanos = 0;
@@ -326,7 +333,7 @@ public final class HealWorker implements Worker {
         String staying = evacuation.obstacle().isEmpty()
                 ? ""
                 : "cannot move some copies off LOST or DRAINING nodes: " + evacuation.obstacle();
-        String note = Stream.of(queue.obstacle(), staying)
+        String note = Stream.of(alarm.isPresent() ? "" : queue.obstacle(), staying)
                 .filter(obstacle -> !obstacle.isEmpty())
                 .collect(Collectors.joining("; "));
         return new Stats(

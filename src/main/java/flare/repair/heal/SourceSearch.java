@@ -1,35 +1,36 @@
 package flare.repair.heal;
 
 import flare.model.ChunkId;
-import flare.repair.copies.BadCopyHandler;
 import java.time.Duration;
 import java.util.List;
 import java.util.TreeSet;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Searches the data nodes, including their trash and quarantine, for the chunks that healing has no source for. The
- * search cycles through the ids, so that chunks that are lost for good do not block the others.
+ * Schedules a search for further copies of the chunks that cannot be healed. The search cycles through the ids, so that
+ * permanently lost chunks do not block the others.
  */
 final class SourceSearch {
 
     private static final int MAX_CHUNKS = 5_000;
     private static final int BATCH_SIZE = 64;
-    /** The backoff after a futile search, as a multiple of its duration. A search lists all directories of a disk. */
+    /** The backoff after an unsuccessful search, as a multiple of its duration. A search may list a whole disk. */
     private static final int BACKOFF_FACTOR = 20;
     /** The pause between cycles, as a multiple of the repair interval. */
     private static final int PAUSE_INTERVALS = 15;
 
-    private final BadCopyHandler badCopies;
+    private final Predicate<List<ChunkId>> recover;
     private final Duration interval;
     private final LongSupplier nanoTime;
     private final TreeSet<ChunkId> wanted = new TreeSet<>();
     private @Nullable ChunkId after;
     private long dueNanos;
 
-    SourceSearch(BadCopyHandler badCopies, Duration interval, LongSupplier nanoTime) {
-        this.badCopies = badCopies;
+    /** @param recover searches for a batch of chunks, and returns true if it has recovered a copy */
+    SourceSearch(Predicate<List<ChunkId>> recover, Duration interval, LongSupplier nanoTime) {
+        this.recover = recover;
         this.interval = interval;
         this.nanoTime = nanoTime;
         this.dueNanos = nanoTime.getAsLong();
@@ -53,7 +54,7 @@ final class SourceSearch {
                 .stream().limit(BATCH_SIZE).toList();
         batch.forEach(wanted::remove);
         after = batch.size() < BATCH_SIZE ? null : batch.get(BATCH_SIZE - 1);
-        if (badCopies.recoverUnavailable(batch)) {
+        if (recover.test(batch)) {
             return true;
         }
         long now = nanoTime.getAsLong();

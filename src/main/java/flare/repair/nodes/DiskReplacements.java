@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Retires a data node when another node reports that it has taken the node's place in {@code flare.disks}. The old node
- * becomes LOST at once, and is removed when no copy is recorded for it. The limit of one third does not apply, because
+ * becomes LOST at once, and is removed when its data has been rebuilt. The limit of one third does not apply, because
  * it guards against network failures, and the node's own process has seen that the disk is gone.
  *
  * <p>If the old disk is put back before its node is removed, the node becomes ACTIVE again, unless an operator has
@@ -34,6 +34,9 @@ public final class DiskReplacements {
     private static final Logger LOG = LoggerFactory.getLogger(DiskReplacements.class);
     /** Keeps the cursor within its size limit. Further nodes are handled like any other silent node. */
     private static final int MAX_REPLACED = 300;
+
+    /** One page of the repair queue is enough, because the chunks with the fewest copies come first. */
+    private static final int REPAIR_PAGE_SIZE = 100;
 
     private final BlockingMetadata metadata;
     private final Function<NodeId, Optional<NodeView>> views;
@@ -178,9 +181,15 @@ public final class DiskReplacements {
         if (node.state() != NodeState.LOST) {
             setState(node, NodeState.LOST);
             LOG.warn("Marked node {} LOST, because its disk was replaced. Its data is being rebuilt.", node.id());
-        } else if (usage.copies() == 0) {
+        } else if (usage.copies() == 0 && !isRebuildPending()) {
             remove(node);
         }
+    }
+
+    /** Returns true if a chunk lacks a copy. The old disk may hold that copy, because dropped copies are not recorded. */
+    private boolean isRebuildPending() {
+        return metadata.read(new Query.ListRepairs(Optional.empty(), REPAIR_PAGE_SIZE)).stream()
+                .anyMatch(item -> item.chunk().nodes().size() < item.wanted());
     }
 
     /**

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import flare.data.DataNodeException;
 import flare.metadata.Command;
+import flare.metadata.Metadata;
+import flare.metadata.Query;
 import flare.model.ChunkId;
 import flare.model.NodeId;
 import flare.model.NodeState;
@@ -12,10 +14,13 @@ import flare.repair.MemoryStripes;
 import flare.repair.World;
 import flare.repair.check.OrphanSweep;
 import flare.repair.check.ReclaimWorker;
+import java.lang.reflect.Proxy;
 import java.time.Duration;
+import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Tests that a chunk survives if its good copies fail between the drop of a bad copy and the rebuild. */
@@ -56,6 +61,59 @@ class LastCopyTest {
         repair();
 
         assertThat(world.good(world.records().get(1))).isNotEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"DOWN, false", "LOST, false", "ERASED, false", "DOWN, true", "LOST, true", "ERASED, true"})
+    void usesADroppedCopyThatRecoversLateWhileNoNodeAcceptsCopies(Failure failure, boolean coded) {
+        if (coded) {
+            new MemoryStripes(world).put("key", new Coding(2, 1), 2, 5, 4, 6);
+        } else {
+            world.put("key", 1, 2, 5, 6);
+        }
+        world.nodes.forEach(node -> node.writable = false);
+        ChunkId chunk = dropUnreadable(0, 5);
+        world.node(5).readErrors.put(chunk, DataNodeException.Kind.CORRUPT);
+        reclaim();
+        inject(failure, 6);
+        repair();
+        assertThat(world.referencedOn(5)).isEmpty();
+
+        world.node(5).readErrors.clear();
+        repair();
+
+        assertThat(world.good(world.records().get(0))).contains(world.node(5));
+    }
+
+    @Test
+    void usesADroppedCopyWhileTooManyNodesAreLost() {
+        world.put("key", 1, 4, 3, 4, 5, 6);
+        dropUnreadable(0, 5);
+        reclaim();
+        List.of(3, 4, 6).forEach(node -> inject(Failure.LOST, node));
+
+        repair();
+
+        assertThat(heal.stats().alarm()).isPresent();
+        assertThat(world.good(world.records().get(0))).containsExactly(world.node(5));
+    }
+
+    @Test
+    void reclaimKeepsACopyThatIsRecoveredAfterItWasListedForDeletion() {
+        world.put("key", 1, 2, 5, 6);
+        ChunkId chunk = dropUnreadable(0, 5);
+        inject(Failure.ERASED, 6);
+        Metadata racing = (Metadata) Proxy.newProxyInstance(
+                Metadata.class.getClassLoader(), new Class<?>[] {Metadata.class}, (proxy, method, arguments) -> {
+                    if (arguments != null && arguments[0] instanceof Query.FindUnderReplicated) {
+                        world.badCopyHandler().recoverUnavailable(List.of(chunk));
+                    }
+                    return method.invoke(world.metadata, arguments);
+                });
+
+        World.untilIdle(world.reclaim(racing));
+
+        assertThat(world.good(world.records().get(0))).containsExactly(world.node(5));
     }
 
     @Test

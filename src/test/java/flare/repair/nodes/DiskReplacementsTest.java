@@ -33,7 +33,7 @@ class DiskReplacementsTest {
 
     @Test
     void marksAnyNumberOfReplacedNodesLostAndRemovesOnlyEmptyOnes() {
-        world.put("key", 1, 3, 1, 2);
+        world.put("key", 1, 2, 1, 2);
         List.of(1, 2, 3).forEach(this::replace);
 
         step();
@@ -41,6 +41,26 @@ class DiskReplacementsTest {
         step();
         assertThat(List.of(state(1), state(2), state(3)))
                 .containsExactly(NodeState.LOST, NodeState.LOST, NodeState.REMOVED);
+    }
+
+    @Test
+    void keepsAReplacedNodeUntilItsDroppedCopiesAreRebuilt() {
+        world.put("key", 1, 2, 1, 3);
+        world.blockingMetadata.submit(
+                new Command.DropCopy(world.records().get(0).id(), new NodeId(3), OptionalLong.empty()));
+        world.metadata.renew();
+        world.metadata.renew();
+        World.untilIdle(world.reclaim(world.metadata));
+        replace(3);
+
+        step();
+        step();
+        assertThat(state(3)).isEqualTo(NodeState.LOST);
+
+        world.blockingMetadata.submit(new Command.AdoptCopies(
+                new NodeId(2), List.of(world.records().get(0).id()), world.metadata.term()));
+        step();
+        assertThat(state(3)).isEqualTo(NodeState.REMOVED);
     }
 
     @Test
