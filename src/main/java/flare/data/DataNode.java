@@ -91,6 +91,15 @@ public interface DataNode extends CopyProvider {
     /** Empties the node's trash immediately, without waiting for its contents to expire. */
     CompletionStage<Done> emptyTrash();
 
+    /**
+     * Reports that repair needs nothing that the node deleted before its start, so that a full disk may empty its whole
+     * trash. Versions without this operation fail with REFUSED.
+     */
+    default CompletionStage<Done> releaseTrash() {
+        return CompletableFuture.failedFuture(new DataNodeException(
+                DataNodeException.Kind.REFUSED, "Data node " + uuid() + " does not support releasing its trash"));
+    }
+
     CompletionStage<NodeHealth> health();
 
     /** Measures the disk's fsync latency for about half a second. Fails with REFUSED if this is unsupported. */

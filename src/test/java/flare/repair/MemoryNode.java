@@ -62,6 +62,7 @@ public final class MemoryNode implements DataNode {
     public UUID process = UUID.randomUUID();
 
     public int trashEmptied;
+    public int trashReleased;
     public long trashBytes;
     /** If true, the node refuses to reconstruct shards, as an older version does. */
     public boolean outdated;
@@ -186,6 +187,12 @@ public final class MemoryNode implements DataNode {
                         .limit(limit)
                         .map(Map.Entry::getKey)
                         .toList());
+    }
+
+    @Override
+    public CompletionStage<Done> releaseTrash() {
+        trashReleased++;
+        return CompletableFuture.completedStage(Done.getInstance());
     }
 
     @Override

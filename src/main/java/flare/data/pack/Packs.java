@@ -110,6 +110,9 @@ public final class Packs implements AutoCloseable {
 
         /** Returns true if the store rejects writes because it is full. Compaction is then not throttled. */
         boolean isFull();
+
+        /** Returns true if compaction would use up reserved space, because the trash would keep the old packs. */
+        boolean isCompactionPaused();
     }
 
     /** Opens the packs. If loading them takes too long, returns early and continues in the background. */
@@ -449,6 +452,7 @@ public final class Packs implements AutoCloseable {
         @Override
         public boolean shouldStop() {
             return closing.getCount() == 0
+                    || (!run.unthrottled && store.isCompactionPaused())
                     || lifecycle.current() != set
                     || disk.failure().isPresent();
         }

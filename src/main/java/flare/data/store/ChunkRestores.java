@@ -144,7 +144,7 @@ final class ChunkRestores {
         PackedCopy copy = copies.packs().orElseThrow().deadRecords().read(file, record);
         requireMatch(new CopyReceipt(copy.length(), copy.crc32c()), expected);
         WriteSpec spec = new WriteSpec(copy.length(), OptionalInt.of(copy.crc32c()), copy.generation());
-        return writes.write(record.chunk(), spec, copy.bytes(0, copy.crcs().size()));
+        return writes.restore(record.chunk(), spec, copy.bytes(0, copy.crcs().size()));
     }
 
     private static void requireMatch(CopyReceipt found, CopyReceipt expected) throws CorruptChunkException {

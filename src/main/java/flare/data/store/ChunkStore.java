@@ -78,6 +78,9 @@ public interface ChunkStore extends AutoCloseable {
     /** Empties the trash immediately and returns what remains in it. */
     CompletionStage<TrashUsage> emptyTrash();
 
+    /** See {@link flare.data.DataNode#releaseTrash}. */
+    void releaseTrash();
+
     /** Measures the fsync latency for about half a second. Fails with BUSY if a measurement is already running. */
     CompletionStage<SyncTimes> measureSyncs();
 

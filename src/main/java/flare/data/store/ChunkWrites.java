@@ -20,6 +20,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.function.Function;
+import java.util.function.LongConsumer;
 import org.apache.pekko.stream.javadsl.Sink;
 import org.apache.pekko.util.ByteString;
 
@@ -82,12 +83,22 @@ final class ChunkWrites {
                 .thenCompose(Function.identity());
     }
 
+    /** Writes a discarded copy again, even if the disk is too full for new copies. */
+    CompletionStage<CopyReceipt> restore(ChunkId chunk, WriteSpec spec, ByteString whole) {
+        return threads.call(() -> begin(chunk, spec, space::beginRestore).commit(List.of(whole)))
+                .thenCompose(Function.identity());
+    }
+
     /** Returns the packs for small chunks, or empty if small chunks must be written as files. */
     private Optional<Packs> packs() {
         return copies.readyPacks().filter(ready -> settings.packs());
     }
 
     private ChunkWriter begin(ChunkId chunk, WriteSpec spec) {
+        return begin(chunk, spec, space::begin);
+    }
+
+    private ChunkWriter begin(ChunkId chunk, WriteSpec spec, LongConsumer reserveSpace) {
         Header header = new Header(directory.cluster(), chunk, spec.generation());
         disk.checkNotFailed();
         if (spec.length() > ChunkFile.MAX_LENGTH) {
@@ -105,7 +116,7 @@ final class ChunkWrites {
         }
         long promised = Math.max(0, spec.length());
         try {
-            space.begin(promised);
+            reserveSpace.accept(promised);
         } catch (DataNodeException e) {
             slots.release();
             throw e;

@@ -362,6 +362,11 @@ public final class FileChunkStore implements ChunkStore {
                 .thenCompose(freed -> trash.empty(threads));
     }
 
+    @Override
+    public void releaseTrash() {
+        trash.release();
+    }
+
     /** Measures in the temporary directory, because any file left behind there is removed at the next start. */
     @Override
     public CompletionStage<SyncTimes> measureSyncs() {

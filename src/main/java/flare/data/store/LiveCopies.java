@@ -211,6 +211,7 @@ final class LiveCopies implements Packs.Store {
 
     /** Deletes all copies with a generation below {@code freedIndex}. Returns false if a newer copy is kept. */
     CompletionStage<Boolean> delete(ChunkId chunk, long freedIndex) {
+        space.trash.onDeleteRequest();
         return locks.withLock(chunk, threads, () -> {
             Packs all = packs;
             Optional<LiveRecord> packed = all == null ? Optional.empty() : all.find(chunk);
@@ -290,6 +291,11 @@ final class LiveCopies implements Packs.Store {
     @Override
     public boolean isFull() {
         return space.gauge.isFull();
+    }
+
+    @Override
+    public boolean isCompactionPaused() {
+        return isFull() && space.trash.isFullyHeld();
     }
 
     @Override

@@ -180,6 +180,12 @@ public final class LocalDataNode implements DataNode, AutoCloseable {
     }
 
     @Override
+    public CompletionStage<Done> releaseTrash() {
+        store.releaseTrash();
+        return CompletableFuture.completedStage(Done.getInstance());
+    }
+
+    @Override
     public CompletionStage<Done> emptyTrash() {
         // Ignore any files that remain in the trash, because they were added after this request.
         return store.emptyTrash().thenApply(left -> Done.getInstance());

@@ -100,6 +100,15 @@ final class SpaceGauge {
         }
     }
 
+    /** Like {@link #begin}, but may use half of the reserve, because the copy to restore may be the last one. */
+    void beginRestore(long bytes) {
+        if (isShortOf(bytes - reserveBytes() / 2)) {
+            begin(bytes);
+        } else {
+            inFlightBytes.addAndGet(bytes);
+        }
+    }
+
     /** Releases the reservation of {@code bytes}, and accounts for the bytes that were actually written. */
     void ended(long bytes, long bytesWritten) {
         writtenSince.addAndGet(bytesWritten);

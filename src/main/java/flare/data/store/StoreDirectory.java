@@ -11,6 +11,7 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
@@ -127,21 +128,40 @@ final class StoreDirectory implements Closeable {
      */
     private static void writeIdentity(StoreIdentity identity, FailStopDisk disk, StoreLayout layout)
             throws IOException {
+        if (tryWriteIdentity(identity, disk, layout, false)) {
+            return;
+        }
+        Packs.releaseReserve(disk, layout.packs());
+        if (tryWriteIdentity(identity, disk, layout, false) || tryWriteIdentity(identity, disk, layout, true)) {
+            return;
+        }
+        // Use the trash last, and remove as little as possible, because the metadata may refer to its files.
+        List<String> names = new ArrayList<>();
+        disk.list(layout.trash(), names::add);
+        Collections.sort(names);
+        for (String name : names) {
+            disk.delete(layout.trash().resolve(name));
+            if (tryWriteIdentity(identity, disk, layout, false)) {
+                return;
+            }
+        }
+        identity.write(disk, layout);
+    }
+
+    /** Returns false if the write needs more free space. */
+    private static boolean tryWriteIdentity(
+            StoreIdentity identity, FailStopDisk disk, StoreLayout layout, boolean inPlace) throws IOException {
         try {
+            if (inPlace) {
+                return identity.tryOverwrite(disk, layout);
+            }
             identity.write(disk, layout);
+            return true;
         } catch (DataNodeException e) {
             if (e.kind() != Kind.FULL) {
                 throw e;
             }
-            empty(layout.trash(), disk);
-            Packs.releaseReserve(disk, layout.packs());
-            try {
-                identity.write(disk, layout);
-            } catch (DataNodeException again) {
-                if (again.kind() != Kind.FULL || !identity.tryOverwrite(disk, layout)) {
-                    throw again;
-                }
-            }
+            return false;
         }
     }
 

@@ -28,6 +28,10 @@ import org.slf4j.LoggerFactory;
 /**
  * Keeps deleted chunks for a while as protection against mistakes. Each file name starts with the time of deletion, so
  * expiry survives a restart. Files with other names expire immediately.
+ *
+ * <p>After a start, the metadata may refer to files in the trash, for example because it was restored. The trash is
+ * therefore <i>held</i> until repair releases it or the postponed expiry is due. During the hold, a full disk removes
+ * only the files that were added since the first delete request.
  */
 final class Trash {
 
@@ -49,6 +53,8 @@ final class Trash {
     private final AtomicReference<@Nullable CompletableFuture<TrashUsage>> pendingEmpty = new AtomicReference<>();
 
     private volatile long keepAllUntilMillis = Long.MIN_VALUE;
+    private volatile boolean released;
+    private final AtomicLong firstDeleteMillis = new AtomicLong(Long.MAX_VALUE);
 
     Trash(FailStopDisk disk, Path directory, Clock clock, Duration ttl, Supplier<String> uniqueNames)
             throws IOException {
@@ -82,9 +88,28 @@ final class Trash {
         }
     }
 
-    /** Keeps all files for one more time to live, so that repair can restore those that the metadata refers to. */
+    /** Suspends expiry for the length of the TTL, so that repair can restore the files that the metadata refers to. */
     void postponeExpiry() {
         keepAllUntilMillis = clock.millis() + ttl.toMillis();
+    }
+
+    /** Ends the hold. Does not change the expiry. */
+    void release() {
+        released = true;
+    }
+
+    /** Records a delete request. After a metadata restore, none arrives until the operator resumes deletion. */
+    void onDeleteRequest() {
+        firstDeleteMillis.accumulateAndGet(clock.millis(), Math::min);
+    }
+
+    /** Returns true if the hold covers all files, including those that are added now. */
+    boolean isFullyHeld() {
+        return isHeld() && firstDeleteMillis.get() == Long.MAX_VALUE;
+    }
+
+    private boolean isHeld() {
+        return !released && clock.millis() < keepAllUntilMillis;
     }
 
     /** Returns the name that a file had before it was moved to the trash, followed by a unique suffix. */
@@ -117,9 +142,11 @@ final class Trash {
         removeUnlessBusy(since -> since <= limit, () -> {});
     }
 
-    /** Removes all files and runs {@code afterEach} after each one. Does nothing if a removal is already running. */
+    /** Removes the files that are not held, and runs {@code afterEach} after each. Does nothing during another removal. */
     void empty(Runnable afterEach) {
-        removeUnlessBusy(since -> true, afterEach);
+        if (!isFullyHeld()) {
+            removeUnlessBusy(since -> !isHeld() || since >= firstDeleteMillis.get(), afterEach);
+        }
     }
 
     /** Empties the trash asynchronously, after any removal that is already running. Returns the remaining usage. */

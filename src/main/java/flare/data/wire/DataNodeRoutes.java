@@ -62,6 +62,7 @@ import org.apache.pekko.util.ByteString;
  * GET    /chunks?after=&amp;limit=         list chunk ids
  * GET    /health                           report identity, free space and disk state
  * DELETE /trash                            empty the trash
+ * DELETE /trash-hold                       allow a full disk to empty its whole trash
  * POST   /syncs                            measure the fsync latency
  * </pre>
  */
@@ -121,6 +122,7 @@ final class DataNodeRoutes extends AllDirectives {
         Route inventory = serve((request, target) -> inventory(target), "after", "limit");
         Route health = serve((request, target) -> node.health().thenApply(this::health));
         Route emptyTrash = serve((request, target) -> node.emptyTrash().thenApply(done -> HttpResponse.create()));
+        Route releaseTrash = serve((request, target) -> node.releaseTrash().thenApply(done -> HttpResponse.create()));
         Route syncs = serve((request, target) -> node.measureSyncs().thenApply(times -> json(NodeWire.syncs(times))));
         // If a request to /pull has both a wrong method and an invalid chunk id, report the wrong method.
         Route invalidChunkId = concat(
@@ -136,6 +138,7 @@ final class DataNodeRoutes extends AllDirectives {
                 path("chunks", () -> get(() -> inventory)),
                 path("health", () -> get(() -> health)),
                 path("trash", () -> delete(() -> emptyTrash)),
+                path("trash-hold", () -> delete(() -> releaseTrash)),
                 path("syncs", () -> post(() -> syncs)),
                 pathPrefix(segment("chunks").slash(), () -> invalidChunkId));
     }

@@ -241,7 +241,15 @@ final class HttpDataNode implements DataNode {
 
     @Override
     public CompletionStage<Done> emptyTrash() {
-        NodeCall call = NodeCall.EMPTY_TRASH;
+        return sendCommand(NodeCall.EMPTY_TRASH);
+    }
+
+    @Override
+    public CompletionStage<Done> releaseTrash() {
+        return sendCommand(NodeCall.RELEASE_TRASH);
+    }
+
+    private CompletionStage<Done> sendCommand(NodeCall call) {
         return caller.translateErrors(
                 call,
                 caller.sendWithRetry(call, NodeCaller.request(call), stallTimeout)

@@ -14,6 +14,7 @@ record NodeCall(String method, String target) {
 
     static final NodeCall HEALTH = new NodeCall("GET", "/health");
     static final NodeCall EMPTY_TRASH = new NodeCall("DELETE", "/trash");
+    static final NodeCall RELEASE_TRASH = new NodeCall("DELETE", "/trash-hold");
     static final NodeCall MEASURE_SYNCS = new NodeCall("POST", "/syncs");
 
     static NodeCall put(ChunkId chunk) {

@@ -8,6 +8,7 @@ import flare.metadata.Query;
 import flare.metadata.WorkerCursor;
 import flare.model.DataLossAlarms;
 import flare.model.NodeId;
+import flare.model.NodeState;
 import flare.model.text.Plurals;
 import flare.repair.check.RestartScan.Visit;
 import flare.repair.copies.BadCopyHandler;
@@ -15,8 +16,10 @@ import flare.worker.BlockingMetadata;
 import flare.worker.Worker;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
@@ -60,6 +63,9 @@ public final class RestartCheck implements Worker {
     /** For each checked node, the number of chunks that were found to have no good copy. */
     private final Map<NodeId, Long> damaged = new TreeMap<>();
 
+    /** The checked nodes that may still hold their trash for repair. */
+    private final Set<NodeId> holdingTrash = new HashSet<>();
+
     private long polls;
     private boolean allResponded;
     private @Nullable RestartScan walk;
@@ -91,6 +97,7 @@ public final class RestartCheck implements Worker {
         if (now == null) {
             Map<NodeId, Visit> started = findRestarted();
             if (started.isEmpty()) {
+                releaseTrash();
                 return waits.isEmpty() && allResponded ? Step.Idle.untilChange(interval) : new Step.Idle(interval);
             }
             walk = new RestartScan(metadata, badCopies, started, batch);
@@ -104,6 +111,21 @@ public final class RestartCheck implements Worker {
         return new Step.Busy(0);
     }
 
+    /** Releases the trash once no copy is missing on any node. If a call fails, that node's hold expires by itself. */
+    private void releaseTrash() {
+        if (holdingTrash.isEmpty() || !waits.isEmpty() || !allResponded || isRepairPending()) {
+            return;
+        }
+        holdingTrash.forEach(id -> dataNodes.find(id).ifPresent(DataNode::releaseTrash));
+        holdingTrash.clear();
+    }
+
+    private boolean isRepairPending() {
+        return !metadata.read(new Query.ListRepairs(Optional.empty(), 1)).isEmpty()
+                || metadata.read(new Query.ListNodes()).stream()
+                        .anyMatch(usage -> usage.node().state() == NodeState.LOST && usage.copies() > 0);
+    }
+
     /** Returns the nodes that have restarted since their last complete check, except those that are in backoff. */
     private Map<NodeId, Visit> findRestarted() {
         polls++;
@@ -115,6 +137,8 @@ public final class RestartCheck implements Worker {
         }
         waits.keySet().retainAll(called.keySet());
         damaged.keySet().retainAll(called.keySet());
+        // A previous leader may have checked a node without releasing its trash.
+        called.keySet().stream().filter(id -> !checked.containsKey(id)).forEach(holdingTrash::add);
         Map<NodeId, Visit> started = new TreeMap<>();
         called.forEach((id, call) -> startOf(call.health)
                 .filter(start -> isDue(id, start))
@@ -161,6 +185,7 @@ public final class RestartCheck implements Worker {
                 waits.put(node, nextBackoff(waits.get(node), visit.start));
             } else {
                 checked.put(node, visit.start);
+                holdingTrash.add(node);
                 waits.remove(node);
             }
             damaged.merge(node, visit.damaged, (before, now) -> visit.doubtful ? Math.max(before, now) : now);

@@ -94,6 +94,11 @@ final class PackFixture implements AutoCloseable {
         }
 
         @Override
+        public boolean isCompactionPaused() {
+            return false;
+        }
+
+        @Override
         public void checkDirectoryExists() {}
 
         @Override

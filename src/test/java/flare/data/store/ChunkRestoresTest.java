@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import flare.data.DataNode.CopyReceipt;
+import flare.data.DataNode.DiskState;
 import flare.data.DataNodeException;
 import flare.data.DataNodeException.Kind;
 import flare.data.disk.ForgetfulDisk;
@@ -14,6 +15,7 @@ import flare.data.store.StoreIdentity.Expected;
 import flare.model.ChunkId;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -31,6 +33,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class ChunkRestoresTest {
@@ -109,6 +112,54 @@ class ChunkRestoresTest {
         assertThat(store.trash().files()).isZero();
     }
 
+    @ParameterizedTest
+    @EnumSource
+    void restoresACopyAfterAStartWithOnlyReservedSpace(Place place) throws IOException {
+        discard(place);
+        disk.setCapacity(10_000_000);
+        restartLater("flare.data.reserve = 0.5");
+        fillAllBut(4_000_000);
+
+        await(store.compactPacks());
+        store.measureSpace();
+        restore(StoreFixture.crc32c(content));
+
+        assertThat(await(store.health()).disk()).isEqualTo(DiskState.FULL);
+        assertThat(fixture.get(store, CHUNK)).isEqualTo(content);
+    }
+
+    @Test
+    void aStartWithoutAnyFreeSpaceKeepsTheTrash() throws IOException {
+        discard(Place.TRASHED_FILE);
+        disk.leaveFree(0);
+
+        restartLater("");
+        restore(StoreFixture.crc32c(content));
+
+        assertThat(fixture.get(store, CHUNK)).isEqualTo(content);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {200_000, 300_000})
+    void aFullDiskFreesNewDeletionsAndHoldsTheOlderTrash(int length) throws IOException {
+        Path held = discard(Place.TRASHED_FILE);
+        fixture.put(store, chunk(2), new byte[length]);
+        disk.setCapacity(10_000_000);
+        restartLater("flare.data.reserve = 0.5");
+        fillAllBut(4_000_000);
+
+        await(store.delete(chunk(2), 1));
+        await(store.compactPacks());
+        store.measureSpace();
+
+        assertThat(disk.space(LAYOUT.root()).usable()).isGreaterThan(4_000_000 + length / 2);
+        assertThat(disk.exists(held)).isTrue();
+
+        store.releaseTrash();
+        store.measureSpace();
+        assertThat(store.trash().files()).isZero();
+    }
+
     @Test
     void aWindowHasAllPlacesOfTheChunksThatItCovers() {
         Random random = new Random(1);
@@ -148,6 +199,22 @@ class ChunkRestoresTest {
         store = StoreFixture.open(disk, LAYOUT.root());
         await(store.compactPacks());
         return fileIn(place == Place.QUARANTINED_PACK ? LAYOUT.packs() : LAYOUT.trash());
+    }
+
+    private void restartLater(String settings) {
+        store.close();
+        Platform platform = new Platform(
+                disk,
+                Clock.offset(Clock.systemUTC(), Duration.ofMinutes(1)),
+                StoreFixture.platform(disk).packing());
+        store = FileChunkStore.open(platform, LAYOUT.root(), Expected.ANYTHING, StoreFixture.settings(settings));
+    }
+
+    private void fillAllBut(int freeBytes) throws IOException {
+        Path filler = Path.of("/filler");
+        disk.create(filler).close();
+        disk.replace(filler, new byte[(int) disk.space(LAYOUT.root()).usable() - freeBytes]);
+        store.measureSpace();
     }
 
     private Path fileIn(Path directory) throws IOException {

@@ -65,7 +65,7 @@ class StoreDirectoryTest {
     }
 
     @Test
-    void emptiesTheTrashToStartOnAFullDisk() throws Exception {
+    void usesTheTrashToStartOnAFullCopyOnWriteDisk() throws Exception {
         UUID uuid;
         try (FileChunkStore store = open(disk, Expected.ANYTHING)) {
             uuid = store.uuid();
@@ -74,6 +74,7 @@ class StoreDirectoryTest {
         disk.create(deleted).close();
         disk.replace(deleted, new byte[10_000]);
         disk.setCapacity(10_000);
+        disk.useCopyOnWrite();
         try (FileChunkStore store = open(disk, Expected.ANYTHING)) {
             assertThat(store.uuid()).isEqualTo(uuid);
         }

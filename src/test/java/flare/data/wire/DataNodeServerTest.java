@@ -47,6 +47,7 @@ class DataNodeServerTest {
             NodeCall.delete(CHUNK, 9),
             NodeCall.inventory(Optional.of(CHUNK), 10),
             NodeCall.EMPTY_TRASH,
+            NodeCall.RELEASE_TRASH,
             NodeCall.MEASURE_SYNCS,
             NodeCall.reconstruct(
                     CHUNK,

@@ -38,6 +38,7 @@ final class FakeDataNode implements DataNode {
     final AtomicInteger puts = new AtomicInteger();
     final AtomicInteger putsEnded = new AtomicInteger();
     final AtomicInteger trashEmptied = new AtomicInteger();
+    final AtomicInteger trashReleased = new AtomicInteger();
     final AtomicInteger openReads = new AtomicInteger();
     volatile @Nullable DataNodeException failure;
     volatile boolean silent;
@@ -200,6 +201,12 @@ final class FakeDataNode implements DataNode {
         var behind = after.map(id -> copies.tailMap(id, false)).orElse(copies);
         return CompletableFuture.completedFuture(
                 behind.keySet().stream().limit(limit).toList());
+    }
+
+    @Override
+    public CompletionStage<Done> releaseTrash() {
+        trashReleased.incrementAndGet();
+        return CompletableFuture.completedStage(Done.getInstance());
     }
 
     @Override

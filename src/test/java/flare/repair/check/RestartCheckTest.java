@@ -44,6 +44,26 @@ class RestartCheckTest {
     }
 
     @Test
+    void releasesTheTrashOnlyWhenNoCopyIsMissing() {
+        assertThat(world.node(2).trashReleased).isOne();
+        world.put("since", CHUNKS, 2, 2, 3);
+        loseSince();
+        restart();
+        World.untilIdle(check);
+        assertThat(world.node(2).trashReleased).as("before the rebuild").isOne();
+
+        World.untilIdle(world.heal(world.metadata, world.placement()));
+        world.node(3).up = false;
+        World.untilIdle(check);
+        assertThat(world.node(2).trashReleased).as("while a node is down").isOne();
+
+        world.node(3).up = true;
+        World.untilIdle(check);
+        World.untilIdle(check);
+        assertThat(world.node(2).trashReleased).isEqualTo(2);
+    }
+
+    @Test
     void alsoChecksChunksWrittenDuringASlowUpload() {
         world.metadata.session().newBlob();
         world.put("since", CHUNKS, 2, 2, 3);
