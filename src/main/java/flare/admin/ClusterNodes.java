@@ -144,6 +144,11 @@ public final class ClusterNodes {
                 .thenCompose(done -> find(node));
     }
 
+    /** Returns the configured write quorum, or 0 for a majority of the wanted copies. */
+    int writeQuorum() {
+        return writeQuorum;
+    }
+
     /** Returns the reason why writes cannot reach their quorum, or empty if enough nodes are usable. */
     Optional<String> tooFewUsable(ClusterSettings settings) {
         int needed = Quorum.of(settings.wantedCopies(), writeQuorum);

@@ -173,7 +173,7 @@ public final class ClusterStatus implements ProcessStatus {
                         counts.freed(),
                         counts.pending(),
                         counts.repairs() + copiesOnLost(nodes)),
-                SpaceSums.of(stored.space(), nodes, cluster),
+                SpaceSums.of(stored.space(), nodes, cluster, dataNodes.writeQuorum()),
                 workers.stream().anyMatch(WorkerStatus::reportsUnreadableData)
                         ? survives.withUnreadableData()
                         : survives,

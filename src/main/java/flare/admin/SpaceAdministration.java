@@ -89,7 +89,7 @@ public final class SpaceAdministration {
                 restored.thenCompose(kept -> space.thenCompose(all -> pendingReasons(all, kept, nodes)));
         return CompletableFuture.allOf(buckets, cluster, nodes, waiting)
                 .thenApply(done -> new SpaceStatus(
-                        SpaceSums.of(space.join(), nodes.join(), cluster.join()),
+                        SpaceSums.of(space.join(), nodes.join(), cluster.join(), dataNodes.writeQuorum()),
                         nodes(nodes.join(), space.join()),
                         buckets.join().buckets().stream()
                                 .map(SpaceAdministration::bucket)

@@ -7,6 +7,7 @@ import flare.metadata.Query;
 import flare.model.layout.Coding;
 import flare.model.layout.CodingPolicy;
 import flare.model.layout.StripeCapacity;
+import flare.object.Quorum;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.ToLongFunction;
@@ -16,13 +17,13 @@ final class SpaceSums {
 
     private SpaceSums() {}
 
-    static SpaceTotals of(Query.Space space, List<NodeStatus> nodes, Optional<ClusterState> cluster) {
+    static SpaceTotals of(Query.Space space, List<NodeStatus> nodes, Optional<ClusterState> cluster, int writeQuorum) {
         return cluster.map(ClusterState::settings)
-                .map(settings -> of(space, nodes, settings.wantedCopies(), settings.coding()))
-                .orElseGet(() -> of(space, nodes, 1, CodingPolicy.OFF));
+                .map(settings -> of(space, nodes, settings.wantedCopies(), settings.coding(), writeQuorum))
+                .orElseGet(() -> of(space, nodes, 1, CodingPolicy.OFF, writeQuorum));
     }
 
-    static SpaceTotals of(Query.Space space, List<NodeStatus> nodes, int copies, CodingPolicy coding) {
+    static SpaceTotals of(Query.Space space, List<NodeStatus> nodes, int copies, CodingPolicy coding, int writeQuorum) {
         List<NodeStatus> present = nodes.stream()
                 .filter(node -> node.state().equals("active") || node.state().equals("draining"))
                 .toList();
@@ -30,6 +31,14 @@ final class SpaceSums {
         Volumes active = Volumes.of(
                 present.stream().filter(node -> node.state().equals("active")).toList());
         Volumes usable = Volumes.of(present.stream().filter(NodeStatus::usable).toList());
+        int written = countWrittenCopies(nodes, copies, writeQuorum);
+        ToLongFunction<Volumes.Volume> size = volume -> volume.totalBytes() - volume.reserveBytes();
+        long totalBytes = usableBytes(active, copies, coding, size);
+        if (totalBytes == 0) {
+            totalBytes = usableBytes(active, written, coding, size);
+        }
+        long freeBytes =
+                usableBytes(usable, written, coding, volume -> Math.max(0, volume.freeBytes() - volume.reserveBytes()));
         return new SpaceTotals(
                 space.counted(),
                 new SpaceTotals.Stored(
@@ -58,13 +67,18 @@ final class SpaceSums {
                                 .count()),
                 new SpaceTotals.Capacity(
                         copies,
-                        usableBytes(active, copies, coding, volume -> volume.totalBytes() - volume.reserveBytes()),
-                        usableBytes(
-                                usable,
-                                copies,
-                                coding,
-                                volume -> Math.max(0, volume.freeBytes() - volume.reserveBytes())),
+                        totalBytes,
+                        Math.min(totalBytes, freeBytes),
                         coding.scheme().map(Coding::toString).orElse(null)));
+    }
+
+    /** Returns the copies that a write stores during an outage. Full nodes do not lower it, so that they stay visible. */
+    private static int countWrittenCopies(List<NodeStatus> nodes, int copies, int writeQuorum) {
+        int usable = (int) nodes.stream().filter(NodeStatus::usable).count();
+        long down = nodes.stream()
+                .filter(node -> !node.wasRemoved() && !node.readable())
+                .count();
+        return usable >= Quorum.of(copies, writeQuorum) && usable + down >= copies ? Math.min(copies, usable) : copies;
     }
 
     /** Follows the write path: if the disks cannot hold a full stripe, stripes get narrower, and then become copies. */

@@ -151,7 +151,8 @@ final class DoctorFactory {
         checks.add(new RaftCheck(
                 services.metadata(),
                 settings.raft().bootstrapsAlone(),
-                !settings.node().disks().isEmpty()));
+                !settings.node().disks().isEmpty(),
+                !settings.node().peers().isEmpty()));
         checks.add(new NodesCheck(
                 services.metadata(),
                 () -> services.nodeMap().nodes().stream()

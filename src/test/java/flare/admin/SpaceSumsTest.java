@@ -13,6 +13,8 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class SpaceSumsTest {
 
@@ -42,7 +44,7 @@ class SpaceSumsTest {
 
     private static SpaceTotals of(int copies, NodeStatus... nodes) {
         return SpaceSums.of(
-                new Query.Space(true, 1, 2, 3, 4, 5, 6, List.of()), List.of(nodes), copies, CodingPolicy.OFF);
+                new Query.Space(true, 1, 2, 3, 4, 5, 6, List.of()), List.of(nodes), copies, CodingPolicy.OFF, 0);
     }
 
     private static NodeStatus disk(int id, long room) {
@@ -71,14 +73,15 @@ class SpaceSumsTest {
                 .mapToObj(id -> node(id, "active", true, 95, 95, "v"))
                 .toList();
 
-        assertThat(SpaceSums.of(space, six, 3, policy).room()).isEqualTo(new SpaceTotals.Capacity(3, 360, 360, "4+2"));
-        assertThat(SpaceSums.of(space, shared, 3, policy).room().freeBytes())
+        assertThat(SpaceSums.of(space, six, 3, policy, 0).room())
+                .isEqualTo(new SpaceTotals.Capacity(3, 360, 360, "4+2"));
+        assertThat(SpaceSums.of(space, shared, 3, policy, 0).room().freeBytes())
                 .as("one disk")
                 .isEqualTo(60);
-        assertThat(SpaceSums.of(space, six.subList(0, 5), 3, policy).room().freeBytes())
+        assertThat(SpaceSums.of(space, six.subList(0, 5), 3, policy, 0).room().freeBytes())
                 .as("narrowed to 3+2")
                 .isEqualTo(270);
-        assertThat(SpaceSums.of(space, six.subList(0, 3), 3, policy).room().freeBytes())
+        assertThat(SpaceSums.of(space, six.subList(0, 3), 3, policy, 0).room().freeBytes())
                 .as("three copies")
                 .isEqualTo(90);
     }
@@ -107,6 +110,19 @@ class SpaceSumsTest {
             }
             assertThat(of(copies, nodes).room().freeBytes()).as("seed %d", seed).isEqualTo(placed);
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"active, 0, 40", "lost, 0, 40", "active, 3, 0"})
+    void reportsFreeSpaceDuringAnOutageIfWritesReachTheirQuorum(String state, int writeQuorum, long freeBytes) {
+        CodingPolicy policy = new CodingPolicy(Optional.of(new Coding(2, 1)), false, FailureDomain.DISK);
+        Query.Space space = new Query.Space(true, 1, 2, 3, 4, 5, 6, List.of());
+        List<NodeStatus> nodes = List.of(disk(1, 40), disk(2, 40), node(3, state, false, 45, 45, "v3"));
+
+        SpaceTotals.Capacity capacity =
+                SpaceSums.of(space, nodes, 3, policy, writeQuorum).room();
+
+        assertThat(capacity.freeBytes()).isEqualTo(freeBytes).isLessThanOrEqualTo(capacity.totalBytes());
     }
 
     @Test

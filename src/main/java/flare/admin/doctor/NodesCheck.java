@@ -3,9 +3,11 @@ package flare.admin.doctor;
 import flare.cluster.NodeView;
 import flare.metadata.Metadata;
 import flare.metadata.Query;
+import flare.metadata.WorkerCursor;
 import flare.model.Fault;
 import flare.model.FlareException;
 import flare.model.Machine;
+import flare.model.NodeId;
 import flare.model.NodeInfo;
 import flare.model.NodeState;
 import flare.model.text.Plurals;
@@ -137,12 +139,9 @@ public final class NodesCheck implements Check {
     private CompletionStage<List<Finding>> checkNode(DataNodeReport.Node node, boolean measureSyncs) {
         String subject = node.info().id() + " at " + node.info().url();
         if (node.info().state() == NodeState.LOST) {
-            return CompletableFuture.completedFuture(List.of(Finding.warn(
-                    NAME,
-                    subject,
-                    "lost",
-                    "Restart the node if possible. Otherwise, wait until repair has finished and run 'flare"
-                            + " node remove " + node.info().id() + "'")));
+            return metadata.read(new Query.GetWorker(WorkerCursor.REPLACED_DISKS))
+                    .thenApply(replaced -> List.of(
+                            lost(subject, node.info().id(), replaced.cursor().nodes())));
         }
         long sentMillis = clock.millis();
         CompletionStage<List<Finding>> findings = withTimeout(node.health()).handle((report, failure) -> {
@@ -170,6 +169,21 @@ public final class NodesCheck implements Check {
                                 ? before
                                 : Stream.concat(before.stream(), Stream.of(syncs))
                                         .toList());
+    }
+
+    private static Finding lost(String subject, NodeId node, Set<NodeId> replaced) {
+        return replaced.contains(node)
+                ? Finding.warn(
+                        NAME,
+                        subject,
+                        "lost, because its disk was replaced",
+                        "Flare removes the node when no data awaits a rebuild. Keep the old disk until then")
+                : Finding.warn(
+                        NAME,
+                        subject,
+                        "lost",
+                        "Restart the node or bring its disk back if possible. Otherwise, wait until repair has finished and run 'flare node remove "
+                                + node + "'");
     }
 
     private static boolean isUnresponsive(Finding finding) {
@@ -253,9 +267,9 @@ public final class NodesCheck implements Check {
                 ? "Its copies are being recreated on other nodes"
                 : "Its copies will be recreated on other nodes after flare.repair.drain-after, or "
                         + "immediately with 'flare node drain " + node.id() + "'";
-        return "See the log for the cause. If you can correct it, such as a read-only mount, do so and restart the"
-                + " node. Otherwise, replace the disk. " + copies + "; " + NodeView.failedDiskInstructions(node.id())
-                + ". A replacement disk joins as a new node";
+        return "See the log for the cause. If you can correct it, such as a read-only mount, do so, and restart the"
+                + " node unless its disk is listed in flare.disks. If you cannot, replace the disk. " + copies + "; "
+                + NodeView.failedDiskInstructions(node.id()) + ". A replacement disk joins as a new node";
     }
 
     private static boolean isRejection(@Nullable Throwable failure) {

@@ -29,15 +29,18 @@ public final class RaftCheck implements Check {
     private final Metadata metadata;
     private final boolean foundsAlone;
     private final boolean listedDisks;
+    private final boolean namedPeers;
 
     /**
      * @param foundsAlone whether this process would bootstrap a new Raft group if its directory were empty
      * @param listedDisks true if this process has {@code flare.disks}
+     * @param namedPeers true if this process has {@code flare.peers}
      */
-    public RaftCheck(Metadata metadata, boolean foundsAlone, boolean listedDisks) {
+    public RaftCheck(Metadata metadata, boolean foundsAlone, boolean listedDisks, boolean namedPeers) {
         this.metadata = metadata;
         this.foundsAlone = foundsAlone;
         this.listedDisks = listedDisks;
+        this.namedPeers = namedPeers;
     }
 
     @Override
@@ -117,7 +120,7 @@ public final class RaftCheck implements Check {
                                 + "'flare raft status'"));
     }
 
-    private static Finding peer(RaftPeerView peer, String ownId, boolean automatic) {
+    private Finding peer(RaftPeerView peer, String ownId, boolean automatic) {
         String subject = "peer " + peer.id() + " at " + peer.address();
         if (!peer.isReachable() && automatic) {
             String advice = "If its disk has failed, the process " + peer.process()
@@ -136,8 +139,11 @@ public final class RaftCheck implements Check {
                             + "address belongs to this machine and that no firewall blocks it");
         }
         if (!peer.isReachable()) {
-            String restart = "Start the peer or check the network. If it is permanently gone, run 'flare raft "
-                    + (peer.voter() ? "add NEW --replace " : "remove ") + peer.id() + "'";
+            String restart = namedPeers
+                    ? "Start the machine or check the network. If it has lost its disks, reinstall it under the same name. If it is permanently gone, run 'flare raft remove "
+                            + peer.process() + "' (docs/cluster.md)"
+                    : "Start the peer or check the network. If it is permanently gone, run 'flare raft "
+                            + (peer.voter() ? "add NEW --replace " : "remove ") + peer.id() + "'";
             return peer.voter()
                     ? Finding.fail(NAME, subject, "does not respond", restart)
                     : Finding.warn(NAME, subject, "does not respond (not a voter)", restart);

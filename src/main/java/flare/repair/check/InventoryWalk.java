@@ -88,6 +88,10 @@ final class InventoryWalk {
 
     private void fail(String reason) {
         ended = true;
+        if (usage.node().state() == NodeState.LOST && usage.copies() == 0) {
+            // No recorded copy is left unchecked, and the node is not expected to respond.
+            return;
+        }
         failure = Optional.of("node " + id() + " with " + usage.copies() + " recorded copies: " + reason);
     }
 }

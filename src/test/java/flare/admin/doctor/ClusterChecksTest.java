@@ -13,11 +13,13 @@ import flare.metadata.RaftPeerView;
 import flare.metadata.RaftPeers;
 import flare.metadata.RaftStatus;
 import flare.metadata.Session;
+import flare.metadata.WorkerCursor;
 import flare.model.Fault;
 import flare.model.FlareException;
 import flare.model.NodeId;
 import flare.model.NodeInfo;
 import flare.model.NodeState;
+import flare.repair.World;
 import flare.telemetry.SyncTimes;
 import java.net.URI;
 import java.time.Clock;
@@ -49,6 +51,7 @@ class ClusterChecksTest {
     private final class FakeMetadata implements Metadata {
 
         private int copies = 3;
+        private Set<NodeId> replaced = Set.of();
         private Optional<String> leader = Optional.of("a");
         private boolean readable = true;
         private final List<RaftPeerView> peers = new ArrayList<>();
@@ -63,6 +66,12 @@ class ClusterChecksTest {
         public <R> CompletionStage<R> read(Query<R> query) {
             if (!readable) {
                 return CompletableFuture.failedStage(new IllegalStateException("no leader"));
+            }
+            if (query instanceof Query.GetWorker) {
+                World world = new World(0, 1);
+                world.blockingMetadata.submit(new Command.SaveCursor(
+                        WorkerCursor.REPLACED_DISKS, WorkerCursor.ofNodes(replaced), world.metadata.term()));
+                return world.metadata.read(query);
             }
             return (CompletionStage<R>) CompletableFuture.completedStage(
                     query instanceof Query.GetCluster
@@ -126,7 +135,7 @@ class ClusterChecksTest {
     }
 
     private List<Finding> raft() throws Exception {
-        return look(new RaftCheck(metadata, false, false));
+        return look(new RaftCheck(metadata, false, false, false));
     }
 
     private List<Finding> nodes() throws Exception {
@@ -212,7 +221,7 @@ class ClusterChecksTest {
         peer("a~00000001", "unreachable", true, -1);
         peer("a~00000002", "follower", true, -1);
         metadata.leader = Optional.empty();
-        Finding finding = onlyBad(look(new RaftCheck(metadata, false, true)));
+        Finding finding = onlyBad(look(new RaftCheck(metadata, false, true, false)));
         assertThat(finding.value()).contains("no majority", "a~00000001").doesNotContain("a~00000002");
         assertThat(finding.wayOut()).contains("'flare metadata recover'").doesNotContain("flare raft");
     }
@@ -220,7 +229,7 @@ class ClusterChecksTest {
     @Test
     void advisesNoOtherProcessesForASingleVoterWithListedDisks() throws Exception {
         peer("a", "leader", true, 0);
-        assertThat(onlyBad(look(new RaftCheck(metadata, false, true))).wayOut())
+        assertThat(onlyBad(look(new RaftCheck(metadata, false, true, false))).wayOut())
                 .contains("adds voters by itself")
                 .doesNotContain("API processes with");
         assertThat(SingleVoterRisk.remedy(true, 4)).contains("feature-level=");
@@ -239,11 +248,12 @@ class ClusterChecksTest {
     void advisesNoManualChangesForLocalPeers() throws Exception {
         peer("a", "leader", true, 0);
         peer("a~00000001", "listener", false, 0);
-        assertThat(onlyBad(look(new RaftCheck(metadata, true, false))).value()).contains("flare metadata recover");
+        assertThat(onlyBad(look(new RaftCheck(metadata, true, false, false))).value())
+                .contains("flare metadata recover");
 
         peer("a~00000002", "follower", true, 0);
         peer("a~00000003", "follower", true, 0);
-        assertThat(bad(look(new RaftCheck(metadata, true, false)))).isEmpty();
+        assertThat(bad(look(new RaftCheck(metadata, true, false, false)))).isEmpty();
 
         peer("b~00000004", RaftPeerView.UNREACHABLE, false, -1);
         assertThat(onlyBad(raft()).wayOut()).contains("'flare raft remove b'");
@@ -253,10 +263,10 @@ class ClusterChecksTest {
     void warnsIfEmptiedPeerWouldBootstrapAgain() throws Exception {
         peer("a", "leader", true, 0);
         metadata.copies = 1;
-        assertThat(bad(look(new RaftCheck(metadata, true, false)))).isEmpty();
+        assertThat(bad(look(new RaftCheck(metadata, true, false, false)))).isEmpty();
         peer("b", "follower", true, 0);
         peer("c", "follower", true, 0);
-        assertThat(onlyBad(look(new RaftCheck(metadata, true, false))).value())
+        assertThat(onlyBad(look(new RaftCheck(metadata, true, false, false))).value())
                 .contains("flare.raft.peers lists no other peer");
     }
 
@@ -356,6 +366,26 @@ class ClusterChecksTest {
         node(2, "", NodeState.ACTIVE, Optional.empty(), new DataNodeReport(NOW, disk, 0));
 
         assertThat(nodes().get(3).severity()).isEqualTo(severity);
+    }
+
+    @Test
+    void advisesNoManualPeerReplacementWithAListOfPeers() throws Exception {
+        peer("a", "leader", true, 0);
+        peer("b", "follower", true, 0);
+        peer("c", "unreachable", true, -1);
+        assertThat(onlyBad(look(new RaftCheck(metadata, false, true, true))).wayOut())
+                .contains("reinstall", "'flare raft remove c'")
+                .doesNotContain("--replace");
+    }
+
+    @Test
+    void advisesNoRestartForAReplacedDisk() throws Exception {
+        metadata.copies = 1;
+        healthy(1, "");
+        node(2, "", NodeState.LOST, Optional.of("lost"), new DataNodeReport(NOW, "ok", 0));
+        assertThat(onlyBad(nodes()).wayOut()).contains("Restart");
+        metadata.replaced = Set.of(new NodeId(2));
+        assertThat(onlyBad(nodes()).wayOut()).contains("Keep the old disk").doesNotContain("Restart");
     }
 
     @Test

@@ -8,6 +8,7 @@ import flare.model.ChunkId;
 import flare.model.Fault;
 import flare.model.FlareException;
 import flare.model.NodeId;
+import flare.model.NodeState;
 import flare.repair.MemoryNode;
 import flare.repair.World;
 import java.util.ArrayList;
@@ -138,6 +139,16 @@ class DiskFsckTest {
                 .hasSize(6)
                 .contains("chunk " + new ChunkId(cutOff, 4) + ": orphan copy on node 2 (nothing refers to the chunk)")
                 .anyMatch(line -> line.startsWith("chunk " + foreign + ": node 3") && line.contains("unknown session"));
+    }
+
+    @Test
+    void isCompleteWithoutALostNodeThatHasNoCopies() {
+        world.put("a", 1, 1, 1);
+        for (int node = 1; node <= 2; node++) {
+            world.node(node).up = false;
+            world.blockingMetadata.submit(new Command.SetNodeState(new NodeId(node), NodeState.LOST));
+        }
+        assertThat(compare().notAsked()).singleElement().asString().startsWith("node 1 ");
     }
 
     @Test
