@@ -73,6 +73,20 @@ class DegradedReadTest extends StripeFixture {
         assertThat(reconstructions(flare, "ok")).isZero();
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void readsAgainAfterReadErrorsOnAllNodes(boolean coded) {
+        ObjectFixture flare = coded ? storedInStripes() : stored(3, 3, CONTENT);
+        flare.nodes.forEach(node -> node.unreadable = true);
+        assertThat(faultOfGet(flare, FIRST_SHARD)).isEqualTo(Fault.UNAVAILABLE);
+
+        flare.nodes.forEach(node -> node.unreadable = false);
+
+        assertRange(flare, CONTENT, 0, CONTENT.length);
+        assertThat(flare.dropped()).isEmpty();
+        assertThat(flare.metadata.commands(Command.DropShard.class)).isEmpty();
+    }
+
     @Test
     void readsAnyRangeWithAnyTwoNodesDown() {
         ObjectFixture flare = storedInStripes();

@@ -78,6 +78,10 @@ public final class MemoryDataNode implements DataNode {
     final Queue<Kind> verifyErrors = new ConcurrentLinkedQueue<>();
 
     volatile boolean down;
+
+    /** If true, reads and verifications fail with an I/O error. */
+    volatile boolean unreadable;
+
     volatile DiskState disk = DiskState.OK;
 
     MemoryDataNode(int number) {
@@ -170,6 +174,9 @@ public final class MemoryDataNode implements DataNode {
 
     @Override
     public CompletionStage<CopyContent> get(ChunkId chunk, int firstBlock, int blocks) {
+        if (unreadable) {
+            return failed(Kind.UNREADABLE, "has an I/O error");
+        }
         byte[] copy = copies.get(chunk);
         if (neverOpens) {
             return new CompletableFuture<>();
@@ -230,6 +237,9 @@ public final class MemoryDataNode implements DataNode {
 
     @Override
     public CompletionStage<CopyReceipt> verify(ChunkId chunk) {
+        if (unreadable) {
+            return failed(Kind.UNREADABLE, "has an I/O error");
+        }
         if (neverOpens) {
             return new CompletableFuture<>();
         }
