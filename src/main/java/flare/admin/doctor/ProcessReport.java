@@ -15,7 +15,7 @@ import java.util.Objects;
  */
 public record ProcessReport(String name, Status status, List<Finding> checks, Map<String, List<String>> fingerprints) {
 
-    /** A shorter value, such as "lost", can occur in an unrelated message. */
+    /** Minimum length for matching a value in a message. A short value such as "lost" could match by chance. */
     private static final int MIN_DISTINCTIVE_LENGTH = 20;
 
     public ProcessReport withName(String newName) {

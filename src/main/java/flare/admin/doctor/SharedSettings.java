@@ -86,7 +86,7 @@ public final class SharedSettings {
         return words.stream().sorted().distinct().collect(Collectors.joining("\n"));
     }
 
-    /** Returns each setting's fingerprints, one for each accepted cluster secret, so that a rotation does no harm. */
+    /** Returns each setting's fingerprints, one for each accepted cluster secret, so that they match during a rotation. */
     public Map<String, List<String>> fingerprints() {
         Map<String, List<String>> fingerprints = new TreeMap<>();
         values.forEach((key, value) -> fingerprints.put(key, secret.fingerprintsOf(key + "=" + value)));

@@ -37,7 +37,7 @@ final class PackLifecycle {
     private boolean failedBefore;
     /** True if the last attempt to open failed because the disk rejects writes. Background thread only. */
     private boolean unwritable;
-    /** True if changes of the index are not stored. Background thread only. */
+    /** True if index changes are kept only in memory. Background thread only. */
     private boolean indexInMemory;
     /** The time at which opening first failed with a read error, or null. Background thread only. */
     private @Nullable Instant unreadableSince;
@@ -72,7 +72,7 @@ final class PackLifecycle {
         return start(disk.failure().isPresent());
     }
 
-    /** Opens the packs without writing the index, if that has kept {@link #start} from opening them. */
+    /** Opens the packs with an in-memory index if {@link #start} failed because the disk rejects writes. */
     void startInMemory() {
         if (unwritable) {
             start(true);

@@ -38,7 +38,7 @@ final class ChunkListing {
     private List<ChunkId> readPage(Optional<ChunkId> after, int limit) {
         try {
             directory.checkExists();
-            // Leave out the copies that are known to be bad, so that a comparison of ids reveals them.
+            // Omit the copies that are known to be bad, so that the disk check reports them as missing.
             Set<ChunkId> bad = copies.suspects().confirmed();
             int wanted = (int) Math.min(Integer.MAX_VALUE, (long) limit + bad.size());
             List<ChunkId> page = inventory.page(

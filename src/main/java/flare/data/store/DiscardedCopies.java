@@ -23,14 +23,14 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Finds the copies that are out of service but still on the disk: in the trash, in quarantine, or as dead records in
- * packs. They have no index, so a scan collects their places, and its result serves the following requests.
+ * packs. They have no index, so a scan collects their locations, and later requests reuse its result.
  */
 final class DiscardedCopies {
 
     private static final Logger LOG = LoggerFactory.getLogger(DiscardedCopies.class);
 
     private static final int MAX_CHUNKS = 32 * 1024;
-    /** A scan counts as recent for this multiple of its duration, which limits the load from futile requests. */
+    /** A scan is reused for this multiple of its duration, which limits the load from unsuccessful searches. */
     private static final int RECENT_FACTOR = 10;
 
     private static final long IDLE_NANOS = TimeUnit.MINUTES.toNanos(1);

@@ -10,7 +10,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The places of all discarded copies in a range of chunk ids. The range starts out unbounded, and shrinks around one
+ * The locations of all discarded copies in a range of chunk ids. The range starts out unbounded, and shrinks around one
  * chunk to limit the memory. Higher ids are preferred, because repair proceeds in id order.
  */
 final class DiscardedWindow {

@@ -15,7 +15,7 @@ final class InodeGauge {
     private static final long MIN_AGE_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final long MAX_AGE_NANOS = TimeUnit.MINUTES.toNanos(5);
 
-    /** A store measures again after it has used this part of the usable inodes, because others may share them. */
+    /** A store measures again after using this share of the usable inodes, because other programs use them too. */
     private static final int SHARE_DIVISOR = 16;
 
     private record Measurement(Optional<Inodes> inodes, long createdFiles, long noSpaceErrors, long nanos) {}

@@ -210,7 +210,7 @@ final class DiskMonitor {
         if (content.node().isPresent()) {
             reserve.releaseIfNeeded();
         }
-        // Do not interrupt the reads for an attempt that cannot succeed.
+        // Reopening the store interrupts its reads, so skip an attempt that cannot succeed.
         if ((readOnly != null && WriteObstacle.in(path).isPresent()) || !closeReadOnly()) {
             return;
         }

@@ -16,7 +16,7 @@ record OpenStore(Path path, FileChunkStore store, StoreProbe probe, DiskContent 
 
     /** Returns the reason why the store has failed, or empty if it works. Blocks for as long as the disk hangs. */
     Optional<String> check() {
-        // Look again after the slow sync, because the caller may write to the path next.
+        // Check the directory again after the slow sync, because the caller may write to the path next.
         if (isAnotherDirectory() || (probe.check().isEmpty() && isAnotherDirectory())) {
             probe.fail("the directory was removed, replaced or unmounted");
         }

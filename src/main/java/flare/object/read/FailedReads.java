@@ -31,7 +31,7 @@ public final class FailedReads {
         this.environment = environment;
     }
 
-    /** Replaces the oldest chunk if necessary, because that one is the most likely to be deleted or repaired. */
+    /** Records a chunk. At the limit, evicts the oldest entry, which is the most likely to be outdated. */
     synchronized void add(ChunkId chunk) {
         if (chunks.add(chunk) && chunks.size() > MAX_CHUNKS) {
             chunks.remove(chunks.iterator().next());

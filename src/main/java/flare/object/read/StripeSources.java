@@ -67,7 +67,7 @@ final class StripeSources {
         return chosen.size() == stripe.dataShards() ? Optional.of(chosen) : Optional.empty();
     }
 
-    /** Ranks the nodes last. Returns true if enough sources are left without any node that is avoided. */
+    /** Marks the nodes as avoided. Returns true if the nodes that are not avoided have enough sources. */
     synchronized boolean avoid(Collection<NodeId> nodes) {
         avoided.addAll(nodes);
         return choose().filter(chosen -> chosen.stream().noneMatch(copy -> avoided.contains(copy.node())))

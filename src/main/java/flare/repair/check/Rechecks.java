@@ -9,7 +9,7 @@ import java.util.function.LongSupplier;
 
 /**
  * The chunks that scrub checks again soon because a copy had a read error. Without a second check, a lasting error
- * would be repaired only in the next pass, as it is for chunks beyond the limit of this queue.
+ * would be repaired only in the next pass. Chunks that do not fit in this queue wait for that pass.
  */
 final class Rechecks {
 

@@ -150,7 +150,7 @@ public final class BadCopyHandler {
             return verdicts.getOrDefault(chunk.id(), Map.of()).containsValue(Verdict.GOOD);
         }
 
-        /** Returns true if no copy is good, unless that is only because none could be checked. */
+        /** Returns true if no copy is good. Returns false if the chunk has copies, but none could be checked. */
         boolean lacksGoodCopy(ChunkRecord chunk) {
             Collection<Verdict> found =
                     verdicts.getOrDefault(chunk.id(), Map.of()).values();

@@ -57,7 +57,7 @@ public final class CopyVerifier {
         }
     }
 
-    /** A node waits a few seconds for its search in each call, so this allows several minutes for a large disk. */
+    /** Maximum number of calls per restore. Each waits a few seconds, so a search may take several minutes. */
     private static final int MAX_RESTORE_CALLS = 150;
 
     private interface Call {

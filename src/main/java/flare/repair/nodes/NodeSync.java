@@ -280,7 +280,7 @@ public final class NodeSync implements Worker {
                 && (before.process.equals(response.process())
                         // The node no longer counts as restored once an operator sets it ACTIVE.
                         ? before.restored && node.state() != NodeState.ACTIVE
-                        // A node that has started without writing could not raise its incarnation.
+                        // A node that started read-only could not increment its incarnation.
                         : response.incarnation() <= before.incarnation
                                 && (before.restored || response.health().disk() != DataNode.DiskState.FAILED));
     }

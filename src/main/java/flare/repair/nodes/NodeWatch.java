@@ -53,7 +53,7 @@ public final class NodeWatch implements Worker {
      * @param diskFailed true if the node responds and reports a failed disk
      * @param healthy true if the node passes its health checks, even if it is marked DRAINING or LOST
      * @param trusted true if the node's identity is not in doubt
-     * @param reopens true if a failed disk returns to service by itself. It gets as much time as a silent node.
+     * @param reopens true if a failed disk returns to service by itself. Its drain then waits for lost-after.
      */
     public record NodeChecks(
             Predicate<NodeId> responding,
