@@ -60,7 +60,7 @@ class DiskFaultStormTest {
         try (MountedDisks mounted = MountedDisks.of(topology);
                 topology) {
             FaultyDisks disks = new FaultyDisks(topology, mounted, directory);
-            ObjectClient client = topology.start().client();
+            ObjectClient client = topology.withFrequentSnapshots().start().client();
             int injected = 0;
             int rounds = 0;
             int restarts = 0;

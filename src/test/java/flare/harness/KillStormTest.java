@@ -67,6 +67,7 @@ class KillStormTest {
             // The uploads of a killed process are reclaimed only after its session has expired.
             topology.set("flare.session.renew-every", "1s")
                     .set("flare.session.expire-after", "10s")
+                    .withFrequentSnapshots()
                     .start();
             ObjectClient client = topology.client();
             try (Writers writers = Writers.verifying(ledger, Writers.sizesAround(CHUNK_BYTES));

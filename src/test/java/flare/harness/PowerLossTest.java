@@ -52,7 +52,7 @@ class PowerLossTest {
         double longestSeconds = 0;
         try (MountedDisks disks = MountedDisks.of(topology);
                 topology) {
-            ObjectClient client = topology.start().client();
+            ObjectClient client = topology.withFrequentSnapshots().start().client();
             for (int cycle = 0; cycle < CYCLES; cycle++) {
                 try (Writers writers = new Writers(ledger, Writers.sizesAround(CHUNK_BYTES))) {
                     writers.start(WRITERS, seed + (long) cycle * WRITERS, client);

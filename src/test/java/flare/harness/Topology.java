@@ -116,6 +116,11 @@ final class Topology implements AutoCloseable {
         return this;
     }
 
+    /** Makes faults also hit snapshots. With the default interval, a test would end before the first snapshot. */
+    Topology withFrequentSnapshots() {
+        return set("flare.raft.snapshot-entries", 400);
+    }
+
     Topology start() {
         all().forEach(ServerProcess::start);
         awaitReady();
