@@ -35,6 +35,11 @@ final class LogClock {
 
     private static final long WARN_JUMP_MILLIS = Duration.ofHours(1).toMillis();
 
+    /** Limits {@link #awaitsClocks}, because older versions never report their clocks. */
+    static final Duration CLOCK_WAIT = Duration.ofSeconds(15);
+
+    private record Wait(long logMillis, long endMillis) {}
+
     private final long own;
     private final Clock clock;
     private final LongSupplier nanoTime;
@@ -44,6 +49,8 @@ final class LogClock {
     private final AtomicBoolean warned = new AtomicBoolean();
     /** Last known offset of each other member's wall clock from the local monotonic clock. */
     private final Map<Long, Long> offsetMillis = new ConcurrentHashMap<>();
+
+    private volatile Wait wait = new Wait(0, 0);
 
     LogClock(long own, Clock clock, LongSupplier nanoTime) {
         this.own = own;
@@ -67,6 +74,20 @@ final class LogClock {
         if (proposerMillis != 0) {
             offsetMillis.put(member, proposerMillis - monotonicMillis());
         }
+    }
+
+    /**
+     * Returns true if the leader should reject proposals until more clocks are known. After an outage, an entry would
+     * otherwise get the time at which the outage began, and its default retention would end early.
+     */
+    boolean awaitsClocks(Collection<Long> members, long logMillis) {
+        if (logMillis == 0 || clock.millis() - logMillis <= TOLERANCE_MILLIS || knowsMajority(members)) {
+            return false;
+        }
+        if (wait.logMillis() != logMillis) {
+            wait = new Wait(logMillis, monotonicMillis() + CLOCK_WAIT.toMillis());
+        }
+        return monotonicMillis() < wait.endMillis();
     }
 
     /** Returns the time for the next log entry. See {@link #stampMillis} for the parameters. */
@@ -102,16 +123,20 @@ final class LogClock {
                 .flatMapToLong(member -> member == own ? LongStream.of(clock.millis() - now) : ahead(member))
                 .sorted()
                 .toArray();
-        long knownVotes = members.stream()
-                .filter(member -> member == own || offsetMillis.containsKey(member))
-                .count();
-        if (known.length == 0 || 2 * knownVotes <= members.size()) {
+        if (known.length == 0 || !knowsMajority(members)) {
             // Too few clocks are known, so don't advance the log time (the state machine ignores earlier timestamps).
             // Never return a log time that is ahead of the local clock, because that would end locks early and undo a
             // pending ResetTime command.
             return logMillis == 0 ? clock.millis() : Math.min(logMillis, clock.millis());
         }
         return now + known[(known.length - 1) / 2];
+    }
+
+    private boolean knowsMajority(Collection<Long> members) {
+        long knownVotes = members.stream()
+                .filter(member -> member == own || offsetMillis.containsKey(member))
+                .count();
+        return 2 * knownVotes > members.size();
     }
 
     private LongStream ahead(long member) {

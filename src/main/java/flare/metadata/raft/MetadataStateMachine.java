@@ -306,7 +306,7 @@ final class MetadataStateMachine extends BaseStateMachine {
         return host.handleQuery(request);
     }
 
-    /** Replaces the proposer's timestamp with the log time, and rejects proposals that have already timed out. */
+    /** Replaces the proposer's timestamp with the log time, and rejects proposals that are late or cannot be dated. */
     @Override
     public TransactionContext startTransaction(RaftClientRequest request) throws IOException {
         byte[] proposed = request.getMessage().getContent().toByteArray();
@@ -320,6 +320,8 @@ final class MetadataStateMachine extends BaseStateMachine {
                 .build();
         if (lateCalls.isLate(request.getClientId(), request.getCallId())) {
             transaction.setException(new IOException("The proposal arrived after its proposer had timed out"));
+        } else if (clock.awaitsClocks(host.voters(), live.state().stampMillis())) {
+            transaction.setException(new IOException("The leader does not know the clocks of a majority yet"));
         }
         return transaction;
     }

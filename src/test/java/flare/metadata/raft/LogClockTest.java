@@ -28,6 +28,21 @@ class LogClockTest {
     }
 
     @Test
+    void waitsALimitedTimeForOtherClocksOnlyAfterAnOutage() {
+        List<Long> members = List.of(1L, 2L, 3L);
+        assertThat(clock.awaitsClocks(members, LOG)).isFalse();
+        assertThat(clock.awaitsClocks(List.of(1L), NOW - DAY)).isFalse();
+        assertThat(clock.awaitsClocks(members, NOW - DAY)).isTrue();
+        pass(LogClock.CLOCK_WAIT.toMillis());
+        assertThat(clock.awaitsClocks(members, NOW - DAY)).isFalse();
+
+        pass(DAY);
+        assertThat(clock.awaitsClocks(members, LOG)).isTrue();
+        clock.observe(2, own.millis());
+        assertThat(clock.awaitsClocks(members, LOG)).isFalse();
+    }
+
+    @Test
     void aSoleVoterUsesItsOwnClock() {
         assertThat(clock.stampMillis(List.of(1L), LOG)).isEqualTo(NOW);
     }
