@@ -9,7 +9,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** The options of {@code flare metadata import} that name the restored peer. By default, the server's settings do. */
+/** The options of {@code flare metadata import} that name the restored peer. The defaults come from the server's settings. */
 final class RestoredPeerOptions {
 
     @Option(

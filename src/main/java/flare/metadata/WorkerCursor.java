@@ -48,7 +48,7 @@ public record WorkerCursor(String position, Map<String, Long> numbers) {
     /** The name of a flag that is paused until a new store with {@code flare.disks} has its voters and its coding. */
     public static final String NEW_STORE = "new-store";
 
-    /** The name of a flag that a restore pauses. A store with {@code flare.disks} resumes it when its voters are back. */
+    /** The name of a flag that is paused from a restore until a store with {@code flare.disks} has its voters again. */
     public static final String RESTORED_STORE = "restored-store";
 
     /** The name of the worker that rewrites stored blobs in the current scheme. It is paused if it was canceled. */

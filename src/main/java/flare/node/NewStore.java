@@ -19,10 +19,10 @@ import org.slf4j.LoggerFactory;
 /**
  * Delays the start of a new store with {@code flare.disks} until it has its voters and its coding. Until then, the S3
  * port stays closed. The flag {@link WorkerCursor#NEW_STORE} makes an interrupted first start continue to wait, whereas
- * a store that has been complete once starts with whatever it has left.
+ * a store that has been complete once starts with its remaining disks.
  *
  * <p>A restored store also begins with one voter, and waits in the same way ({@link WorkerCursor#RESTORED_STORE}). It may
- * lack disks for good, so it needs only the voters that its remaining disks allow.
+ * have lost disks, so it needs only the voters that its remaining disks allow.
  */
 final class NewStore {
 
@@ -31,7 +31,7 @@ final class NewStore {
     private static final Duration POLL_PAUSE = Duration.ofMillis(100);
     private static final Duration LOG_INTERVAL = Duration.ofSeconds(30);
 
-    /** The time that a restored store with fewer voters than expected gives late disks to join. */
+    /** The time to wait for late disks if a restored store has fewer voters than expected. */
     private static final Duration SETTLE_TIME = Duration.ofSeconds(10);
 
     private final OpenedMetadata opened;

@@ -116,12 +116,12 @@ final class OpenedMetadata {
         return createdCluster || incomplete;
     }
 
-    /** Returns true if the store had yet to get its voters and its coding when it was opened. See {@link NewStore}. */
+    /** Returns true if the store still lacked its voters or its coding when it was opened. See {@link NewStore}. */
     boolean isIncomplete() {
         return incomplete;
     }
 
-    /** Returns true if the store had yet to get its voters back after a restore when it was opened. */
+    /** Returns true if the store was restored, and still lacked its voters when it was opened. */
     boolean isRestored() {
         return restored;
     }

@@ -25,7 +25,7 @@ final class DivergedMetadata {
 
     private DivergedMetadata() {}
 
-    /** Throws if one of the directories was replaced by the restored metadata, and has later log entries. */
+    /** Throws if a directory with the old metadata has log entries from after the restore. */
     static void reject(List<FoundPeer> found, Origin restored) throws IOException {
         long restoredMillis = RestoredGroup.restoredMillis(restored.group());
         List<Path> outdated = found.stream()

@@ -239,7 +239,7 @@ public final class MetadataRecovery {
     /**
      * Replaces all peers on the disks with one peer that has the process's plain id.
      *
-     * @param raftPort the value of {@code flare.raft.port}, for the case that no member has that id any more
+     * @param raftPort the value of {@code flare.raft.port}, which is used if no member has that id any more
      */
     public StoppedDisks.Replaced run(Set<String> lost, int raftPort, Instant now) throws IOException {
         check(lost);
@@ -254,7 +254,7 @@ public final class MetadataRecovery {
         }
     }
 
-    /** A peer with the plain id listens on the configured port, and not on that of the survivor. */
+    /** Returns the address of the recovered peer. It has the configured port, which may differ from the survivor's. */
     private String findAddress(int raftPort) {
         return Optional.ofNullable(FoundPeer.in(peers.get(0).root()).members().get(process()))
                 .orElseGet(() -> peers.stream()

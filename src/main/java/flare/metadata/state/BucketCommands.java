@@ -175,8 +175,8 @@ final class BucketCommands {
     }
 
     /**
-     * Returns the log time. The lower bound on the real time, which peers must use below the feature level, follows a
-     * clock that is or was behind, and so shortens the retention.
+     * Returns the start of a default retention, which is the log time. Below the feature level, it is the lower bound on
+     * the real time, as in older versions. That bound shortens the retention if a clock is or was behind.
      *
      * <p>If the clock is far behind the log time, either of them may be wrong. A guess could end the lock early or extend
      * it by years, and neither can be undone.
