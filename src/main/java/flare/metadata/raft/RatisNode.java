@@ -19,6 +19,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import org.apache.ratis.conf.RaftProperties;
+import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.RaftGroup;
 import org.apache.ratis.protocol.RaftGroupId;
@@ -60,6 +61,7 @@ public final class RatisNode implements CommandLog, AutoCloseable {
     private final RaftServer server;
     private final PeerFailure failure;
     private final CommitRecorder commits;
+    private final RollbackWatch rollbackWatch;
     private final Votes votes;
     private final LocalDivision division;
     private final LeaderClient leaderClient;
@@ -99,7 +101,7 @@ public final class RatisNode implements CommandLog, AutoCloseable {
                         settings.snapshotEntries(), settings.snapshotBytes().bytes(), System::nanoTime),
                 host);
         this.threads = new ThreadGroup("raft-" + membership.id());
-        this.votes = new Votes(directory, membership.identity(), this::division, failure);
+        this.votes = new Votes(directory, membership.identity(), this::division, this::allowsVote, failure);
         host.guardStorage(properties);
         this.server = RaftServer.newBuilder()
                 .setThreadGroup(threads)
@@ -117,6 +119,7 @@ public final class RatisNode implements CommandLog, AutoCloseable {
                 .build();
         this.division = new LocalDivision(server, groupId);
         this.commits = new CommitRecorder(directory, membership.identity(), division, local);
+        this.rollbackWatch = new RollbackWatch(host.rollback(), commits, division, failure);
         this.leaderClient = new LeaderClient(clientId, properties, replicated.transport());
         this.calls = new GroupCalls(server, groupId, clientId, leaderClient, division::conf);
         this.readIndex = new ReadIndex(new RatisGroup(own, division::get, calls::query), ReadIndex.TIMEOUT);
@@ -143,6 +146,7 @@ public final class RatisNode implements CommandLog, AutoCloseable {
                 .build());
         watches.start();
         commits.start();
+        rollbackWatch.start();
         if (local.isEmpty()) {
             StartupNotes.log(division, members);
         }
@@ -150,6 +154,10 @@ public final class RatisNode implements CommandLog, AutoCloseable {
 
     private boolean isDurable(long index) {
         return !failed() && index <= division.flushed();
+    }
+
+    private boolean allowsVote(RequestVoteRequestProto request) {
+        return rollbackWatch.allowsVote(request);
     }
 
     private void stopListenerTimer() throws IOException {
@@ -162,6 +170,7 @@ public final class RatisNode implements CommandLog, AutoCloseable {
     void abandon() throws IOException {
         closing = true;
         commits.stop();
+        rollbackWatch.stop();
         division.find().ifPresent(FailedApplier::watch);
         if (local.isPresent() && failed()) {
             // Stop the heartbeats first, because the other steps may wait for the disk.

@@ -13,8 +13,12 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.apache.ratis.protocol.Message;
 import org.apache.ratis.protocol.RaftGroupId;
@@ -48,13 +52,17 @@ final class RollbackCheck {
     private static final int CONNECT_TIMEOUT_MILLIS = 1_000;
 
     /** @param committed this peer's commit index; empty if the other peer does not know it or did not respond */
-    private record Response(RaftPeer peer, OptionalLong committed, boolean timedOut) {}
+    private record Response(RaftPeer peer, OptionalLong committed, boolean responded, boolean timedOut) {}
 
     private final RaftGroupId group;
     private final RaftPeerId own;
     private final List<RaftPeer> configured;
     private final RaftTransport transport;
     private final Timeouts timeouts;
+    /** The peers that have responded, and know of no entry that this peer lacks. */
+    private final Set<RaftPeerId> confirmed = ConcurrentHashMap.newKeySet();
+
+    private volatile long lastAtStart;
 
     /** The {@code configured} peers are also queried, because an old copy of the directory may list no other peers. */
     RollbackCheck(RaftGroupId group, RaftPeerId own, List<RaftPeer> configured, RaftTransport transport) {
@@ -81,14 +89,45 @@ final class RollbackCheck {
                 .filter(peer -> !peer.getId().equals(own))
                 .distinct()
                 .toList();
+        lastAtStart = last;
         for (Response response : collectResponses(others)) {
-            OptionalLong known = response.committed();
-            if (known.isPresent() && known.getAsLong() > last) {
-                throw new IOException("The Raft log ends at entry " + last + ", but peer "
-                        + response.peer().getId() + " knows that this peer had entry " + known.getAsLong() + ", so "
-                        + current + " was restored from an older copy. Restore the newest copy. "
-                        + "If you cannot, leave this peer stopped and " + LogGap.REMEDY);
+            evaluate(response, last);
+            if (isPending(response.peer())) {
+                LOG.info(
+                        "Peer {} has not responded yet, so it cannot confirm that the local Raft log is complete",
+                        response.peer().getId());
             }
+        }
+    }
+
+    /**
+     * Repeats the check with one peer, unless that peer has responded before.
+     *
+     * @param committed returns this peer's commit index. It is called after the response, which may be very recent.
+     */
+    void recheck(RaftPeer other, LongSupplier committed) throws IOException {
+        if (isPending(other)) {
+            Response response = query(other, timeouts.first());
+            evaluate(response, Math.max(lastAtStart, committed.getAsLong()));
+        }
+    }
+
+    /** The peers of this process need not respond, because their records are read from their disks. */
+    private boolean isPending(RaftPeer other) {
+        return !confirmed.contains(other.getId())
+                && !PeerIds.processOf(other.getId().toString()).equals(PeerIds.processOf(own.toString()));
+    }
+
+    private void evaluate(Response response, long last) throws IOException {
+        long known = response.committed().orElse(last);
+        if (known > last) {
+            throw new IOException("The Raft log of peer " + own + " ends at entry " + last + ", but peer "
+                    + response.peer().getId() + " knows that this peer had entry " + known
+                    + ", so its directory was restored from an older copy. Restore the newest copy. "
+                    + "If you cannot, leave this peer stopped and " + LogGap.REMEDY);
+        }
+        if (response.responded()) {
+            confirmed.add(response.peer().getId());
         }
     }
 
@@ -124,15 +163,6 @@ final class RollbackCheck {
         return responses.stream().map(CompletableFuture::join).toList();
     }
 
-    /** Ratis forgets the other peers' commit indexes at a restart. Older versions respond with an empty message. */
-    private OptionalLong queryRecord(PeerRpc rpc, RaftPeer other) {
-        return rpc.ask(other, group, Message.valueOf(RECORDED_INDEX.concat(own.toByteString()))).join().stream()
-                .map(response -> response.getContent().toStringUtf8())
-                .filter(text -> !text.isEmpty())
-                .mapToLong(Long::parseLong)
-                .max();
-    }
-
     /** Returns the response to another peer's check, or empty if the request is of another kind. */
     static Optional<Message> respond(Message request, CommitRecorder commits) {
         if (!request.getContent().startsWith(RECORDED_INDEX)) {
@@ -146,21 +176,22 @@ final class RollbackCheck {
     private Response query(RaftPeer other, Duration timeout) {
         long startNanos = System.nanoTime();
         try (PeerRpc rpc = new PeerRpc(timeout, transport)) {
-            OptionalLong committed = rpc.info(other, group).getCommitInfos().stream()
+            LongStream cached = rpc.info(other, group).getCommitInfos().stream()
                     .filter(info -> RaftPeerId.valueOf(info.getServer().getId()).equals(own))
                     .mapToLong(info -> info.getCommitIndex())
-                    .filter(index -> index > 0)
-                    .max();
-            return new Response(other, committed.isPresent() ? committed : queryRecord(rpc, other), false);
+                    .filter(index -> index > 0);
+            // Ratis forgets the commit indexes at a restart. Older versions have no record, and send an empty message.
+            Optional<Message> reply = rpc.ask(other, group, Message.valueOf(RECORDED_INDEX.concat(own.toByteString())))
+                    .join();
+            LongStream recorded = reply.stream()
+                    .map(message -> message.getContent().toStringUtf8())
+                    .filter(text -> !text.isEmpty())
+                    .mapToLong(Long::parseLong);
+            return new Response(other, LongStream.concat(cached, recorded).max(), reply.isPresent(), false);
         } catch (IOException | RuntimeException e) {
-            // The peers of one process start together, so they rarely respond to each other this early.
-            if (!PeerIds.processOf(other.getId().toString()).equals(PeerIds.processOf(own.toString()))) {
-                LOG.info(
-                        "Peer {} has not responded yet, so it cannot confirm that the local Raft log is complete",
-                        other.getId());
-            }
             LOG.debug("The rollback check failed", e);
-            return new Response(other, OptionalLong.empty(), System.nanoTime() - startNanos >= timeout.toNanos());
+            return new Response(
+                    other, OptionalLong.empty(), false, System.nanoTime() - startNanos >= timeout.toNanos());
         }
     }
 }

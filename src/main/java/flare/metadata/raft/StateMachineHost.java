@@ -57,6 +57,10 @@ final class StateMachineHost implements MetadataStateMachine.Host {
                 settings.join() || PeerIds.isLocal(membership.id()));
     }
 
+    RollbackCheck rollback() {
+        return rollback;
+    }
+
     /** Call this after the repair of the vote file, and before the Ratis server is built. */
     void guardStorage(RaftProperties properties) throws IOException {
         if (isUsed) {
@@ -140,9 +144,11 @@ final class StateMachineHost implements MetadataStateMachine.Host {
             return CompletableFuture.completedFuture(recorded.get());
         }
         if (request.getContent().equals(GroupBeacon.RESTORE_PENDING.getContent())) {
-            boolean pending = node.live()
-                    .read(state -> state.query(new Query.GetWorker(WorkerCursor.RESTORED_STORE)))
-                    .paused();
+            // Only a process with flare.disks waits for its voters.
+            boolean pending = local.isPresent()
+                    && node.live()
+                            .read(state -> state.query(new Query.GetWorker(WorkerCursor.RESTORED_STORE)))
+                            .paused();
             return CompletableFuture.completedFuture(pending ? request : Message.EMPTY);
         }
         if (PeerLocation.isRequest(request)) {

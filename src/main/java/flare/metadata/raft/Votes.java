@@ -6,6 +6,7 @@ import flare.metadata.group.RaftTransport;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.protocol.RaftPeerId;
@@ -18,6 +19,7 @@ final class Votes implements RaftTransport.Voter {
     private final MetaDirectory directory;
     private final VoteFile file;
     private final Supplier<LocalDivision> division;
+    private final Predicate<RequestVoteRequestProto> allowed;
     private final PeerFailure failure;
     private volatile boolean started;
 
@@ -26,11 +28,13 @@ final class Votes implements RaftTransport.Voter {
             MetaDirectory directory,
             MetaDirectory.Identity identity,
             Supplier<LocalDivision> division,
+            Predicate<RequestVoteRequestProto> allowed,
             PeerFailure failure)
             throws IOException {
         this.directory = directory;
         this.file = VoteFile.open(directory, identity);
         this.division = division;
+        this.allowed = allowed;
         this.failure = failure;
     }
 
@@ -54,6 +58,10 @@ final class Votes implements RaftTransport.Voter {
     public RequestVoteRequestProto adjust(RequestVoteRequestProto request) {
         if (!request.getPreVote()) {
             permit(request.getCandidateTerm());
+        }
+        if (!allowed.test(request)) {
+            // Ratis rejects a candidate with an empty log.
+            return request.toBuilder().clearCandidateLastEntry().build();
         }
         return started ? InterruptedChange.favorRemainingVoter(division().get(), request) : request;
     }

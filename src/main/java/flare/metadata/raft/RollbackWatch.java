@@ -1,0 +1,79 @@
+package flare.metadata.raft;
+
+import flare.model.FlareException;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
+import org.apache.ratis.protocol.RaftPeer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Completes the {@link RollbackCheck} with the peers that did not respond at the start. An older copy loses a committed
+ * entry by forming a majority with peers that never had that entry, so each vote waits for the check with its candidate.
+ * The checks also run in the background, so that they do not delay a later election.
+ */
+final class RollbackWatch {
+
+    private static final Logger LOG = LoggerFactory.getLogger(RollbackWatch.class);
+    private static final Duration PERIOD = Duration.ofSeconds(5);
+
+    private final RollbackCheck check;
+    private final CommitRecorder commits;
+    private final LocalDivision division;
+    private final PeerFailure failure;
+    private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor(work -> {
+        Thread thread = new Thread(work, "raft-rollback-watch");
+        thread.setDaemon(true);
+        return thread;
+    });
+    private volatile boolean isOlderCopy;
+
+    RollbackWatch(RollbackCheck check, CommitRecorder commits, LocalDivision division, PeerFailure failure) {
+        this.check = check;
+        this.commits = commits;
+        this.division = division;
+        this.failure = failure;
+    }
+
+    void start() {
+        var unused = timer.scheduleWithFixedDelay(
+                this::recheckAll, PERIOD.toMillis(), PERIOD.toMillis(), TimeUnit.MILLISECONDS);
+    }
+
+    /** Returns false if this peer or the candidate is known to be an older copy. May send a request to the candidate. */
+    boolean allowsVote(RequestVoteRequestProto request) {
+        String candidate = request.getServerRequest().getRequestorId().toStringUtf8();
+        long last = request.getCandidateLastEntry().getIndex();
+        division.others().stream()
+                .filter(peer -> peer.getId().toString().equals(candidate))
+                .forEach(this::recheck);
+        return !isOlderCopy && commits.indexOf(candidate).orElse(last) <= last;
+    }
+
+    void stop() {
+        timer.shutdown();
+    }
+
+    private void recheckAll() {
+        try {
+            division.others().forEach(this::recheck);
+        } catch (FlareException e) {
+            LOG.debug("The peer stopped during a rollback check", e);
+        }
+    }
+
+    private void recheck(RaftPeer other) {
+        try {
+            if (!timer.isShutdown()) {
+                check.recheck(other, division::committed);
+            }
+        } catch (IOException e) {
+            isOlderCopy = true;
+            failure.report(e);
+        }
+    }
+}
