@@ -160,7 +160,8 @@ class BackupPageTest {
         ServerProcess machine = new ServerProcess("node" + number + ".test", root.resolve("node" + number + "/state"))
                 .at(
                         "127.0.0." + number,
-                        new ServerProcess.Ports(firstPort, firstPort + 1, firstPort + 2, firstPort + 16));
+                        new ServerProcess.Ports(firstPort, firstPort + 1, firstPort + 2, firstPort + 16))
+                .set("flare.repair.interval", "500ms");
         machines.add(machine);
         return machine.arguments(List.of(mounts(machine) + "/disk{1..." + disks + "}"));
     }
@@ -191,7 +192,7 @@ class BackupPageTest {
                 .replace("http://127.0.0.1:8001", admin);
         SharedClasses classes = SharedClasses.ofThisBuild();
         String launcher =
-                "flare() { '%s/bin/java' -XX:TieredStopAtLevel=1 '%s' -Djdk.net.hosts.file=hosts -Dflare.raft.port=%d flare.Flare \"$@\"; }\n"
+                "flare() { '%s/bin/java' -XX:TieredStopAtLevel=1 -XX:+UseSerialGC '%s' -Djdk.net.hosts.file=hosts -Dflare.raft.port=%d flare.Flare \"$@\"; }\n"
                         .formatted(
                                 System.getProperty("java.home"),
                                 String.join("' '", classes.jvmOptions()),
