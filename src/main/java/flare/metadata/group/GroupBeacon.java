@@ -1,18 +1,25 @@
 package flare.metadata.group;
 
+import flare.io.IoReason;
+import flare.metadata.PeerIds;
 import flare.metadata.files.RestoredGroup;
+import flare.metadata.files.SupersededMarker;
 import flare.metadata.group.RaftMembers.Member;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.apache.ratis.grpc.GrpcUtil;
 import org.apache.ratis.protocol.Message;
 import org.apache.ratis.protocol.RaftGroupId;
@@ -27,8 +34,19 @@ import org.slf4j.LoggerFactory;
  * Keeps showing the machines in {@code flare.peers} that this process has a Raft group. Wiped machines query only the
  * machines in their own list. If all of those are wiped, they would otherwise create a second cluster next to the
  * machines that joined later. Every member does this, because it cannot know whether the others list it.
+ *
+ * <p>The responses also show whether another machine uses restored metadata, in which case this process must stop. The peers
+ * in {@code flare.raft.peers} are contacted only for that purpose.
  */
 public final class GroupBeacon implements AutoCloseable {
+
+    /**
+     * The Raft group of this process.
+     *
+     * @param members returns the current members
+     * @param directories returns the directories of the running local peers
+     */
+    public record OwnGroup(UUID id, Supplier<List<Member>> members, Supplier<List<Path>> directories) {}
 
     /**
      * A founder that has listened for this long has heard from every running member that can reach it. If the founder's
@@ -45,6 +63,9 @@ public final class GroupBeacon implements AutoCloseable {
     private static final int THREADS = 4;
 
     private final List<Member> targets;
+    private final boolean byName;
+    private final OwnGroup own;
+    private final AtomicBoolean outdated = new AtomicBoolean();
     private final Set<Member> foreign = ConcurrentHashMap.newKeySet();
     private final RaftGroupId group;
     private final RaftTransport transport;
@@ -57,10 +78,12 @@ public final class GroupBeacon implements AutoCloseable {
     private @Nullable PeerRpc rpc;
 
     /** @param onOutdated receives a message if another machine runs metadata that a later restore has created */
-    public GroupBeacon(RaftMembers members, UUID group, RaftTransport transport, Consumer<String> onOutdated) {
+    public GroupBeacon(RaftMembers members, OwnGroup own, RaftTransport transport, Consumer<String> onOutdated) {
         this.onOutdated = onOutdated;
-        this.targets = members.byName() ? members.others() : List.of();
-        this.group = RaftGroupId.valueOf(group);
+        this.targets = members.others();
+        this.byName = members.byName();
+        this.own = own;
+        this.group = RaftGroupId.valueOf(own.id());
         this.transport = transport;
     }
 
@@ -79,8 +102,10 @@ public final class GroupBeacon implements AutoCloseable {
     /** The request itself is the signal for a {@link BootstrapPort}. The response reveals a second cluster. */
     private void contact(PeerRpc opened, Member target) {
         try {
-            opened.info(target.toPeer(), group);
-            foreign.remove(target);
+            if (byName || isMember(target)) {
+                opened.info(target.toPeer(), group);
+                foreign.remove(target);
+            }
         } catch (IOException | RuntimeException e) {
             LOG.trace("{} does not have the group", target, e);
             if (isGroupMismatch(e) && foreign.add(target)) {
@@ -96,13 +121,20 @@ public final class GroupBeacon implements AutoCloseable {
         }
     }
 
+    /** A removed peer stays in {@code flare.raft.peers}, although its machine may belong to another cluster by now. */
+    private boolean isMember(Member target) {
+        return own.members().get().stream()
+                .anyMatch(member -> member.address().equals(target.address())
+                        || PeerIds.processOf(member.id()).equals(target.id()));
+    }
+
     /** Two groups of one cluster would both accept writes, and each would treat the other's chunks as orphans. */
     private void reportLaterRestore(PeerRpc opened, Member target) {
         try {
             for (RaftGroupId other : opened.groups(target.toPeer())) {
                 long restoredMillis = RestoredGroup.restoredMillis(other.getUuid());
                 if (restoredMillis > RestoredGroup.restoredMillis(group.getUuid()) && isInUse(opened, target, other)) {
-                    onOutdated.accept(target.host() + " runs metadata that was restored at "
+                    markAndReport(target.host() + " runs metadata that was restored at "
                             + Instant.ofEpochMilli(restoredMillis)
                             + ", but this machine still has the old metadata. To join the restored metadata"
                             + " and lose the writes that only the old metadata has, rename meta/"
@@ -115,10 +147,36 @@ public final class GroupBeacon implements AutoCloseable {
         }
     }
 
+    /** Waits only a limited time for the markers, because a hung disk must not keep the old metadata in use. */
+    private void markAndReport(String message) {
+        if (outdated.getAndSet(true)) {
+            return;
+        }
+        CompletableFuture<?>[] writes = own.directories().get().stream()
+                .map(directory -> CompletableFuture.runAsync(
+                        () -> mark(directory, message), task -> new Thread(task, "raft-beacon-marker").start()))
+                .toArray(CompletableFuture[]::new);
+        var unused = CompletableFuture.allOf(writes)
+                .orTimeout(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
+                .whenCompleteAsync((done, failure) -> onOutdated.accept(message), timer);
+    }
+
+    private static void mark(Path directory, String message) {
+        try {
+            SupersededMarker.write(directory, message);
+        } catch (IOException e) {
+            LOG.warn(
+                    "Cannot mark the metadata in {} as outdated: {}. Do not start the server with it.",
+                    directory,
+                    IoReason.of(e));
+        }
+    }
+
     /** Returns false while the restored group accepts no writes, so that a mistaken import stops no other machine. */
     private static boolean isInUse(PeerRpc opened, Member target, RaftGroupId restored) throws IOException {
         RaftPeer peer = target.toPeer();
-        // Only the imported peer has its machine's plain name. Any other machine has joined on the operator's decision.
+        // Only the imported peer has its machine's name as its id. Any other peer shows that the operator has
+        // confirmed the restore by letting a second machine join.
         return opened.info(peer, restored).getGroup().getPeer(peer.getId()) == null
                 || opened.ask(peer, restored, RESTORE_PENDING)
                         .join()

@@ -67,7 +67,15 @@ final class LocalPeers implements Peers {
         this.onFailure = onFailure;
         this.manager = new PeerManager(this::choose, slots, startup, reserve, clock);
         this.beacon = new GroupBeacon(
-                launcher.configured(), serving.node().members().group(), launcher.transport(), this::stop);
+                launcher.configured(),
+                new GroupBeacon.OwnGroup(
+                        serving.node().members().group(),
+                        () -> serving.node().members().all(),
+                        () -> slots.running().stream()
+                                .map(peer -> peer.node().directory().root())
+                                .toList()),
+                launcher.transport(),
+                this::stop);
     }
 
     /**

@@ -5,6 +5,7 @@ import flare.metadata.files.FoundPeer;
 import flare.metadata.files.MetaDirectory;
 import flare.metadata.files.PeerRecord.Origin;
 import flare.metadata.files.RestoreRecord;
+import flare.metadata.files.SupersededMarker;
 import flare.metadata.group.GroupExistsException;
 import flare.metadata.group.RaftMembers;
 import flare.metadata.raft.LocalGroup;
@@ -90,6 +91,9 @@ final class PeerStartup {
         List<FoundPeer> own = used.stream()
                 .filter(found -> Ownership.of(found, origin) == Ownership.OWN)
                 .toList();
+        for (FoundPeer found : own) {
+            SupersededMarker.requireAbsent(found.directory());
+        }
         if (origin.isPresent() && !own.isEmpty()) {
             DivergedMetadata.reject(used, origin.get());
         }

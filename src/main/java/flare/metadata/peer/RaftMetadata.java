@@ -16,6 +16,8 @@ import flare.metadata.RaftStatus;
 import flare.metadata.Referent;
 import flare.metadata.Session;
 import flare.metadata.files.MetaDirectory;
+import flare.metadata.files.SupersededMarker;
+import flare.metadata.group.RaftMembers;
 import flare.metadata.group.RaftTransport;
 import flare.metadata.group.VoterPlan;
 import flare.metadata.raft.LiveState;
@@ -210,8 +212,10 @@ public final class RaftMetadata implements Metadata, AutoCloseable {
     static RaftMetadata start(
             ActorSystem<?> system, Options options, RatisNode.Replicated replicated, Consumer<Throwable> onFailure)
             throws IOException {
+        SupersededMarker.requireAbsent(options.directory);
         RatisNode node = PeerStart.start(options.raft, options.directory, options.bind, replicated, onFailure);
-        return create(system, options, new SinglePeer(node), new Store.SharedCache(), replicated);
+        SinglePeer peer = new SinglePeer(node, RaftMembers.of(options.raft, options.bind), replicated.transport());
+        return create(system, options, peer, new Store.SharedCache(), replicated);
     }
 
     /**

@@ -1,5 +1,8 @@
 package flare.metadata.peer;
 
+import flare.metadata.group.GroupBeacon;
+import flare.metadata.group.RaftMembers;
+import flare.metadata.group.RaftTransport;
 import flare.metadata.raft.RatisNode;
 import java.io.IOException;
 import java.util.List;
@@ -8,9 +11,19 @@ import java.util.List;
 final class SinglePeer implements Peers {
 
     private final OpenPeer peer;
+    private final GroupBeacon beacon;
 
-    SinglePeer(RatisNode node) {
+    SinglePeer(RatisNode node, RaftMembers configured, RaftTransport transport) {
         this.peer = new OpenPeer(node, false);
+        this.beacon = new GroupBeacon(
+                configured,
+                new GroupBeacon.OwnGroup(
+                        node.members().group(),
+                        () -> node.members().all(),
+                        () -> List.of(node.directory().root())),
+                transport,
+                reason -> node.fail(new IllegalStateException(reason)));
+        beacon.start();
     }
 
     @Override
@@ -50,6 +63,7 @@ final class SinglePeer implements Peers {
 
     @Override
     public void close() throws IOException {
+        beacon.close();
         peer.close();
     }
 }

@@ -57,6 +57,7 @@ public final class DiskProcess implements AutoCloseable {
     final List<Throwable> failures = new CopyOnWriteArrayList<>();
     volatile String step = "";
     Optional<UUID> cluster = Optional.empty();
+    Optional<String> advertise = Optional.empty();
     String settings;
 
     private final ActorSystem<Void> system = ActorSystem.create(Behaviors.empty(), "disks");
@@ -102,7 +103,7 @@ public final class DiskProcess implements AutoCloseable {
         metadata = Optional.of(RaftMetadata.start(
                 system,
                 options(),
-                new RaftMetadata.Disks(disks, cluster, Set.of(), waiting -> step = waiting),
+                new RaftMetadata.Disks(disks, cluster, Set.of(), waiting -> step = waiting, advertise),
                 new RatisNode.Replicated(opener, Clock.systemUTC(), RaftTransport.plain()),
                 cache,
                 failures::add));
@@ -112,7 +113,7 @@ public final class DiskProcess implements AutoCloseable {
         return RaftSupervisor.start(
                 system,
                 options(),
-                Optional.of(new RaftMetadata.Disks(disks, cluster, Set.of(), waiting -> step = waiting)),
+                Optional.of(new RaftMetadata.Disks(disks, cluster, Set.of(), waiting -> step = waiting, advertise)),
                 Clock.systemUTC(),
                 failures::add);
     }
@@ -259,6 +260,12 @@ public final class DiskProcess implements AutoCloseable {
 
     static <T> T get(CompletionStage<T> result) throws Exception {
         return result.toCompletableFuture().get(LIMIT.toSeconds(), TimeUnit.SECONDS);
+    }
+
+    /** Stops without closing the session, which would wait for a majority. */
+    void abandon() throws IOException {
+        metadata().abandon();
+        metadata = Optional.empty();
     }
 
     void stop() throws IOException {
