@@ -6,11 +6,15 @@ import static org.awaitility.Awaitility.await;
 
 import flare.io.DurableFiles;
 import flare.metadata.Command;
+import flare.metadata.peer.LedgerState;
 import flare.metadata.peer.RaftCluster;
 import flare.metadata.peer.RaftMetadata;
+import flare.metadata.state.ReplicatedState;
+import flare.metadata.state.ReplicatedState.Position;
 import flare.model.BucketId;
 import flare.model.BucketName;
 import java.io.IOException;
+import java.lang.reflect.Proxy;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -71,6 +75,37 @@ class SnapshotsTest {
         cluster.stop(PEER);
         startReady();
         assertThat(ledger()).hasSize(commands + 1);
+    }
+
+    @Test
+    void aReadErrorAfterASnapshotDoesNotSelectThePreviousOne() throws Exception {
+        Snapshots snapshots = new Snapshots();
+        snapshots.init(RaftStorage.newBuilder()
+                .setDirectory(root.toFile())
+                .setOption(RaftStorage.StartupOption.FORMAT)
+                .setLogCorruptionPolicy(CorruptionPolicy.EXCEPTION)
+                .setStorageFreeSpaceMin(SizeInBytes.valueOf(0))
+                .build());
+        try (LedgerState state = LedgerState.open(root.resolve("state"))) {
+            state.skip(new Position(1, 1));
+            snapshots.take(state);
+            state.skip(new Position(1, 2));
+            ReplicatedState unreadableAfterCheck = (ReplicatedState) Proxy.newProxyInstance(
+                    getClass().getClassLoader(), new Class<?>[] {ReplicatedState.class}, (proxy, method, arguments) -> {
+                        if (method.getName().equals("check")) {
+                            // A link to itself makes the lookup fail.
+                            Path file = ((Path) arguments[0]).resolve("ledger");
+                            Files.delete(file);
+                            Files.createSymbolicLink(file, file.getFileName());
+                        }
+                        return method.invoke(state, arguments);
+                    });
+
+            snapshots.take(unreadableAfterCheck);
+
+            assertThat(Objects.requireNonNull(snapshots.getLatestSnapshot()).getIndex())
+                    .isEqualTo(2);
+        }
     }
 
     @Test

@@ -123,7 +123,7 @@ public final class DiskProcess implements AutoCloseable {
         initialize();
     }
 
-    private RaftMetadata.Options options() {
+    RaftMetadata.Options options() {
         Settings all = Settings.load(
                 "flare.cluster-secret = " + "s".repeat(40) + ", flare.raft { reserve = 0, " + settings + " }");
         return new RaftMetadata.Options(all.raft(), all.session(), formerDirectory(), "127.0.0.1", OptionalInt.empty());

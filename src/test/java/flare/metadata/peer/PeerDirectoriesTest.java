@@ -1,6 +1,7 @@
 package flare.metadata.peer;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIOException;
 
 import flare.io.WriteObstacle;
 import flare.metadata.files.FoundPeer;
@@ -9,11 +10,13 @@ import flare.metadata.files.MetaDirectory;
 import flare.metadata.files.StoppedPeer;
 import flare.metadata.state.ReplicatedState.Position;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -48,6 +51,33 @@ class PeerDirectoriesTest {
                                 peers, List.of(voter), Map.of(joining, WriteObstacle.FULL), true, Path.of("data"))
                         .blocking())
                 .isEmpty();
+    }
+
+    /** A named pipe blocks its reader like a hung disk. */
+    @Test
+    void aHungDiskThatIsOutOfServiceDoesNotBlockTheOthers(@TempDir Path root) throws Exception {
+        try (DiskProcess process = new DiskProcess(root, 2, "port = 0")) {
+            Path pipe = Files.createDirectories(process.meta(0)).resolve(MetaDirectory.IDENTITY);
+            assertThat(new ProcessBuilder("mkfifo", pipe.toString()).start().waitFor())
+                    .isZero();
+            RaftMetadata.Options options = process.options();
+            var disks = Optional.of(new RaftMetadata.Disks(process.disks, Optional.empty(), Set.of(), step -> {}));
+            PeerDirectories.Examiner examiner = new PeerDirectories.Examiner();
+            // The interrupt saves the wait for the time limit.
+            Thread.currentThread().interrupt();
+            assertThatIOException().isThrownBy(() -> examiner.examine(options, disks));
+            assertThat(Thread.interrupted()).isTrue();
+            OutputStream writer = Files.newOutputStream(pipe);
+            try (writer) {
+                assertThatIOException()
+                        .isThrownBy(() -> examiner.examine(options, disks))
+                        .withMessageContaining("does not respond");
+
+                process.disks.fail(0);
+
+                assertThat(examiner.examine(options, disks).writable()).containsExactly(process.meta(1));
+            }
+        }
     }
 
     @Test
