@@ -30,7 +30,7 @@ public final class LockFile implements Closeable {
         return tryAcquire(file, false);
     }
 
-    /** Locks an existing file without writing. Other processes can then lock it only in the same way. */
+    /** Locks an existing file without writing. The lock is shared, so it excludes only writers. */
     public static Optional<LockFile> tryAcquireShared(Path file) throws IOException {
         return tryAcquire(file, true);
     }

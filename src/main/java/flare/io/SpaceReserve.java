@@ -12,15 +12,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Blocks and inodes that are allocated in advance, and given back when another program fills the disk. A start, an
- * election and a delete all need new blocks, and a threshold restrains only Flare's own uploads.
+ * Blocks and inodes that are allocated in advance, and released when another program fills the disk. A start, an
+ * election and a delete all need new blocks, and the free space threshold limits only Flare's own uploads.
  *
  * <p>The files have no meaningful content and are never synced. Several instances may use one directory. No method
  * throws, because other checks detect a failed disk.
  */
 public final class SpaceReserve {
 
-    /** The free space that a release aims for. It fits a new log segment for each local peer, and a flush. */
+    /** The target free space after a release: enough for a new log segment for each local peer, and a flush. */
     static final long HEADROOM_BYTES = 16 << 20;
 
     static final long FIRST_BYTES = 8 << 20;
@@ -117,13 +117,13 @@ public final class SpaceReserve {
 
     private void releaseDownTo(long keptBytes) {
         long usable = usableBytes();
-        // A process of root can still write when nothing is usable for others.
+        // A process that runs as root can still write when the usable space is zero.
         if (usable < HEADROOM_BYTES && blocks.toFile().length() > keptBytes && (usable > 0 || rejectsFiles())) {
             releaseBlocks(HEADROOM_BYTES - usable, keptBytes);
         }
     }
 
-    /** Frees the blocks and inodes that a start needs, including the last ones. */
+    /** Frees the blocks and inodes that a start needs, even if that empties the reserve. */
     public void releaseIfNeeded() {
         releaseDownTo(0);
         if (Files.exists(inode(0)) && rejectsFiles()) {

@@ -43,7 +43,7 @@ public enum WriteObstacle {
         return in(directory, BLOCK_BYTES);
     }
 
-    /** Like {@link #in(Path)}, for a file of the given size. The free space alone ignores inodes, quotas and root's blocks. */
+    /** Like {@link #in(Path)}, for a file of the given size. Unlike a free space check, it also detects inode and quota limits. */
     public static Optional<WriteObstacle> in(Path directory, int bytes) {
         try (FileChannel file = FileChannel.open(
                 directory.resolve(".write-check-" + UUID.randomUUID()),

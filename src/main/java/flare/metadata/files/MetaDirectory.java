@@ -144,7 +144,7 @@ public final class MetaDirectory implements AutoCloseable {
         return root;
     }
 
-    /** Returns the reserve of this directory's disk. A listed disk has it beside the directory. */
+    /** Returns the reserve of this directory's disk. On a listed disk, it is in the parent directory. */
     public SpaceReserve reserve(boolean onListedDisk) {
         return new SpaceReserve(onListedDisk ? root.resolveSibling("") : root);
     }

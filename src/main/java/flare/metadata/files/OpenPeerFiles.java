@@ -98,7 +98,7 @@ public final class OpenPeerFiles implements Closeable {
     }
 
     /**
-     * Checks the files without which a restart could not use the entries that are about to be synced. Usually only
+     * Checks the files that a restart needs in order to use the entries that are about to be synced. Usually only
      * looks up their names. Only the thread that writes the log may call this, and only while a segment is open.
      *
      * @param flushed the index of the last durable entry

@@ -82,7 +82,7 @@ public final class StoredConfiguration {
     }
 
     /**
-     * Throws unless Ratis has loaded the stored configuration. It ignores an error while reading the file.
+     * Throws unless Ratis has loaded the stored configuration. Ratis ignores errors while it reads the file.
      *
      * @param loadedIndex the log index of the configuration that Ratis has before it reads the log
      */

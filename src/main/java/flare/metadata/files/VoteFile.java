@@ -16,7 +16,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Makes the loss of the vote file's content harmless. Ratis renames a new vote file into place even if it could not
+ * Recovers from an incomplete or outdated vote file. Ratis renames a new vote file into place even if it could not
  * write it, so one write error during an election can leave the file empty on every voter.
  *
  * <p>A peer may forget its votes if it continues in a term above all terms in which it has voted. To know such a term,
@@ -57,7 +57,7 @@ public final class VoteFile {
         return votes;
     }
 
-    /** Throws unless Ratis has loaded the file. After a failed lookup, it continues in term 0 and could vote twice. */
+    /** Throws unless Ratis has loaded the file. After a failed lookup, Ratis starts in term 0 and could vote twice. */
     public void requireLoaded(long loadedTerm) throws IOException {
         if (!readTerm().equals(OptionalLong.of(loadedTerm))) {
             throw new IOException("Cannot read " + file + ". Check the disk, and start again.");

@@ -109,7 +109,7 @@ final class LocalDivision implements LogDiskWatch.Log {
         if (isTermStored(division)) {
             return false;
         }
-        // A slow write must not count. Ratis changes and stores the term either under this lock or on an election
+        // A slow write is not a failure. Ratis changes and stores the term either under this lock or on an election
         // thread, which it starts under this lock.
         synchronized (division) {
             return new ElectionThreads(division.getThreadGroup()).list().isEmpty() && !isTermStored(division);
