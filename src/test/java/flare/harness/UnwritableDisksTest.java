@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -116,6 +117,44 @@ class UnwritableDisksTest {
         eventually(
                 server, () -> admin.send("GET", "/health/serving", new byte[0]).statusCode() == 200);
         assertThat(admin.send("GET", "/admin/status", new byte[0]).body()).contains("serves only reads");
+    }
+
+    @Test
+    @Tag("full")
+    void aMachineWithoutAWritableDiskReadsThroughTheOthers() throws Exception {
+        Topology cluster = Topology.threeMachines(directory);
+        servers.addAll(cluster.all());
+        ServerProcess server = cluster.api(3);
+        for (Path disk : server.disks()) {
+            images.add(LoopImage.small(
+                    Objects.requireNonNull(disk.getParent()), disk.getFileName().toString(), 512));
+        }
+        cluster.all().forEach(ServerProcess::start);
+        ObjectClient healthy = new ObjectClient(() -> cluster.api(1).object("/"));
+        ObjectClient client = new ObjectClient(() -> server.object("/"));
+        for (int size : SIZES) {
+            eventually(server, () -> client.put("object-" + size, new Body(size, size).bytes()) == 200);
+        }
+
+        for (LoopImage image : images) {
+            makeReadOnly(image);
+        }
+        eventually(server, () -> server.log().contains("serves only reads"));
+        awaitObjects(server, client);
+        server.kill();
+        server.start();
+        awaitObjects(server, client);
+
+        eventually(server, () -> healthy.put("later", new byte[] {7}) == 200);
+        assertThat(client.get("later").orElseThrow()).containsExactly(7);
+        assertThat(client.get("missing")).isEmpty();
+        assertThat(client.send("GET", "/object?list-type=2", new byte[0]).body())
+                .contains("later");
+        assertThat(client.put("rejected", new byte[1])).isEqualTo(503);
+        assertThat(new ObjectClient(() -> server.admin("/"))
+                        .send("GET", "/health/serving", new byte[0])
+                        .statusCode())
+                .isEqualTo(503);
     }
 
     @Test

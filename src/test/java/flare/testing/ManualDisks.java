@@ -1,6 +1,7 @@
 package flare.testing;
 
 import flare.io.DiskSet;
+import flare.io.DiskSet.Disk;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -66,6 +67,11 @@ public final class ManualDisks implements DiskSet {
         healthy.put(index, new Disk(index, directories.get(index), "volume-" + index, generations.incrementAndGet()));
         readOnly.removeIf(disk -> disk.index() == index);
         opening.remove(directories.get(index));
+        listeners.forEach(Runnable::run);
+    }
+
+    public void restoreReadOnly(int index) {
+        readOnly.add(new Disk(index, directories.get(index), "volume-" + index, generations.incrementAndGet()));
         listeners.forEach(Runnable::run);
     }
 

@@ -1,5 +1,6 @@
 package flare.data.disk;
 
+import flare.io.UncachedFiles;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -7,7 +8,6 @@ import java.nio.file.LinkOption;
 import java.nio.file.OpenOption;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.util.Arrays;
 import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -16,7 +16,7 @@ import org.slf4j.LoggerFactory;
 final class DirectIo {
 
     private static final Logger LOG = LoggerFactory.getLogger(DirectIo.class);
-    private static final Optional<OpenOption> DIRECT = direct();
+    private static final Optional<OpenOption> DIRECT = UncachedFiles.findOption();
 
     private volatile Support support = Support.UNKNOWN;
 
@@ -25,20 +25,6 @@ final class DirectIo {
         UNKNOWN,
         SUPPORTED,
         UNSUPPORTED
-    }
-
-    /** Looks up O_DIRECT by reflection. Some runtimes lack it, and a direct reference causes a compiler warning. */
-    private static Optional<OpenOption> direct() {
-        try {
-            return Arrays.stream(Class.forName("com.sun.nio.file.ExtendedOpenOption")
-                            .asSubclass(OpenOption.class)
-                            .getEnumConstants())
-                    .filter(option -> option.toString().equals("DIRECT"))
-                    .map(OpenOption.class::cast)
-                    .findFirst();
-        } catch (ClassNotFoundException e) {
-            return Optional.empty();
-        }
     }
 
     /** Opens the file for direct I/O, or returns empty if that is unavailable and the caller must use buffered I/O. */

@@ -50,7 +50,10 @@ final class LogReader {
 
     /** Returns the segment's entries up to the first one that is torn or damaged. */
     static List<LogEntryProto> entries(Segment segment) throws IOException {
-        byte[] bytes = Files.readAllBytes(segment.file());
+        return entries(segment, Files.readAllBytes(segment.file()));
+    }
+
+    static List<LogEntryProto> entries(Segment segment, byte[] bytes) throws IOException {
         List<LogEntryProto> entries = new ArrayList<>();
         long count = segment.last().isPresent() ? segment.last().getAsLong() - segment.first() + 1 : Long.MAX_VALUE;
         int at = HEADER_BYTES;

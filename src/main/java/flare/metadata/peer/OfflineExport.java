@@ -142,7 +142,7 @@ public final class OfflineExport {
         Path checkpoint = work.resolve("checkpoint");
         copyState(source, copy);
         try (RocksState state = RocksState.open(copy, MEMORY)) {
-            applyLog(peer, state);
+            applyLog(peer, state, Long.MAX_VALUE);
             state.checkpoint(checkpoint);
         }
         DurableFiles.deleteTree(copy);
@@ -151,8 +151,11 @@ public final class OfflineExport {
                 CheckpointHeader.read(checkpoint, notes, now), checkpoint, () -> DurableFiles.deleteTree(work));
     }
 
-    static void applyLog(StoppedPeer peer, RocksState state) throws IOException {
+    static void applyLog(StoppedPeer peer, RocksState state, long lastIndex) throws IOException {
         peer.replay(state.applied(), (position, data) -> {
+            if (position.index() > lastIndex) {
+                return;
+            }
             if (data.isPresent()) {
                 EntryCodec.Entry entry = EntryCodec.decode(data.get());
                 state.apply(position, entry.time(), entry.commands());

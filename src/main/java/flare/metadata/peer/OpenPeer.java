@@ -5,6 +5,7 @@ import flare.metadata.Query;
 import flare.metadata.Unavailable;
 import flare.metadata.codec.EncodedEnvelope;
 import flare.metadata.raft.CommandLog;
+import flare.metadata.raft.QueryThreads;
 import flare.metadata.raft.RatisNode;
 import flare.metadata.rows.LookupCache;
 import flare.model.FlareException;

@@ -4,9 +4,11 @@ import flare.io.DiskSet;
 import flare.io.IoReason;
 import flare.io.SpaceReserve;
 import flare.io.WriteObstacle;
+import flare.metadata.PeerIds;
 import flare.metadata.files.CommitRecord;
 import flare.metadata.files.FoundPeer;
 import flare.metadata.files.LogFiles;
+import flare.metadata.files.LogTail;
 import flare.metadata.files.MetaDirectory;
 import flare.metadata.files.PeerRecord.Origin;
 import flare.metadata.files.RestoreRecord;
@@ -21,8 +23,10 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
@@ -148,6 +152,15 @@ record PeerDirectories(
         return false;
     }
 
+    UUID readGroup() throws IOException {
+        Optional<StoppedPeer> peer = peers.isEmpty()
+                ? Optional.empty()
+                : StoppedPeer.read(peers.get(0).directory());
+        return peer.orElseThrow(() -> new IOException("no disk holds an intact Raft peer"))
+                .identity()
+                .group();
+    }
+
     /** Returns the obstacle if it keeps Raft from running. */
     Optional<WriteObstacle> blocking() throws IOException {
         Optional<WriteObstacle> obstacle = peers.stream()
@@ -157,10 +170,12 @@ record PeerDirectories(
     }
 
     /**
-     * Returns a peer that has every acknowledged entry, and can miss none while this process's peers are stopped. It
-     * has the shortest log that could win an election, and so the fewest entries that a later leader may discard.
+     * Opens a state with every acknowledged entry. It omits the entries that cannot have been acknowledged, because a
+     * later leader may discard them.
+     *
+     * @param applied the last index that this process's peers applied before they stopped, if that is known
      */
-    StoppedPeer findComplete() throws IOException {
+    StoppedState openState(OptionalLong applied) throws IOException {
         List<StoppedPeer> logs = new ArrayList<>();
         List<String> problems = new ArrayList<>();
         for (FoundPeer found : peers) {
@@ -175,11 +190,29 @@ record PeerDirectories(
                 problems.add(IoReason.of(e));
             }
         }
-        return chooseComplete(logs)
+        StoppedPeer complete = chooseComplete(logs)
                 .orElseThrow(() -> new IOException("this process cannot read the logs of a majority of the voters"
                         + (problems.isEmpty() ? "" : ": " + String.join("; ", problems))));
+        // A leader in another process acknowledges entries before the local peers apply them.
+        boolean oneProcess = complete.voters().stream()
+                        .flatMap(List::stream)
+                        .map(PeerIds::processOf)
+                        .distinct()
+                        .count()
+                == 1;
+        if (applied.isPresent() && oneProcess) {
+            return StoppedState.open(complete, applied.getAsLong());
+        }
+        List<LogTail> tails = new ArrayList<>();
+        for (StoppedPeer log : logs) {
+            tails.add(LogTail.read(log));
+        }
+        long last = tails.get(logs.indexOf(complete))
+                .lastPossiblyCommitted(tails, complete.voters().get(0));
+        return StoppedState.open(complete, last);
     }
 
+    /** Returns the shortest log that could win an election, and thus has every committed entry. */
     static Optional<StoppedPeer> chooseComplete(List<StoppedPeer> logs) {
         Set<String> supporters = new HashSet<>();
         for (StoppedPeer peer : logs.stream()

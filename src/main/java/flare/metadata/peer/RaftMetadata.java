@@ -156,6 +156,10 @@ public final class RaftMetadata implements Metadata, AutoCloseable {
         return peers.serving().node();
     }
 
+    boolean hasSession() {
+        return session.idOrZero() != 0;
+    }
+
     public String host() {
         return node().host();
     }

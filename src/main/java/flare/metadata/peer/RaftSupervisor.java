@@ -6,6 +6,7 @@ import flare.metadata.ChangeSignal;
 import flare.metadata.Metadata;
 import flare.metadata.RaftStatus;
 import flare.metadata.group.RaftMembers;
+import flare.metadata.raft.RemoteQueries;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.io.IOException;
 import java.time.Clock;
@@ -14,6 +15,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
@@ -30,8 +32,8 @@ import org.slf4j.LoggerFactory;
  * substitutes {@link SuspendedMetadata}, and starts them again when they can run. The same applies to listed disks
  * that are missing or return I/O errors. Any other failure stops the process.
  *
- * <p>The substitute serves reads until the new peers have a session. That is linearizable, because no command of a
- * caller reaches those peers before.
+ * <p>The substitute serves reads until the new peers have a session. That is linearizable, because they
+ * receive no client commands until then.
  */
 public final class RaftSupervisor implements AutoCloseable {
 
@@ -39,11 +41,14 @@ public final class RaftSupervisor implements AutoCloseable {
     private static final Duration PERIOD = Duration.ofSeconds(1);
     private static final Duration STOP_LIMIT = Duration.ofSeconds(30);
 
-    /** A restart that fails again within this time is delayed for longer, up to the same time. */
+    /** The longest delay between restarts. The delay grows if the peers fail again within this time. */
     private static final Duration MAX_BACKOFF = Duration.ofSeconds(30);
 
-    /** Errors that may pass. A peer that is still closing on a slow disk keeps its directory and its port in use. */
-    private static final Pattern PASSING = Pattern.compile("Input/output error|is in use by another");
+    /**
+     * Temporary errors. A peer that is still closing on a slow disk keeps its directory and its port in use. Java exposes
+     * no error number, so the launcher selects English system messages.
+     */
+    private static final Pattern TEMPORARY_ERRORS = Pattern.compile("Input/output error|is in use by another");
 
     /** One run of the peers. {@code failure} completes with the reason why they can no longer run. */
     private record Run(RaftMetadata raft, CompletableFuture<Throwable> failure) {}
@@ -52,6 +57,7 @@ public final class RaftSupervisor implements AutoCloseable {
     private final RaftMetadata.Options options;
     private final Clock clock;
     private final Consumer<Throwable> onFailure;
+    private final RaftMembers members;
     private final RaftMembers.Member own;
     private final ChangeSignal changes = new ChangeSignal(System::nanoTime);
     private final Semaphore wakeUps = new Semaphore(0);
@@ -68,6 +74,10 @@ public final class RaftSupervisor implements AutoCloseable {
     private Duration backoff = Duration.ZERO;
     private long restartedNanos = System.nanoTime() - MAX_BACKOFF.toNanos();
     private long readAttemptNanos;
+    private Optional<UUID> group = Optional.empty();
+
+    /** Covers every acknowledged write. It is empty until peers have stopped that were known to be up to date. */
+    private OptionalLong appliedIndex = OptionalLong.empty();
 
     private RaftSupervisor(
             ActorSystem<?> system,
@@ -80,8 +90,8 @@ public final class RaftSupervisor implements AutoCloseable {
         this.disks = disks;
         this.clock = clock;
         this.onFailure = onFailure;
-        this.own = RaftMembers.of(options.raft(), options.bind(), disks.flatMap(RaftMetadata.Disks::advertise))
-                .own();
+        this.members = RaftMembers.of(options.raft(), options.bind(), disks.flatMap(RaftMetadata.Disks::advertise));
+        this.own = members.own();
     }
 
     /** Starts the peers as {@link RaftMetadata#start} does, unless their disks cannot be written. */
@@ -142,9 +152,9 @@ public final class RaftSupervisor implements AutoCloseable {
                 .orElse(List.of());
     }
 
-    /** Returns true if the peers are stopped, and reads are served without them. */
+    /** Returns true if the peers are stopped, and this process serves reads from its own files. */
     public boolean isReadOnly() {
-        return suspended().filter(SuspendedMetadata::servesReads).isPresent();
+        return suspended().filter(SuspendedMetadata::hasState).isPresent();
     }
 
     public void measure(MeterRegistry metrics) {
@@ -181,6 +191,11 @@ public final class RaftSupervisor implements AutoCloseable {
     /** Returns a failure that must stop the process. */
     private Optional<Throwable> step() {
         try {
+            suspended().flatMap(SuspendedMetadata::remote).ifPresent(remote -> {
+                remote.findVoters();
+                // No local peer reports the changes that other processes make.
+                changes.raise();
+            });
             return run.isPresent() ? check(run.get()) : resumeIfPossible();
         } catch (RuntimeException e) {
             LOG.warn("Cannot check the Raft peers, retrying", e);
@@ -196,24 +211,29 @@ public final class RaftSupervisor implements AutoCloseable {
         if (suspended().isPresent() && status.sessionLive()) {
             serve(current.raft);
             LOG.info("The metadata can be written again");
-        } else if (disks.isPresent()
-                && options.raft().peers().isEmpty()
-                && (status.leadingTerm().isEmpty()
-                        || !disks.get().set().readOnly().isEmpty())) {
-            // A minority of the local peers reports no failure. During a membership change, it may even keep its
-            // leader.
+        } else if (disks.isPresent() && mayLackDisks(current, status)) {
             findObstacle().ifPresent(obstacle -> suspend(Optional.of(obstacle)));
         }
         return Optional.empty();
     }
 
+    /** Local peers report no failure while a minority of them runs, or while they are being restarted. */
+    private boolean mayLackDisks(Run current, RaftStatus status) {
+        if (!options.raft().peers().isEmpty()) {
+            return current.raft.node().failed();
+        }
+        // During a membership change, a minority may keep its leader.
+        return status.leadingTerm().isEmpty()
+                || !disks.orElseThrow().set().readOnly().isEmpty();
+    }
+
     /** Returns the failure unless the state of the disks explains it. */
     private Optional<Throwable> suspendAfter(Throwable failure) {
         Optional<WriteObstacle> obstacle = WriteObstacle.causing(failure).or(this::findObstacle);
-        boolean mayPass = failure instanceof MissingDisksException
+        boolean isTemporary = failure instanceof MissingDisksException
                 || (disks.isPresent()
-                        && PASSING.matcher(PeerSlot.describe(failure)).find());
-        if ((obstacle.isEmpty() && !mayPass) || closed) {
+                        && TEMPORARY_ERRORS.matcher(PeerSlot.describe(failure)).find());
+        if ((obstacle.isEmpty() && !isTemporary) || closed) {
             return Optional.of(failure);
         }
         LOG.warn("The Raft peers of this process have stopped: {}", PeerSlot.describe(failure));
@@ -269,26 +289,48 @@ public final class RaftSupervisor implements AutoCloseable {
 
     /** Stops the peers. Their logs are read only afterward, when no entry can be acknowledged any more. */
     private void suspend(Optional<WriteObstacle> obstacle) {
-        if (suspended().isEmpty()) {
-            serve(new SuspendedMetadata(obstacle, own.id(), Optional.empty()));
+        boolean wasServing = suspended().isEmpty();
+        if (wasServing) {
+            serve(new SuspendedMetadata(obstacle, own.id(), Optional.empty(), Optional.empty()));
         }
         Optional<RaftMetadata> stopping = raft();
         run = Optional.empty();
         try {
             if (stopping.isPresent()) {
-                stopping.get().abandon();
+                stop(stopping.get(), wasServing);
             }
             readAttemptNanos = System.nanoTime();
-            if (!isReadOnly() && options.raft().peers().isEmpty()) {
-                serve(new SuspendedMetadata(
-                        obstacle,
-                        own.id(),
-                        Optional.of(StoppedState.open(examine().findComplete()))));
+            if (!suspended().orElseThrow().servesReads()) {
+                serve(openForReads(obstacle));
             }
         } catch (IOException e) {
             LOG.error("Cannot serve reads without the Raft peers: {}", IoReason.of(e));
         }
         LOG.error("Writes are suspended: {}.", suspended().orElseThrow().reason());
+    }
+
+    private void stop(RaftMetadata raft, boolean wasServing) throws IOException {
+        group = Optional.of(raft.node().group());
+        try {
+            raft.abandon();
+        } finally {
+            if (wasServing) {
+                // Opening the session has applied all entries of earlier runs.
+                appliedIndex =
+                        raft.hasSession() ? OptionalLong.of(raft.node().processAppliedIndex()) : OptionalLong.empty();
+            }
+        }
+    }
+
+    private SuspendedMetadata openForReads(Optional<WriteObstacle> obstacle) throws IOException {
+        if (options.raft().peers().isEmpty()) {
+            return new SuspendedMetadata(
+                    obstacle, own.id(), Optional.of(examine().openState(appliedIndex)), Optional.empty());
+        }
+        RemoteQueries remote = new RemoteQueries(
+                group.isPresent() ? group.get() : examine().readGroup(), members, options.transport());
+        remote.findVoters();
+        return new SuspendedMetadata(obstacle, own.id(), Optional.empty(), Optional.of(remote));
     }
 
     private void serve(Metadata next) {

@@ -20,7 +20,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The state of a stopped peer at the end of its log, opened without writing to the peer's disk. The table files are
+ * The state of a stopped peer at an index of its log, opened without writing to the peer's disk. The table files are
  * linked into a temporary directory, which needs space only for the entries that the peer had not flushed.
  *
  * @param session a session that exists only in this copy, because reads of objects need one
@@ -29,13 +29,13 @@ record StoppedState(StoppedPeer peer, RocksState state, long session) {
 
     private static final Store.Memory MEMORY = new Store.Memory(32L << 20, 32L << 20);
 
-    static StoppedState open(StoppedPeer peer) throws IOException {
+    static StoppedState open(StoppedPeer peer, long index) throws IOException {
         RocksLibrary.preload(ScratchSpace.parents());
         List<String> problems = new ArrayList<>();
         for (Path source : peer.stateDirectories()) {
             for (Path parent : ScratchSpace.parents()) {
                 try {
-                    return open(peer, source, Files.createTempDirectory(parent, "flare-read-only-"));
+                    return open(peer, index, source, Files.createTempDirectory(parent, "flare-read-only-"));
                 } catch (IOException e) {
                     problems.add(IoReason.of(e));
                 }
@@ -44,13 +44,13 @@ record StoppedState(StoppedPeer peer, RocksState state, long session) {
         throw new IOException("cannot open a state of " + peer.root() + ": " + String.join("; ", problems));
     }
 
-    private static StoppedState open(StoppedPeer peer, Path source, Path copy) throws IOException {
+    private static StoppedState open(StoppedPeer peer, long index, Path source, Path copy) throws IOException {
         try {
             link(source, copy);
             Store store = Store.openWithoutCompaction(copy, MEMORY);
             RocksState state = RocksState.open(store);
             try {
-                StoppedState opened = new StoppedState(peer, state, replay(peer, state));
+                StoppedState opened = new StoppedState(peer, state, replay(peer, index, state));
                 store.awaitFlush();
                 return opened;
             } catch (IOException | RuntimeException e) {
@@ -74,11 +74,11 @@ record StoppedState(StoppedPeer peer, RocksState state, long session) {
         }
     }
 
-    /** Applies the rest of the log, opens the session, and returns its id. */
-    private static long replay(StoppedPeer peer, RocksState state) throws IOException {
-        OfflineExport.applyLog(peer, state);
+    /** Applies the log up to the index, opens the session, and returns its id. */
+    private static long replay(StoppedPeer peer, long index, RocksState state) throws IOException {
+        OfflineExport.applyLog(peer, state, index);
         Position last = state.applied();
-        if (last.index() < peer.last().index()) {
+        if (last.index() < index) {
             throw new IOException("The log reaches " + peer.last() + ", but could be applied only up to " + last);
         }
         Command<Long> open = new Command.OpenSession(

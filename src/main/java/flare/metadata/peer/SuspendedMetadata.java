@@ -14,6 +14,8 @@ import flare.metadata.Referent;
 import flare.metadata.Session;
 import flare.metadata.Unavailable;
 import flare.metadata.files.StoppedPeer;
+import flare.metadata.raft.QueryThreads;
+import flare.metadata.raft.RemoteQueries;
 import flare.metadata.state.ReplicatedState.Position;
 import flare.model.BlobId;
 import flare.model.ChunkId;
@@ -30,26 +32,40 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutorService;
 
-/** Stands in for stopped Raft peers. It rejects all changes, and serves reads if it has the complete state. */
+/** Stands in for stopped Raft peers. It rejects all changes, and serves reads from their files or through other processes. */
 final class SuspendedMetadata implements Metadata, AutoCloseable {
 
     private final Optional<WriteObstacle> obstacle;
     private final String peer;
     private final Optional<StoppedState> stopped;
+    private final Optional<RemoteQueries> remote;
     private final ExecutorService readers = QueryThreads.start();
 
     /** @param obstacle empty if the disks are missing or return I/O errors */
-    SuspendedMetadata(Optional<WriteObstacle> obstacle, String peer, Optional<StoppedState> stopped) {
+    SuspendedMetadata(
+            Optional<WriteObstacle> obstacle,
+            String peer,
+            Optional<StoppedState> stopped,
+            Optional<RemoteQueries> remote) {
         this.obstacle = obstacle;
         this.peer = peer;
         this.stopped = stopped;
+        this.remote = remote;
     }
 
     Optional<WriteObstacle> obstacle() {
         return obstacle;
     }
 
+    Optional<RemoteQueries> remote() {
+        return remote;
+    }
+
     boolean servesReads() {
+        return hasState() || remote.isPresent();
+    }
+
+    boolean hasState() {
         return stopped.isPresent();
     }
 
@@ -66,7 +82,8 @@ final class SuspendedMetadata implements Metadata, AutoCloseable {
     }
 
     private FlareException rejection() {
-        boolean full = isFull() && servesReads();
+        // In a cluster, the client should retry, because another machine may accept the write.
+        boolean full = isFull() && hasState();
         return new FlareException(
                         full ? Fault.INSUFFICIENT_STORAGE : Fault.UNAVAILABLE, "The request was rejected: " + reason())
                 .shownToClients();
@@ -87,7 +104,9 @@ final class SuspendedMetadata implements Metadata, AutoCloseable {
 
     @Override
     public <R> CompletionStage<R> read(Query<R> query) {
-        return CompletableFuture.supplyAsync(() -> query(query), readers);
+        return remote.isPresent()
+                ? remote.get().read(query)
+                : CompletableFuture.supplyAsync(() -> query(query), readers);
     }
 
     private <R> R query(Query<R> query) {
@@ -156,13 +175,14 @@ final class SuspendedMetadata implements Metadata, AutoCloseable {
     @Override
     public void close() {
         readers.shutdown();
+        remote.ifPresent(RemoteQueries::close);
         stopped.ifPresent(own -> own.state().close());
     }
 
     private record ReadPin(long session) implements Session.Pin {
         @Override
         public void close() {
-            // Nothing is deleted while Raft is stopped, so the pin was not registered.
+            // The pin was not registered, because that needs a write.
         }
     }
 
@@ -170,7 +190,10 @@ final class SuspendedMetadata implements Metadata, AutoCloseable {
     private final class ReadSession implements Session {
         @Override
         public long id() {
-            return stopped.orElseThrow(SuspendedMetadata.this::rejection).session();
+            // The peer that runs a remote query supplies the session.
+            return remote.isPresent()
+                    ? 0
+                    : stopped.orElseThrow(SuspendedMetadata.this::rejection).session();
         }
 
         @Override

@@ -27,6 +27,7 @@ public final class LocalGroup {
     private final Path dataDir;
     private final Supplier<List<CommitRecord>> commitRecords;
     private final AtomicLong highestLeaderTerm = new AtomicLong();
+    private final AtomicLong changedIndex = new AtomicLong(-1);
     private volatile @Nullable Checked last;
 
     /** @param commitRecords returns the records of the local peers without accessing a disk */
@@ -57,6 +58,11 @@ public final class LocalGroup {
     /** Records that a leader was elected in {@code term}. A local leader must call this before it sends anything. */
     void elected(long term) {
         highestLeaderTerm.accumulateAndGet(term, Math::max);
+    }
+
+    /** Records that a local peer has applied a change. Returns the highest such index. */
+    long advanceChangedIndex(long index) {
+        return changedIndex.accumulateAndGet(index, Math::max);
     }
 
     /** Returns true if no leader can have been elected after the ready leader of {@code term}. */

@@ -16,6 +16,7 @@ import java.time.Clock;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import org.apache.ratis.conf.RaftProperties;
@@ -260,6 +261,15 @@ public final class RatisNode implements CommandLog, AutoCloseable {
 
     public long appliedIndex() {
         return stateMachine.appliedIndex();
+    }
+
+    /** Returns a committed index that covers every change that a peer of this process has applied. */
+    public long processAppliedIndex() {
+        return local.map(group -> group.advanceChangedIndex(appliedIndex())).orElse(appliedIndex());
+    }
+
+    public UUID group() {
+        return membership.identity().group();
     }
 
     public int snapshotFailures() {

@@ -36,6 +36,7 @@ final class StateMachineHost implements MetadataStateMachine.Host {
     private final RollbackCheck rollback;
     private final StoredConfiguration configuration;
     private final PeerLocation location;
+    private final QueryResponder queries;
     private final boolean isUsed;
     private final ProposerId.Voters voters = new ProposerId.Voters();
 
@@ -43,6 +44,7 @@ final class StateMachineHost implements MetadataStateMachine.Host {
         this.node = node;
         this.membership = membership;
         this.directory = node.directory();
+        this.queries = new QueryResponder(node);
         this.isUsed = !directory.unidentified();
         this.failure = node.failure();
         this.local = replicated.local();
@@ -124,6 +126,7 @@ final class StateMachineHost implements MetadataStateMachine.Host {
 
     @Override
     public void changed() {
+        local.ifPresent(group -> group.advanceChangedIndex(node.appliedIndex()));
         changes.raise();
     }
 
@@ -154,8 +157,11 @@ final class StateMachineHost implements MetadataStateMachine.Host {
         if (PeerLocation.isRequest(request)) {
             return CompletableFuture.completedFuture(location.toResponse(membership.id()));
         }
-        return failure.happened() || node.isClosing()
-                ? CompletableFuture.completedFuture(Message.EMPTY)
+        if (failure.happened() || node.isClosing()) {
+            return CompletableFuture.completedFuture(Message.EMPTY);
+        }
+        return request.getContent().startsWith(QueryResponder.PREFIX)
+                ? queries.respond(request)
                 : node.readIndex().handle(request);
     }
 

@@ -1,4 +1,4 @@
-package flare.metadata.peer;
+package flare.metadata.raft;
 
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -10,14 +10,14 @@ import java.util.concurrent.atomic.AtomicInteger;
  * Thread pool for metadata queries. It is separate from the blocking dispatcher, because workers that wait there for
  * queries could otherwise occupy all threads and deadlock.
  */
-final class QueryThreads {
+public final class QueryThreads {
 
     private static final int THREADS = 16;
     private static final int IDLE_SECONDS = 10;
 
     private QueryThreads() {}
 
-    static ExecutorService start() {
+    public static ExecutorService start() {
         AtomicInteger number = new AtomicInteger();
         ThreadPoolExecutor threads = new ThreadPoolExecutor(
                 THREADS,
