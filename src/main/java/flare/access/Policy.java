@@ -75,6 +75,10 @@ public final class Policy {
         return RestrictionGaps.find(statements);
     }
 
+    public boolean hasDeny() {
+        return statements.stream().anyMatch(statement -> !statement.allows());
+    }
+
     Effect evaluate(AccessRequest request) {
         Statement deciding = decidingStatement(request, WildcardPattern.lowerCase(request.action()));
         return deciding == null ? Effect.NO_MATCH : deciding.allows() ? Effect.ALLOW : Effect.DENY;

@@ -13,6 +13,7 @@ import flare.model.user.UserInfo;
 import flare.model.user.UserKey;
 import flare.model.user.UserName;
 import flare.model.user.UserProfile;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -103,7 +104,21 @@ public interface UserService {
     /** Ends all temporary credentials and console logins of a user. Access keys keep working. */
     CompletionStage<Void> endSessions(CanonicalId user);
 
+    /** Returns the cutoffs for a token that acts as {@code user}, which is empty before the subject's first login. */
+    CompletionStage<TokenCutoffs> findTokenCutoffs(String provider, String subject, Optional<UserInfo> user);
+
+    /** Stores the lifetime of a provider's token without an issue time if it is the longest so far. Returns the longest. */
+    CompletionStage<Duration> raiseTokenLifetime(String provider, Duration observed);
+
     PolicyService policies();
+
+    /**
+     * The issue times up to which a provider's tokens are restricted. A time of 0 restricts no token.
+     *
+     * @param sessionMillis a token that was issued at or before this time gets no session
+     * @param grantMillis a token that was issued at or before this time adds no group or policy
+     */
+    record TokenCutoffs(long sessionMillis, long grantMillis) {}
 
     /** An access key, and its owner as restricted by that key. */
     record KeyHolder(UserKey key, Principal.User principal) {

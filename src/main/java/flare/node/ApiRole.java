@@ -15,10 +15,10 @@ import flare.http.tls.ServedCertificate;
 import flare.iam.Logins;
 import flare.iam.RootAccount;
 import flare.iam.SessionIssuer;
-import flare.iam.UserService;
 import flare.io.DiskSet;
 import flare.memory.MemoryBudget;
 import flare.metadata.ClusterState;
+import flare.metadata.FeatureLevel;
 import flare.metadata.Metadata;
 import flare.metadata.Query;
 import flare.node.disks.ManagedDisks;
@@ -90,6 +90,8 @@ final class ApiRole {
         cluster.learn(state.clusterId());
         cluster.learnLevel(state.featureLevel());
         local.adoptCluster(state.clusterId());
+        // Until the level is raised, the previous start may have been one of an older version.
+        boolean isUpgrading = !opened.createdCluster() && state.featureLevel() < FeatureLevel.REVOCATIONS;
 
         KnownNodes nodes = new KnownNodes(
                 system, settings, metadata, new ConnectedDataNodes(local.nodes(), clients), state.settings());
@@ -108,7 +110,11 @@ final class ApiRole {
         nodes.refresh();
 
         objectsFactory.watchKeys(objects.keys());
-        UserService users = new MetadataUserService(metadata, settings.object().commitTimeout());
+        MetadataUserService users =
+                new MetadataUserService(metadata, settings.object().commitTimeout());
+        if (isUpgrading && state.featureLevel() >= FeatureLevel.IDENTITY) {
+            users.recordUpgrade();
+        }
         Optional<RootAccount> root = Secrets.root(settings.s3());
         settings.s3().rootSecretKeyFile().ifPresent(Secrets::warnOfUnexpectedContent);
         Providers providers = new Providers(

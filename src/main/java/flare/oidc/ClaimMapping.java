@@ -41,19 +41,25 @@ final class ClaimMapping {
     private final Optional<UserInfo> earlier;
     private final ExternalLogin.Source source;
     private final boolean hasUnknownOrder;
+    private final boolean mayAddGrants;
 
     static ClaimMapping ofBrowserLogin(Providers.Verified token) {
-        return new ClaimMapping(token, Optional.empty(), ExternalLogin.Source.BROWSER);
+        return new ClaimMapping(token, Optional.empty(), ExternalLogin.Source.BROWSER, true);
     }
 
     /** @param earlier the user whose display name, address and stored claims are kept if the token omits them */
-    static ClaimMapping ofToken(Providers.Verified token, Optional<UserInfo> earlier) {
+    static ClaimMapping ofToken(Providers.Verified token, Optional<UserInfo> earlier, TokenAge age) {
         boolean isDated = token.claims().has(ExternalIdentity.ISSUED_AT);
         return new ClaimMapping(
-                token, earlier, isDated ? ExternalLogin.Source.TOKEN : ExternalLogin.Source.UNDATED_TOKEN);
+                token,
+                earlier,
+                isDated ? ExternalLogin.Source.TOKEN : ExternalLogin.Source.UNDATED_TOKEN,
+                age.mayAddGrants());
     }
 
-    private ClaimMapping(Providers.Verified token, Optional<UserInfo> earlier, ExternalLogin.Source source) {
+    private ClaimMapping(
+            Providers.Verified token, Optional<UserInfo> earlier, ExternalLogin.Source source, boolean mayAddGrants) {
+        this.mayAddGrants = mayAddGrants;
         this.source = source;
         this.earlier = earlier;
         this.provider = token.provider().name();
@@ -100,18 +106,37 @@ final class ClaimMapping {
         }
     }
 
-    /** Returns a login that only removes the policies and groups that the claims no longer grant. */
-    ExternalLogin toWithdrawal(CanonicalId id, ProviderGrants grants) {
+    /** Returns a login that only removes the policies and groups that the claims no longer grant, except for {@code kept}. */
+    ExternalLogin toWithdrawal(CanonicalId id, ProviderGrants grants, ProviderGrants kept) {
         return toLogin(
                 id,
                 userName(""),
-                policies().stream().filter(grants.policies()::contains).collect(Collectors.toSet()),
-                groups().stream().filter(grants.groups()::contains).collect(Collectors.toSet()));
+                retain(grants.policies(), policies(), kept.policies()),
+                retain(grants.groups(), groups(), kept.groups()));
     }
 
-    /** Returns true if the token may be older than the last login, so that it must only remove groups and policies. */
-    boolean hasUnknownOrder() {
-        return hasUnknownOrder;
+    private static <T> Set<T> retain(Set<T> current, Set<T> claimed, Set<T> kept) {
+        return current.stream()
+                .filter(name -> claimed.contains(name) || kept.contains(name))
+                .collect(Collectors.toSet());
+    }
+
+    /** Returns true if the token may be older than the last login or withdrawal, so that it must not add permissions. */
+    boolean mayOnlyRemove() {
+        return hasUnknownOrder || !mayAddGrants;
+    }
+
+    /** Returns all mapped groups if the provider has sent only a reference to the groups claim, and otherwise none. */
+    Set<GroupName> unconfirmedGroups() {
+        return claims.isOnlyReferenced(settings.groupsClaim())
+                ? settings.groupsByClaimValue().values().stream()
+                        .flatMap(Set::stream)
+                        .collect(Collectors.toSet())
+                : Set.of();
+    }
+
+    boolean hasUnconfirmedPolicies() {
+        return settings.policyClaim().filter(claims::isOnlyReferenced).isPresent();
     }
 
     boolean mayBeOutdated() {

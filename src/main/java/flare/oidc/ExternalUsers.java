@@ -5,6 +5,7 @@ import flare.model.CanonicalId;
 import flare.model.Fault;
 import flare.model.FlareException;
 import flare.model.user.ExternalLogin;
+import flare.model.user.ProviderGrants;
 import flare.model.user.UserInfo;
 import java.security.SecureRandom;
 import java.util.Optional;
@@ -34,11 +35,16 @@ final class ExternalUsers {
      * omit the claim when a person has lost all groups.
      */
     CompletionStage<UserInfo> logInWithToken(Providers.Verified token) {
-        return find(token).thenCompose(existing -> {
-            ClaimMapping mapping = ClaimMapping.ofToken(token, existing);
-            existing.ifPresent(user -> rejectOmissions(mapping, user));
-            return store(mapping, existing).thenApply(user -> EndedSessions.requireLaterToken(user, token.claims()));
-        });
+        return find(token)
+                .thenCompose(existing -> TokenAge.of(token, existing, users).thenCompose(age -> {
+                    ClaimMapping mapping = ClaimMapping.ofToken(token, existing, age);
+                    existing.ifPresentOrElse(user -> rejectOmissions(mapping, user), age::requireNotRevoked);
+                    return store(mapping, existing);
+                }))
+                // The cutoffs are read again, because the sessions may have been ended during the login.
+                .thenCompose(user -> TokenAge.of(token, Optional.of(user), users)
+                        .thenAccept(TokenAge::requireNotRevoked)
+                        .thenApply(checked -> user));
     }
 
     private CompletionStage<Optional<UserInfo>> find(Providers.Verified token) {
@@ -56,8 +62,9 @@ final class ExternalUsers {
     }
 
     private CompletionStage<UserInfo> store(ClaimMapping mapping, Optional<UserInfo> existing) {
-        return existing.map(user -> update(mapping, user))
-                .orElseGet(() -> create(mapping))
+        return rejectUnconfirmedDenies(mapping, existing)
+                .thenCompose(
+                        checked -> existing.map(user -> update(mapping, user)).orElseGet(() -> create(mapping)))
                 .exceptionallyCompose(failure -> CompletableFuture.failedFuture(translate(failure, mapping)))
                 .thenApply(user -> {
                     requireEnabled(user);
@@ -66,6 +73,29 @@ final class ExternalUsers {
                     }
                     return user;
                 });
+    }
+
+    /**
+     * Fails if a claim that the provider has withheld could select a Deny. The user then keeps the groups and policies
+     * that have a Deny, and loses the other unconfirmed ones, so that existing keys gain no access.
+     */
+    private CompletionStage<Void> rejectUnconfirmedDenies(ClaimMapping mapping, Optional<UserInfo> existing) {
+        return UnconfirmedDenies.find(mapping, existing, users.policies()).thenCompose(denies -> {
+            if (denies.equals(ProviderGrants.NONE)) {
+                return CompletableFuture.allOf();
+            }
+            CompletionStage<?> withdrawn = CompletableFuture.allOf();
+            if (existing.isPresent()) {
+                ExternalLogin withdrawal =
+                        mapping.toWithdrawal(newId(), existing.get().providerGrants(), denies);
+                if (!withdrawal.isSupersededBy(existing.get().origin().orElseThrow())) {
+                    withdrawn = users.logInExternal(withdrawal);
+                }
+            }
+            return withdrawn.thenRun(() -> {
+                throw denied("Cannot determine whether a Deny applies to you. " + mapping.describePermissionClaims());
+            });
+        });
     }
 
     private CompletionStage<UserInfo> create(ClaimMapping mapping) {
@@ -91,12 +121,12 @@ final class ExternalUsers {
     private CompletionStage<UserInfo> update(ClaimMapping mapping, UserInfo user) {
         // The id is new, because the login creates another user if this one is removed in the meantime.
         CanonicalId id = newId();
-        ExternalLogin withdrawal = mapping.toWithdrawal(id, user.providerGrants());
+        ExternalLogin withdrawal = mapping.toWithdrawal(id, user.providerGrants(), ProviderGrants.NONE);
         // The state machine repeats this check for concurrent logins, but only from feature level 12.
         if (withdrawal.isSupersededBy(user.origin().orElseThrow())) {
             return CompletableFuture.completedFuture(user);
         }
-        if (mapping.hasUnknownOrder()) {
+        if (mapping.mayOnlyRemove()) {
             return users.logInExternal(withdrawal);
         }
         return CompletableFuture.completedFuture(mapping)

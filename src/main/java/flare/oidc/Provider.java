@@ -62,6 +62,10 @@ public final class Provider {
         return settings;
     }
 
+    Instant now() {
+        return clock.instant();
+    }
+
     ProviderClient client() {
         return client;
     }

@@ -7,7 +7,6 @@ import flare.model.user.UserInfo;
 import flare.model.user.UserName;
 import flare.telemetry.audit.AuditEntry;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /** Finds the user as whom the holder of a provider's token may act. */
@@ -53,14 +52,16 @@ public final class WebIdentities {
                 return ownUser(token);
             }
             // One message covers all causes, so that a token does not reveal which users exist.
-            return CompletableFuture.completedFuture(found.filter(UserInfo::enabled)
+            UserInfo trusting = found.filter(UserInfo::enabled)
                     .filter(user -> TrustRules.anyMatches(user.trustRules(), provider, claims::all))
-                    .map(user -> EndedSessions.requireLaterToken(user, claims))
                     .orElseThrow(() -> new OidcException(
                             OidcException.Kind.DENIED,
                             "The token is valid, but matches no trust rule of an enabled user named " + role
                                     + ". It is from the provider '" + provider + "' and has the subject "
-                                    + OidcException.quote(claims.subject()))));
+                                    + OidcException.quote(claims.subject())));
+            return TokenAge.of(token, found, users)
+                    .thenAccept(TokenAge::requireNotRevoked)
+                    .thenApply(checked -> trusting);
         });
     }
 

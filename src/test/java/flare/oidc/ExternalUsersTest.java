@@ -8,6 +8,7 @@ import flare.iam.UserService;
 import flare.metadata.ClusterSettings;
 import flare.metadata.Command;
 import flare.metadata.FeatureLevel;
+import flare.metadata.IdentityCommand;
 import flare.metadata.InMemoryMetadata;
 import flare.metadata.rows.Replica;
 import flare.model.CanonicalId;
@@ -15,6 +16,8 @@ import flare.model.user.Change;
 import flare.model.user.ExternalLogin;
 import flare.model.user.GroupName;
 import flare.model.user.PolicyName;
+import flare.model.user.ProviderGrants;
+import flare.model.user.SessionSecret;
 import flare.model.user.TrustRule;
 import flare.model.user.UserInfo;
 import flare.model.user.UserName;
@@ -22,7 +25,9 @@ import flare.model.user.UserProfile;
 import flare.object.service.MetadataUserService;
 import flare.telemetry.audit.AuditEntry;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -57,7 +62,7 @@ class ExternalUsersTest extends ProviderFixture {
     ExternalUsersTest(@TempDir Path directory) throws IOException {
         replica = new Replica(directory);
         metadata = new InMemoryMetadata(new ClusterSettings(1, 1 << 20, "x"), clock::millis, 11, replica.state());
-        users = new MetadataUserService(metadata, Duration.ofSeconds(5));
+        users = new MetadataUserService(metadata, Duration.ofSeconds(5), clock);
         people = new ExternalUsers(users);
         await(users.policies().putGroup(ADMINS, Change.none()));
         await(users.policies().putGroup(DEVS, Change.none()));
@@ -82,9 +87,12 @@ class ExternalUsersTest extends ProviderFixture {
         assertThat(groupsAfter(withGroups("adm"))).containsExactly(ADMINS);
     }
 
-    @Test
-    void tokenDoesNotRestoreWhatAnAdministratorRemovedLater() {
-        finishUpgrade();
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void tokenDoesNotRestoreWhatAnAdministratorRemovedLater(boolean isFinalized) {
+        if (isFinalized) {
+            finishUpgrade();
+        }
         UserInfo anna = await(people.logIn(withGroups("adm", "dev")));
         Providers.Verified unused = withGroups("adm", "dev");
 
@@ -94,9 +102,12 @@ class ExternalUsersTest extends ProviderFixture {
         assertThat(groupsAfter(withGroups("adm", "dev"))).containsExactly(ADMINS, DEVS);
     }
 
-    @Test
-    void tokenFromBeforeTheEndOfSessionsOnlyRemovesGroups() {
-        finishUpgrade();
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void tokenFromBeforeTheEndOfSessionsOnlyRemovesGroups(boolean isFinalized) {
+        if (isFinalized) {
+            finishUpgrade();
+        }
         UserInfo anna = await(people.logIn(withGroups("dev")));
         Providers.Verified unused = withGroups("adm");
         await(users.endSessions(anna.id()));
@@ -104,9 +115,12 @@ class ExternalUsersTest extends ProviderFixture {
         assertFails(people.logInWithToken(unused), DENIED, "only a newer token");
     }
 
-    @Test
-    void endOfSessionsRejectsEarlierTokensOfAPerson() {
-        finishUpgrade();
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void endOfSessionsRejectsEarlierTokensOfAPerson(boolean isFinalized) {
+        if (isFinalized) {
+            finishUpgrade();
+        }
         Providers.Verified older = withGroups("dev");
         await(users.endSessions(await(people.logInWithToken(older)).id()));
 
@@ -115,8 +129,9 @@ class ExternalUsersTest extends ProviderFixture {
         assertFails(people.logInWithToken(older), DENIED, "were ended");
     }
 
-    @Test
-    void endOfSessionsRejectsEarlierTokensOfAWorkload() {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void endOfSessionsRejectsEarlierTokensOfAWorkload(boolean isFinalized) {
         UserProfile job = new UserProfile(
                 new CanonicalId("a".repeat(CanonicalId.LENGTH)),
                 new UserName("job"),
@@ -126,8 +141,9 @@ class ExternalUsersTest extends ProviderFixture {
         await(users.endSessions(job.id()));
         await(users.changeTrustRules(
                 job.id(), Change.adding(List.of(new TrustRule("corp", Map.of("sub", "subject-1"))))));
-        assertThatThrownBy(() -> await(users.endSessions(job.id()))).hasMessageContaining("feature level 12");
-        finishUpgrade();
+        if (isFinalized) {
+            finishUpgrade();
+        }
         await(users.endSessions(job.id()));
         long now = clock.instant().getEpochSecond();
         Function<Map<String, ?>, CompletionStage<WebIdentities.Identity>> assume =
@@ -141,20 +157,82 @@ class ExternalUsersTest extends ProviderFixture {
         assertThat(await(assume.apply(Map.of())).user().id()).isEqualTo(job.id());
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void revocationByAnOlderVersionRejectsEarlierTokens(boolean removes) {
+        Providers.Verified older = withGroups("dev");
+        CanonicalId id = await(people.logInWithToken(older)).id();
+        await(metadata.submit(
+                removes
+                        ? new Command.RemoveUser(id)
+                        : new IdentityCommand.SetSessionSecret(id, SessionSecret.random(new SecureRandom()), true)));
+        startNewVersion();
+
+        assertFails(people.logInWithToken(older), DENIED, "Request a new token");
+        assertThat(await(users.findByOrigin("corp", "subject-1")).isEmpty()).isEqualTo(removes);
+        finishUpgrade();
+        assertThat(groupsAfter(withGroups("dev"))).containsExactly(DEVS);
+        assertFails(people.logInWithToken(older), DENIED, "Request a new token");
+    }
+
     @Test
-    void revocationThatATokenCouldUndoFailsBeforeTheUpgradeIsFinished() {
+    void upgradeKeepsOtherTokensValidButLetsThemRestoreNothing() {
         Providers.Verified older = withGroups("adm", "dev");
-        CanonicalId id = await(people.logIn(older)).id();
+        CanonicalId id = await(people.logInWithToken(older)).id();
+        await(metadata.submit(new IdentityCommand.ChangeUser(id, Change.none(), Change.removing(List.of(ADMINS)))));
+        await(users.enable(id, false));
+        startNewVersion();
 
-        assertThatThrownBy(
-                        () -> await(users.policies().changeUser(id, Change.none(), Change.removing(List.of(ADMINS)))))
-                .hasMessageContaining("flare user disable anna@corp");
-        assertThatThrownBy(() -> await(users.endSessions(id))).hasMessageContaining("feature level 12");
-        assertThat(await(users.find(id)).orElseThrow().groups()).containsExactly(DEVS);
-        assertThat(await(users.find(id)).orElseThrow().sessionGeneration()).isOne();
-
-        assertThatThrownBy(() -> await(users.remove(id))).hasMessageContaining("disabled instead of removed");
         assertFails(people.logInWithToken(older), DENIED, "is disabled");
+        await(users.enable(id, true));
+        assertThat(groupsAfter(older)).containsExactly(DEVS);
+    }
+
+    @Test
+    void restartKeepsATokenThatFollowsARecordedEndOfSessions() {
+        await(users.endSessions(await(people.logIn(withGroups("dev"))).id()));
+        Providers.Verified later = withGroups("dev");
+        startNewVersion();
+
+        assertThat(groupsAfter(later)).containsExactly(DEVS);
+    }
+
+    @Test
+    void endOfSessionsRejectsALongLivedTokenWithoutAnIssueTime() {
+        finishUpgrade();
+        Providers.Verified older = undatedToken(Duration.ofDays(30));
+        await(users.endSessions(await(people.logInWithToken(older)).id()));
+        clock.move(Duration.ofSeconds(2));
+
+        assertFails(people.logInWithToken(older), DENIED, "were ended");
+        assertThat(groupsAfter(undatedToken(Duration.ofDays(30)))).containsExactly(DEVS);
+        clock.move(Duration.ofDays(29));
+        assertFails(people.logInWithToken(older), DENIED, "were ended");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"groups", "policy"})
+    void referenceInsteadOfAClaimLiftsNoDeny(String claim) {
+        PolicyName deny = new PolicyName("dev");
+        String document = """
+                {"Statement": [{"Effect": "Deny", "Action": "s3:*", "Resource": "*"}]}""";
+        await(users.policies().putPolicy(deny, document.getBytes(StandardCharsets.UTF_8)));
+        await(users.policies().putGroup(DEVS, Change.adding(List.of(deny))));
+        CanonicalId id = await(people.logIn(token(Map.of(claim, List.of("adm", "dev", "readonly")))))
+                .id();
+        await(users.policies().changeUser(id, Change.adding(List.of(new PolicyName("readwrite"))), Change.none()));
+        Map<String, ?> reference = Map.of("_claim_names", Map.of(claim, "src1"));
+
+        assertFails(people.logIn(token(reference)), DENIED, "too many groups");
+        assertFails(people.logInWithToken(token(reference)), DENIED, "too many groups");
+        assertThat(await(users.find(id)).orElseThrow().providerGrants())
+                .isEqualTo(
+                        claim.equals("groups")
+                                ? new ProviderGrants(Set.of(), Set.of(DEVS))
+                                : new ProviderGrants(Set.of(deny), Set.of()));
+
+        await(users.policies().changeUser(id, Change.adding(List.of(deny)), Change.adding(List.of(DEVS))));
+        assertThat(await(people.logIn(token(reference))).id()).isEqualTo(id);
     }
 
     @ParameterizedTest
@@ -219,9 +297,12 @@ class ExternalUsersTest extends ProviderFixture {
         assertThat(groupsAfter(token(Map.of("groups", "cn=a,dc=corp")))).containsExactly(DEVS);
     }
 
-    @Test
-    void nameOfARemovedUserReturnsOnlyToTheSamePersonWithANewToken() {
-        finishUpgrade();
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void nameOfARemovedUserReturnsOnlyToTheSamePersonWithANewToken(boolean isFinalized) {
+        if (isFinalized) {
+            finishUpgrade();
+        }
         Providers.Verified older = withGroups("dev");
         UserInfo anna = await(people.logIn(older));
         await(users.remove(anna.id()));
@@ -278,6 +359,17 @@ class ExternalUsersTest extends ProviderFixture {
 
         assertThat(groupsAfter(token)).containsExactly(DEVS);
         assertThat(token.claims().all("groups")).isEmpty();
+    }
+
+    /** Uses another instance of the service, so that the tests see only the stored time. */
+    private void startNewVersion() {
+        clock.move(Duration.ofSeconds(1));
+        new MetadataUserService(metadata, Duration.ofSeconds(5), clock).recordUpgrade();
+    }
+
+    private Providers.Verified undatedToken(Duration lifetime) {
+        return await(providers.verify(mock.token(
+                Map.of("groups", "dev", "exp", clock.instant().plus(lifetime).getEpochSecond()))));
     }
 
     private void finishUpgrade() {

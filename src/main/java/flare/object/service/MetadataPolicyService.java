@@ -25,12 +25,12 @@ final class MetadataPolicyService implements PolicyService {
 
     private final Metadata metadata;
     private final Duration commitTimeout;
-    private final UnrecordedRevocations unrecorded;
+    private final RevocationRecords revocations;
 
-    MetadataPolicyService(Metadata metadata, Duration commitTimeout) {
+    MetadataPolicyService(Metadata metadata, Duration commitTimeout, RevocationRecords revocations) {
         this.metadata = metadata;
         this.commitTimeout = commitTimeout;
-        this.unrecorded = new UnrecordedRevocations(metadata);
+        this.revocations = revocations;
     }
 
     @Override
@@ -93,7 +93,7 @@ final class MetadataPolicyService implements PolicyService {
         IdentityCommand change = new IdentityCommand.ChangeUser(user, policies, groups);
         return policies.remove().isEmpty() && groups.remove().isEmpty()
                 ? done(change)
-                : unrecorded.applyAndReport(user, info -> info.origin().isPresent(), () -> done(change));
+                : revocations.record(user, RevocationRecords.Kind.WITHDRAWAL).thenCompose(recorded -> done(change));
     }
 
     private CompletionStage<Void> done(IdentityCommand command) {

@@ -31,6 +31,7 @@ import flare.model.user.UserProfile;
 import flare.object.common.Failures;
 import java.security.SecureRandom;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -44,13 +45,22 @@ public final class MetadataUserService implements UserService {
 
     private final Metadata metadata;
     private final Duration commitTimeout;
-    private final UnrecordedRevocations unrecorded;
+    private final RevocationRecords revocations;
     private final SharedPolicyCache cache = new SharedPolicyCache();
 
     public MetadataUserService(Metadata metadata, Duration commitTimeout) {
+        this(metadata, commitTimeout, InstantSource.system());
+    }
+
+    public MetadataUserService(Metadata metadata, Duration commitTimeout, InstantSource clock) {
         this.metadata = metadata;
         this.commitTimeout = commitTimeout;
-        this.unrecorded = new UnrecordedRevocations(metadata);
+        this.revocations = new RevocationRecords(metadata, commitTimeout, clock);
+    }
+
+    /** Records that an older version, which stored no revocation times, may have run until now. */
+    public void recordUpgrade() {
+        revocations.recordUpgrade();
     }
 
     @Override
@@ -141,14 +151,9 @@ public final class MetadataUserService implements UserService {
 
     @Override
     public CompletionStage<Void> remove(CanonicalId user) {
-        return unrecorded.findAffected(user).thenCompose(found -> {
-            if (found.flatMap(UserInfo::origin).isEmpty()) {
-                return done(new Command.RemoveUser(user));
-            }
-            return enable(user, false).thenRun(() -> {
-                throw UnrecordedRevocations.notRemoved(found.orElseThrow());
-            });
-        });
+        return revocations
+                .record(user, RevocationRecords.Kind.REMOVAL)
+                .thenCompose(recorded -> done(new Command.RemoveUser(user)));
     }
 
     @Override
@@ -188,6 +193,20 @@ public final class MetadataUserService implements UserService {
 
     @Override
     public CompletionStage<UserInfo> logInExternal(ExternalLogin login) {
+        return findByOrigin(login.identity().provider(), login.identity().subject())
+                .thenCompose(user ->
+                        user.isPresent() ? CompletableFuture.completedFuture(false) : revocations.isNameReserved(login))
+                .thenCompose(isReserved -> {
+                    if (isReserved) {
+                        throw new FlareException(
+                                Fault.USER_ALREADY_EXISTS,
+                                "The name " + login.profile().name() + " belonged to another user");
+                    }
+                    return submitLogin(login);
+                });
+    }
+
+    private CompletionStage<UserInfo> submitLogin(ExternalLogin login) {
         return done(new IdentityCommand.LogInExternal(login, newSessionSecret()))
                 .thenCompose(done -> findByOrigin(
                         login.identity().provider(), login.identity().subject()))
@@ -218,15 +237,24 @@ public final class MetadataUserService implements UserService {
 
     @Override
     public CompletionStage<Void> endSessions(CanonicalId user) {
-        return unrecorded.applyAndReport(
-                user,
-                info -> info.origin().isPresent() || !info.trustRules().isEmpty(),
-                () -> done(new IdentityCommand.SetSessionSecret(user, newSessionSecret(), true)));
+        return revocations
+                .record(user, RevocationRecords.Kind.END_OF_SESSIONS)
+                .thenCompose(recorded -> done(new IdentityCommand.SetSessionSecret(user, newSessionSecret(), true)));
+    }
+
+    @Override
+    public CompletionStage<TokenCutoffs> findTokenCutoffs(String provider, String subject, Optional<UserInfo> user) {
+        return revocations.findCutoffs(provider, subject, user);
+    }
+
+    @Override
+    public CompletionStage<Duration> raiseTokenLifetime(String provider, Duration observed) {
+        return revocations.raiseTokenLifetime(provider, observed);
     }
 
     @Override
     public PolicyService policies() {
-        return new MetadataPolicyService(metadata, commitTimeout);
+        return new MetadataPolicyService(metadata, commitTimeout, revocations);
     }
 
     private static SessionSecret newSessionSecret() {
