@@ -126,7 +126,7 @@ final class Secrets {
             }
             rejectLink(previous, "flare.cluster-secret-file");
             Optional<DiskCopies.Content> existing =
-                    Files.exists(previous) ? copies.readOther(previous) : Optional.empty();
+                    Files.notExists(previous) ? Optional.empty() : copies.readOther(previous);
             return ClusterSecretCopies.create(
                     copies, existing.map(ClusterSecretCopies::text).orElseGet(() -> generate(settings)));
         } catch (IOException e) {

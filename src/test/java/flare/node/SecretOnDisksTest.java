@@ -59,6 +59,14 @@ class SecretOnDisksTest {
     }
 
     @Test
+    void optingInGeneratesNoSecretAfterAFailedLookup() throws IOException {
+        Files.createSymbolicLink(dataDir, dataDir);
+
+        assertThatThrownBy(this::start).hasMessageContaining("Cannot keep the cluster secret");
+        assertThat(copy(0)).doesNotExist();
+    }
+
+    @Test
     void optingInCopiesTheExistingSecretAndThenIgnoresItsFile() throws IOException {
         Path original = Files.writeString(Files.createDirectory(dataDir).resolve("cluster-secret"), OLD + "\n");
         assertEverywhere(start(), OLD);

@@ -58,6 +58,18 @@ class SecretsTest {
     }
 
     @Test
+    void aFailedLookupDoesNotGenerateANewSecret() throws IOException {
+        // A link to itself makes the lookup fail without showing that the file is missing.
+        Path file = directory.resolve("cluster-secret");
+        Files.createSymbolicLink(file, file);
+
+        assertThatThrownBy(() -> load(""))
+                .hasMessageContainingAll("flare.cluster-secret-file", file.toString())
+                .hasMessageNotContaining("Cannot create");
+        assertThat(file).isSymbolicLink();
+    }
+
+    @Test
     void aByteOrderMarkIsNotPartOfTheRootSecret() throws IOException {
         Path file = Files.writeString(directory.resolve("root"), "\uFEFFroot-secret-123\r\n");
         Settings settings =
