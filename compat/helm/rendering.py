@@ -104,13 +104,16 @@ MISTAKES: list[tuple[str, dict[str, object]]] = [
     ("stored in a ConfigMap", {"settings": {"audit.webhook.url": "https://user:secret@logs.invalid"}}),
     ("stored in a ConfigMap", {"settings": {"audit.webhook.url": "https://logs.invalid/in?a=b&api_key=secret"}}),
     ("Use clientSecretRef", {"settings": {"flare": {"oidc": {"corp": {"client-secret": "secret"}}}}}),
-    ("unknown group opps", {"groups": {"ops": {}}, "users": {"anna": {"groups": ["opps"]}}}),
     ("unknown limit reprots", {"users": {"anna": {"keys": [KEY | {"limit": "reprots"}]}}}),
     ("nobody could log in", {"oidc": {"providers": {"corp": PROVIDER}}}),
     ("or audience", {"oidc": {"providers": {"corp": {"issuer": "https://sso.example.com"}}}}),
-    ("needs trustedProxies", CONSOLE),
     ("overlaps with hosts.s3", {"hosts": {"s3": "s3.example.com", "websites": "example.com"}}),
     ("NodePort or LoadBalancer", {"service": {"nodePort": 30900}}),
+]
+# Values that can work, and the warning in the release notes.
+WARNINGS: list[tuple[str, dict[str, object]]] = [
+    ("unknown group opps", {"groups": {"ops": {}}, "users": {"anna": {"groups": ["opps"]}}}),
+    ("needs trustedProxies", CONSOLE),
 ]
 # A text that the output must contain, and the values that produce it.
 ACCEPTED: list[tuple[str, dict[str, object]]] = [
@@ -164,6 +167,9 @@ def check_rendering(api: ControlPlane) -> None:
     expect("/etc/flare/keys/keys/hook" in output and 'path: "keys/hook"' in output, "the Secret of a target is not mounted")
     api.kubectl("create", "--dry-run=server", "--validate=strict", "--warnings-as-errors", "--filename=-", stdin=render(BUILT_IN_KINDS))
     check_values(render)
+    for text, values in WARNINGS:
+        notes = api.helm("install", "example", CHART, "--dry-run=client", "--values=-", stdin=json.dumps(MINIMAL | values))
+        expect(text in notes, f"the notes lack '{text}'")
     print(f"    {output.count('---')} resources rendered twice, {len(MISTAKES) + len(INVALID_BUCKET_SETTINGS)} mistakes rejected")
     check_lower_replicas(api)
 

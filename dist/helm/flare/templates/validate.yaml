@@ -63,10 +63,6 @@
 
 {{- /* A required value can also come from settings or extraEnv. */ -}}
 {{- $overrides := printf "%s\n%s" (include "flare.settings" .) (toJson .Values.extraEnv) -}}
-{{- $hasProxies := or .Values.trustedProxies (regexMatch "(?i)trusted.proxies" $overrides) -}}
-{{- if and .Values.hosts.console (or .Values.ingress.enabled .Values.httpRoute.enabled) (not $hasProxies) -}}
-{{- fail "hosts.console needs trustedProxies, or the console rejects every login. List the addresses of the proxy's pods, such as [10.244.0.0/16]." -}}
-{{- end -}}
 {{- range $providerName, $provider := .Values.oidc.providers -}}
 {{- if not (regexMatch (printf "(?i)oidc[._](%s[._])?(groups|policy.claim|client.id|audience)\\b" $providerName) $overrides) -}}
 {{- if not (or (get $provider "client-id") $provider.audience) -}}
@@ -109,11 +105,6 @@
 {{- range $policy := get $user "policies" | default list -}}
 {{- if not (has $policy $known) -}}
 {{- fail (printf "users.%s names the unknown policy %s. Use one of: %s." $userName $policy (sortAlpha $known | join ", ")) -}}
-{{- end -}}
-{{- end -}}
-{{- range $group := get $user "groups" | default list -}}
-{{- if not (hasKey ($.Values.groups | default dict) $group) -}}
-{{- fail (printf "users.%s names the unknown group %s. Correct the name, or add '%s: {}' to groups, which keeps the policies of an existing group." $userName $group $group) -}}
 {{- end -}}
 {{- end -}}
 {{- $limits := concat $known (keys ($.Values.namedPolicies | default dict)) (list "none") -}}
