@@ -92,6 +92,9 @@ final class ApiRole {
         local.adoptCluster(state.clusterId());
         // Until the level is raised, the previous start may have been one of an older version.
         boolean isUpgrading = !opened.createdCluster() && state.featureLevel() < FeatureLevel.REVOCATIONS;
+        Optional<RootAccount> root = Secrets.root(settings.s3());
+        boolean credentialsMissing = RootCredentialsFlag.recordOrDetectMissing(
+                settings, metadata, local.nodes().keySet());
 
         KnownNodes nodes = new KnownNodes(
                 system, settings, metadata, new ConnectedDataNodes(local.nodes(), clients), state.settings());
@@ -115,7 +118,6 @@ final class ApiRole {
         if (isUpgrading && state.featureLevel() >= FeatureLevel.IDENTITY) {
             users.recordUpgrade();
         }
-        Optional<RootAccount> root = Secrets.root(settings.s3());
         settings.s3().rootSecretKeyFile().ifPresent(Secrets::warnOfUnexpectedContent);
         Providers providers = new Providers(
                 settings.oidc(), Clock.systemUTC(), system.dispatchers().lookup(DispatcherSelector.blocking()));
@@ -127,7 +129,6 @@ final class ApiRole {
                 users,
                 providers);
         S3Server s3 = new S3Server(system, settings, metrics, audit, services, root);
-        boolean credentialsMissing = RootCredentialsFlag.recordOrDetectMissing(settings, metadata);
         if (credentialsMissing) {
             s3.endpoint().rejectProxiedRequests();
             adminPort.rejectProxiedRequests();
@@ -200,7 +201,9 @@ final class ApiRole {
                 opened::hasInitialLevel,
                 refreshNodes,
                 opened.createdCluster(),
-                warnings);
+                isUpgrading && root.isEmpty() && !credentialsMissing
+                        ? List.of(RootCredentialsFlag.UPGRADE_WARNING)
+                        : warnings);
     }
 
     /** Logs the numbers of the nodes whose disks are no longer listed, which only the metadata knows. */

@@ -5,6 +5,8 @@ import flare.metadata.Command;
 import flare.metadata.Metadata;
 import flare.metadata.Query;
 import java.time.Duration;
+import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -19,6 +21,10 @@ final class RootCredentialsFlag {
             + " machine has full access, and requests through a proxy are rejected. Restart it with"
             + " FLARE_ROOT_ACCESS_KEY and FLARE_ROOT_SECRET_KEY, or with the MinIO variables that it used before";
 
+    static final String UPGRADE_WARNING = "this store runs without root credentials, so every local program and every"
+            + " client of a local proxy has full access. The previous version did not record whether it had credentials."
+            + " If it had, restart with FLARE_ROOT_ACCESS_KEY and FLARE_ROOT_SECRET_KEY";
+
     private static final Logger LOG = LoggerFactory.getLogger(RootCredentialsFlag.class);
     private static final String NAME = "root-credentials";
     private static final Duration READ_LIMIT = Duration.ofSeconds(60);
@@ -26,17 +32,17 @@ final class RootCredentialsFlag {
 
     private RootCredentialsFlag() {}
 
-    /** Sets the flag if this process has credentials. Returns true if it has none although the flag is set. */
-    static boolean recordOrDetectMissing(Settings settings, Metadata metadata) {
+    /** Sets the flag if the store has or had credentials. Returns true if it had them, but this process has none. */
+    static boolean recordOrDetectMissing(Settings settings, Metadata metadata, Set<UUID> ownNodes) {
         boolean isSet = Await.started("Reading the metadata", metadata.readStale(new Query.GetWorker(NAME)), READ_LIMIT)
                 .paused();
-        if (!settings.s3().hasCredentials()) {
-            return isSet;
-        }
-        if (!isSet) {
+        boolean hasCredentials = settings.s3().hasCredentials();
+        Set<UUID> boundNodes = settings.node().advertise().isEmpty() ? ownNodes : Set.of();
+        if (!isSet && (hasCredentials || new CredentialTraces(metadata, boundNodes).exist())) {
             set(metadata);
+            return !hasCredentials;
         }
-        return false;
+        return isSet && !hasCredentials;
     }
 
     /** A store that cannot write must still start, so a failure is left to the next start. */
