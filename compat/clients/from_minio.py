@@ -241,7 +241,6 @@ def check_before_writing(c: Context, m: Migration) -> None:
         report = m.guide("Check", 1, "--ca-file certs/public.crt")
         for bucket, words in (
             ("backups", "COMPLIANCE retention cannot be undone"),
-            ("hidden", "--keys"),
             ("photos", "incomplete multipart uploads"),
             ("special", "cannot exclude prefixes"),
             ("history", m.blocks["Notifications"].strip()),
@@ -275,7 +274,7 @@ def check_copy(c: Context, m: Migration) -> None:
     with c.step("IM1: boto3 sees only the reported differences", needed=True):
         before = m.boto3(m.old, "describe", *BUCKETS)
         report = m.guide("Copy", 1, "--remove")
-        require_only(differences(before, m.boto3(m.new, "describe", *BUCKETS)), REPORTED.keys() | AFTER_FINAL_RUN)
+        require_only(differences(before, m.boto3(m.new, "describe", *BUCKETS)), REPORTED.keys() | AFTER_FINAL_RUN | {"hidden/a/b"})
         for subject, words in REPORTED.values():
             require_entry(report + logged, subject, words)
     with c.step("IM2: an unchanged source costs no write"):
@@ -289,9 +288,9 @@ def check_copy(c: Context, m: Migration) -> None:
         m.boto3(m.old, "change")
         require_entry(m.guide("Copy", 1), "history", "--remove")
         require_only(m.differences("history"), {"history/page", "history?lifecycle"})
-    with c.step("a key that MinIO hides is imported by name"):
-        m.guide("Keys that MinIO does not list", 0)
+    with c.step("a key that MinIO hides is imported, and can also be named"):
         equal(c.run("mc", "cat", "new/hidden/a/b"), c.run("mc", "cat", "old/hidden/a/b"))
+        m.guide("Keys that MinIO does not list", 0)
 
 
 def check_locks_and_expiry(c: Context, m: Migration) -> None:

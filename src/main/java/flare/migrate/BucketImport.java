@@ -14,11 +14,13 @@ import flare.model.ByteSize;
 import flare.model.text.Plurals;
 import flare.remote.Endpoint;
 import flare.s3.LocalClient;
+import java.io.IOException;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.EnumSet;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -90,17 +92,33 @@ final class BucketImport {
         this.sink = new FlareSink(context.target(), name);
         this.results = new PassResults(subject, state == State.FINISHED, context.report(), context.progress());
         this.scannedObjects = minio.map(admin -> admin.scannedObjects(name)).orElse(0L);
+        this.risks = new ImportRisks(notes, options, state == State.FINISHED);
         this.listing = new SourceListing(
                 source,
                 settings.has(Setting.VERSIONING),
                 minio.isPresent() ? List.of() : source.findOmittedKeys(),
-                options.selection().keys().getOrDefault(name, List.of()));
-        this.risks = new ImportRisks(notes, options, state == State.FINISHED);
+                options.selection().keys().getOrDefault(name, List.of()),
+                minio.map(this::findHiddenKeys).orElse(Map.of()));
         this.survey = new Survey(0, context.clock().instant());
         this.finished = state == State.FINISHED;
         if (state != State.ABSENT) {
             settingsCopy.readTarget();
         }
+    }
+
+    private Map<String, Map<String, Long>> findHiddenKeys(MinioAdmin minio) {
+        HiddenKeys hidden = new HiddenKeys();
+        try {
+            HiddenKeys.requireWithinLimit(scannedObjects);
+            minio.requireInspection();
+            hidden.search(source.list(), (pattern, visitor) -> minio.inspect(name, pattern, visitor));
+        } catch (IOException e) {
+            risks.addFailedSearch(
+                    String.valueOf(e.getMessage()),
+                    minio.scanTime(),
+                    !hidden.found().isEmpty());
+        }
+        return hidden.found();
     }
 
     private void requireOwnMark(String url) {

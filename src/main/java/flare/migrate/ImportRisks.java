@@ -3,6 +3,7 @@ package flare.migrate;
 import flare.migrate.ImportOptions.Flag;
 import flare.model.ByteSize;
 import flare.model.text.Plurals;
+import java.time.Instant;
 import java.util.Optional;
 import java.util.function.Consumer;
 
@@ -37,6 +38,20 @@ final class ImportRisks {
         forecast.filter(due -> due.versions() > 0)
                 .ifPresent(due -> notes.difference("After the final run, the lifecycle rules immediately expire "
                         + Plurals.count(due.versions(), "version") + " with " + new ByteSize(due.bytes()).format()));
+    }
+
+    /** A failed search for hidden keys blocks the import only if the bucket is known to have such keys. */
+    void addFailedSearch(String reason, Optional<Instant> scanTime, boolean hasFoundKeys) {
+        String message = "Cannot search for hidden keys: " + reason
+                + ". MinIO does not list a key such as a/b if an object a exists."
+                + scanTime.map(time -> " Its count from " + time + " includes such keys only if it has one drive.")
+                        .orElse("")
+                + " Search MinIO's drives before the final run, as docs/from-minio.md describes";
+        if (hasFoundKeys) {
+            addUnchecked(message);
+        } else {
+            notes.unchecked(message);
+        }
     }
 
     void checkHiddenKeys(Survey survey, long scannedObjects) {

@@ -3,14 +3,17 @@ package flare.migrate;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import flare.admin.json.AdminJson;
+import flare.remote.RemoteException;
 import flare.remote.RemoteRequest;
 import flare.remote.RemoteResponse;
 import flare.remote.S3Client;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.time.DateTimeException;
 import java.time.Instant;
 import java.time.OffsetDateTime;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /** The read-only calls to MinIO's admin API, for what the S3 API does not reveal. */
 final class MinioAdmin {
@@ -89,6 +92,38 @@ final class MinioAdmin {
         byte[] body = response.body();
         boolean isZip = response.isSuccess() && body.length > 2 && body[0] == 'P' && body[1] == 'K';
         return isZip ? Optional.of(body) : Optional.empty();
+    }
+
+    /** Throws if this version of MinIO, the credentials or a proxy do not allow {@link #inspect} with a pattern. */
+    void requireInspection() throws IOException {
+        AtomicBoolean matches = new AtomicBoolean();
+        inspect(
+                ".minio.sys",
+                "format.jso?",
+                (path, content) -> matches.compareAndSet(false, path.endsWith("/format.json")));
+        if (!matches.get()) {
+            throw new IOException("this version of MinIO cannot search its drives");
+        }
+    }
+
+    /** Reads the matching files of a bucket from all drives, as {@code mc support inspect} does. A retry repeats files. */
+    void inspect(String bucket, String pattern, InspectArchive.Visitor visitor) throws IOException {
+        RemoteRequest request = RemoteRequest.of("GET", PATH + "inspect-data")
+                .parameter("volume", bucket)
+                .parameter("file", pattern);
+        try {
+            client.retries().run(() -> {
+                try {
+                    InspectArchive.forEachFile(client.download(request).body(), visitor);
+                } catch (IOException e) {
+                    throw new UncheckedIOException(e);
+                }
+            });
+        } catch (UncheckedIOException e) {
+            throw e.getCause();
+        } catch (RemoteException e) {
+            throw new IOException(e.getMessage(), e);
+        }
     }
 
     private static JsonNode json(RemoteResponse response) {

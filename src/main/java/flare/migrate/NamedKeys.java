@@ -7,22 +7,21 @@ import java.util.Deque;
 import java.util.Iterator;
 import java.util.List;
 import java.util.NoSuchElementException;
-import java.util.Optional;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A listing that also contains the current versions of keys that the source may omit. MinIO omits the key {@code a/b}
+ * A listing that also contains the keys that the source may omit. MinIO omits the key {@code a/b}
  * from all listings if an object {@code a} exists, although it serves both.
  */
 final class NamedKeys implements Iterator<KeyVersions> {
 
     private final Iterator<KeyVersions> listing;
     private final Deque<String> named;
-    private final Function<String, Optional<Version>> lookup;
+    private final Function<String, List<Version>> lookup;
     private @Nullable KeyVersions listed;
 
-    NamedKeys(Iterator<KeyVersions> listing, List<String> keys, Function<String, Optional<Version>> lookup) {
+    NamedKeys(Iterator<KeyVersions> listing, List<String> keys, Function<String, List<Version>> lookup) {
         this.listing = listing;
         this.named = new ArrayDeque<>(
                 keys.stream().distinct().sorted(KeyVersions.KEY_ORDER).toList());
@@ -40,7 +39,7 @@ final class NamedKeys implements Iterator<KeyVersions> {
         if (!named.isEmpty() && (head == null || KeyVersions.KEY_ORDER.compare(named.element(), head.key()) < 0)) {
             listed = head;
             String key = named.remove();
-            return new KeyVersions(key, lookup.apply(key).stream().toList());
+            return new KeyVersions(key, lookup.apply(key));
         }
         if (head == null) {
             throw new NoSuchElementException();

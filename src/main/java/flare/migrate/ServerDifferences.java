@@ -31,19 +31,12 @@ record ServerDifferences(ImportContext context) {
                         + ". Set flare.s3.region to the region that your clients use"));
     }
 
-    /** No API finds hidden keys reliably: with several drives, even MinIO's scanner skips them. */
     private void reportScan(MinioAdmin minio) {
         if (!minio.revealsUsage()) {
             addUnchecked("Cannot read MinIO's admin API. The import may overlook quotas, keys that MinIO does not"
                     + " list, and buckets that the credentials may not use. Use MinIO's root credentials, and a URL"
                     + " that does not block /minio/admin");
         }
-        addUnchecked(
-                "MinIO does not list a key such as a/b if an object a exists, so the import cannot rule out such hidden keys."
-                        + minio.scanTime()
-                                .map(time -> " MinIO's count from " + time + " includes them only if it has one drive.")
-                                .orElse("")
-                        + " Search MinIO's drives for them before the final run, as docs/from-minio.md describes");
     }
 
     private void reportRootCredentials() {

@@ -174,10 +174,12 @@ public final class S3Client {
                 : response;
     }
 
-    /** Requests an object without retries, and streams its data. */
+    /** Requests an object, or a file from MinIO's admin API, without retries, and streams its data. */
     public Download download(RemoteRequest request) {
         HttpResponse<ByteStream> response = exchange(request, routes.choose(request));
-        if (response.statusCode() / 100 != 2 || !ExpectedResponse.describesObject(response.headers())) {
+        boolean isExpected = request.path().startsWith(RemoteRequest.MINIO_ADMIN_PATH)
+                || ExpectedResponse.describesObject(response.headers());
+        if (response.statusCode() / 100 != 2 || !isExpected) {
             throw failure(read(request, response));
         }
         return new Download(response.statusCode(), response.headers(), response.body());

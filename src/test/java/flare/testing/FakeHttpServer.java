@@ -19,6 +19,8 @@ import java.util.function.Function;
 /** A server on the loopback address that answers with a function. It also accepts requests in the form for a proxy. */
 public final class FakeHttpServer implements AutoCloseable {
 
+    private static final String BINARY_TYPE = "application/octet-stream; charset=ISO-8859-1";
+
     public record Request(String method, URI uri, Headers headers) {
 
         /** Returns an empty string for an absent header. */
@@ -42,6 +44,10 @@ public final class FakeHttpServer implements AutoCloseable {
 
         public static Response ok(String body) {
             return new Response(200, body, Map.of());
+        }
+
+        public static Response ok(byte[] body) {
+            return ok(new String(body, StandardCharsets.ISO_8859_1)).with("content-type", BINARY_TYPE);
         }
 
         public static Response error(int status, String code) {
@@ -77,7 +83,11 @@ public final class FakeHttpServer implements AutoCloseable {
     }
 
     private static void send(HttpExchange exchange, Response response) throws IOException {
-        byte[] body = response.body().getBytes(StandardCharsets.UTF_8);
+        byte[] body = response.body()
+                .getBytes(
+                        response.headers().containsValue(BINARY_TYPE)
+                                ? StandardCharsets.ISO_8859_1
+                                : StandardCharsets.UTF_8);
         response.headers().forEach(exchange.getResponseHeaders()::set);
         exchange.getResponseHeaders().set("content-length", Integer.toString(body.length));
         // A reused connection would wait for a delayed acknowledgment in each response.

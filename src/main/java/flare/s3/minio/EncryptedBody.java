@@ -28,14 +28,15 @@ import javax.crypto.spec.SecretKeySpec;
  * A fragment's nonce ends with a little-endian counter from 1. Its associated data is a flag that marks the last
  * fragment, followed by the tag of an empty message under counter 0.
  */
-final class EncryptedBody {
+public final class EncryptedBody {
 
     private static final int SALT_BYTES = 32;
     private static final int NONCE_BYTES = 8;
     private static final int HEADER_BYTES = SALT_BYTES + 1 + NONCE_BYTES;
     private static final int FRAGMENT_BYTES = 16 * 1024;
     private static final int TAG_BYTES = 16;
-    private static final int KEY_BYTES = 32;
+    public static final int KEY_BYTES = 32;
+    public static final int ENCRYPTED_FRAGMENT_BYTES = FRAGMENT_BYTES + TAG_BYTES;
     private static final int PBKDF2_ROUNDS = 8192;
     private static final byte LAST_FRAGMENT = (byte) 0x80;
 
@@ -56,6 +57,18 @@ final class EncryptedBody {
                 password -> argon2 ? Argon2.deriveKey(password, salt, KEY_BYTES) : pbkdf2(password, salt));
     }
 
+    /** Creates the cipher for a stream without a header, which uses AES with this key and a nonce of zeros. */
+    public EncryptedBody(byte[] key) {
+        this.algorithm = PBKDF2_AES;
+        this.key = key.clone();
+        this.nonce = new byte[NONCE_BYTES];
+    }
+
+    /** Decrypts one fragment of a stream. Throws INVALID_REQUEST if it was changed, or if the stream was truncated. */
+    public byte[] decryptFragment(byte[] fragment, int counter, boolean isLast) {
+        return transformFragment(Cipher.DECRYPT_MODE, fragment, counter, isLast);
+    }
+
     /** Throws INVALID_REQUEST unless the body has this format. */
     static void requireFormat(byte[] body) {
         if (body.length < HEADER_BYTES + TAG_BYTES || !(needsArgon2(body) || body[SALT_BYTES] == PBKDF2_AES)) {
@@ -71,7 +84,7 @@ final class EncryptedBody {
     static byte[] decrypt(byte[] body, SecretKey secret) {
         requireFormat(body);
         byte[] fragments = Arrays.copyOfRange(body, HEADER_BYTES, body.length);
-        return new EncryptedBody(body, secret).transform(Cipher.DECRYPT_MODE, fragments, FRAGMENT_BYTES + TAG_BYTES);
+        return new EncryptedBody(body, secret).transform(Cipher.DECRYPT_MODE, fragments, ENCRYPTED_FRAGMENT_BYTES);
     }
 
     /** Encrypts with PBKDF2, which every client accepts and which needs no memory. */
@@ -87,23 +100,27 @@ final class EncryptedBody {
     }
 
     private byte[] transform(int mode, byte[] input, int fragmentBytes) {
+        ByteArrayOutputStream output = new ByteArrayOutputStream();
+        int offset = 0;
+        int counter = 1;
+        do {
+            int end = Math.min(offset + fragmentBytes, input.length);
+            output.writeBytes(
+                    transformFragment(mode, Arrays.copyOfRange(input, offset, end), counter++, end == input.length));
+            offset = end;
+        } while (offset < input.length);
+        return output.toByteArray();
+    }
+
+    private byte[] transformFragment(int mode, byte[] fragment, int counter, boolean isLast) {
+        if (mode == Cipher.DECRYPT_MODE && fragment.length < TAG_BYTES) {
+            throw undecryptable();
+        }
         try {
-            byte[] emptyTag = cipher(Cipher.ENCRYPT_MODE, 0).doFinal();
-            ByteArrayOutputStream output = new ByteArrayOutputStream();
-            int offset = 0;
-            int counter = 1;
-            do {
-                int length = Math.min(fragmentBytes, input.length - offset);
-                if (mode == Cipher.DECRYPT_MODE && length < TAG_BYTES) {
-                    throw undecryptable();
-                }
-                Cipher cipher = cipher(mode, counter++);
-                cipher.updateAAD(new byte[] {offset + length == input.length ? LAST_FRAGMENT : 0});
-                cipher.updateAAD(emptyTag);
-                output.writeBytes(cipher.doFinal(input, offset, length));
-                offset += length;
-            } while (offset < input.length);
-            return output.toByteArray();
+            Cipher cipher = cipher(mode, counter);
+            cipher.updateAAD(new byte[] {isLast ? LAST_FRAGMENT : 0});
+            cipher.updateAAD(cipher(Cipher.ENCRYPT_MODE, 0).doFinal());
+            return cipher.doFinal(fragment);
         } catch (AEADBadTagException e) {
             throw undecryptable();
         } catch (GeneralSecurityException e) {

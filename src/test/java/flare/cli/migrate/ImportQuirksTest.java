@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BiFunction;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -85,6 +86,34 @@ class ImportQuirksTest {
         assertThat(run(1, "--final", "--skip-users")).contains("counted 2 objects");
     }
 
+    @ParameterizedTest
+    @CsvSource({"key/b", "key/1/2/3/4/5"})
+    void copiesAllVersionsOfAKeyThatMinioHides(String key) {
+        hideInMinio(key);
+        assertThat(run(0, "--final", "--skip-users")).doesNotContain("hidden keys");
+        assertThat(get("/" + key)).isEqualTo("v000000000002");
+        assertThat(get("/" + key + "?versionId=" + MinioDrive.OLDER)).isEqualTo("v000000000009");
+        run(0, "--final", "--skip-users");
+    }
+
+    @Test
+    void staysOpenIfAHiddenVersionIsUnreadable() {
+        hideInMinio("key/b");
+        addFilter((request, response) -> request.parameters().containsValue(MinioDrive.OLDER.toString())
+                ? Response.error(400, "InvalidRequest")
+                : response);
+        assertThat(run(1, "--final", "--skip-users")).contains("key 'key/b'", "not finished");
+    }
+
+    @Test
+    void staysOpenIfTheSearchFailsAfterFindingAHiddenKey() {
+        hideInMinio("key/b");
+        addFilter((request, response) -> request.parameters().containsValue("*/*/*/xl.meta")
+                ? new Response(200, response.body().substring(0, response.body().length() - 1), response.headers())
+                : response);
+        assertThat(run(1, "--final", "--skip-users")).contains("damaged or incomplete", "not finished");
+    }
+
     @Test
     void verdictClaimsOnlyWhatWasChecked() {
         assertThat(run(0)).contains("No listed version is missing");
@@ -140,16 +169,19 @@ class ImportQuirksTest {
         assertThat(get("?lifecycle")).contains("36500");
     }
 
-    @Test
-    void retriesASettingAfterAnErrorWithStatus200() {
+    @ParameterizedTest
+    @CsvSource({"lifecycle", "object-lock"})
+    void retriesASettingAfterAnErrorWithStatus200(String setting) {
+        source.settings.put("object-lock", Response.ok("""
+                <ObjectLockConfiguration><ObjectLockEnabled>Enabled</ObjectLockEnabled><Rule><DefaultRetention>
+                <Mode>GOVERNANCE</Mode><Days>36500</Days></DefaultRetention></Rule></ObjectLockConfiguration>"""));
         source.settings.put("lifecycle", Response.ok(LIFECYCLE));
         AtomicBoolean hasFailed = new AtomicBoolean();
-        source.filter =
-                (request, response) -> request.parameters().containsKey("lifecycle") && !hasFailed.getAndSet(true)
-                        ? Response.error(200, "InternalError")
-                        : response;
+        source.filter = (request, response) -> request.parameters().containsKey(setting) && !hasFailed.getAndSet(true)
+                ? Response.error(200, "InternalError")
+                : response;
         run(0, "--final");
-        assertThat(get("?lifecycle")).contains("36500");
+        assertThat(get("?" + setting)).contains("36500");
     }
 
     @ParameterizedTest
@@ -338,6 +370,23 @@ class ImportQuirksTest {
                 "bucketsUsageInfo": {"%s": {"objectsCount": %d}}}""".formatted(bucket, objects);
         source.filter = (request, response) ->
                 request.uri().getPath().endsWith("/datausageinfo") ? Response.ok(usage) : response;
+    }
+
+    private void hideInMinio(String key) {
+        source.put(key);
+        source.hiddenKey = key;
+        setMinioCount(1);
+        addFilter((request, response) -> request.uri().getPath().endsWith("/inspect-data")
+                ? Response.ok(new MinioDrive(key)
+                        .inspect(
+                                request.parameters().getOrDefault("volume", ""),
+                                request.parameters().getOrDefault("file", "")))
+                : response);
+    }
+
+    private void addFilter(BiFunction<Request, Response, Response> next) {
+        BiFunction<Request, Response, Response> first = source.filter;
+        source.filter = (request, response) -> next.apply(request, first.apply(request, response));
     }
 
     private void failDownloads(Predicate<Request> selected, Response failure) {

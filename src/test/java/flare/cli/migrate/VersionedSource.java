@@ -26,6 +26,7 @@ final class VersionedSource implements AutoCloseable {
     volatile BiFunction<Request, Response, Response> filter = (request, response) -> response;
     volatile boolean encodesMarker = true;
     volatile boolean ignoresVersionMarker;
+    volatile String hiddenKey = "";
 
     private final String bucket;
 
@@ -82,7 +83,7 @@ final class VersionedSource implements AutoCloseable {
         List<Entry> remaining = new ArrayList<>();
         versions.tailMap(after, true).forEach((key, newest) -> {
             for (int number = newest; number >= (listsVersions ? 1 : newest); number--) {
-                if (!key.equals(after) || id(number).compareTo(afterId) < 0) {
+                if (!key.equals(hiddenKey) && (!key.equals(after) || id(number).compareTo(afterId) < 0)) {
                     remaining.add(new Entry(key, number));
                 }
             }
