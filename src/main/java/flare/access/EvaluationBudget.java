@@ -13,7 +13,7 @@ final class EvaluationBudget {
     /** Allows a thousand checks of several thousand ordinary patterns each. */
     static final long MAX_STEPS = 100_000_000;
 
-    /** For the analysis of a policy outside of a request. */
+    /** The budget for analyzing a policy outside of a request. */
     static final EvaluationBudget UNLIMITED = new EvaluationBudget();
 
     private final AtomicLong spent = new AtomicLong();

@@ -17,7 +17,7 @@ import java.util.stream.Stream;
  */
 final class RestrictionGaps {
 
-    /** Each action with its counterpart for versions. */
+    /** Maps each action to the corresponding action for versions. */
     private static final List<Map.Entry<String, String>> VERSIONED = List.of(
             Map.entry("s3:DeleteObject", "s3:DeleteObjectVersion"),
             Map.entry("s3:GetObject", "s3:GetObjectVersion"),

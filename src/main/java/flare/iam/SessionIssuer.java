@@ -47,7 +47,7 @@ public final class SessionIssuer {
     /**
      * Issues a session of an access key whose signature has been verified. The session keeps the key's limit, and ends
      * no later than the key. A session of temporary credentials also keeps their policies, and has the same parent and
-     * signing key, so everything that ends them ends it too. Throws INVALID_ARGUMENT if the policies are too large.
+     * signing key, so revoking them also revokes the new session. Throws INVALID_ARGUMENT if the policies are too large.
      */
     public CompletionStage<TemporaryCredentials> issue(AccessKeyId accessKey, Account account, SessionRequest request) {
         Principal principal = account.principal();

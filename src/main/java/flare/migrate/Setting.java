@@ -69,7 +69,7 @@ enum Setting {
         RemoteRequest get = RemoteRequest.bucket("GET", bucket);
         RemoteResponse response = client.query(get.subresource(subresource));
         if (response.status() == 404 && response.isBlank() && !isFromStore(response)) {
-            // Both Garage and a proxy without a route respond like this, so ask again once the store has responded.
+            // This response can come from Garage or from a proxy without a route. Retry once the store responds.
             client.send(get.parameter("encoding-type", "url").parameter("max-keys", "1"));
             response = client.query(get.subresource(subresource));
         }

@@ -50,7 +50,7 @@ final class SourceListing {
         return complete(source.list(), observer);
     }
 
-    /** Like {@link #list}, but also checks the paging, unless it is known to omit keys that the lookups fully replace. */
+    /** Like {@link #list}, but also checks the paging. Skips the check if lookups already replace the omitted keys. */
     Iterator<KeyVersions> listChecked(Consumer<KeyVersions> observer, Consumer<String> onMismatch) {
         return versioned || omittedKeys.isEmpty() ? complete(source.listChecked(onMismatch), observer) : list(observer);
     }

@@ -16,7 +16,7 @@ final class HeaderChanges {
     private static final String STORAGE_CLASS = "x-amz-storage-class";
     private static final int DEFAULT_MAX_METADATA_BYTES = 2048;
 
-    /** The classes that Flare accepts by default. */
+    /** The storage classes that Flare accepts by default. */
     private static final Set<String> STORAGE_CLASSES =
             Set.of("STANDARD", "STANDARD_IA", "ONEZONE_IA", "INTELLIGENT_TIERING", "REDUCED_REDUNDANCY", "GLACIER_IR");
 

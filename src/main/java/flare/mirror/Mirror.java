@@ -43,10 +43,10 @@ public final class Mirror {
     public record Limits(int parallelism, RateLimit rate, RetryPolicy retries) {}
 
     /**
-     * The reaction to failed steps.
+     * Determines how failed steps are handled.
      *
      * @param skipsFailedVersions true if no later pass will copy a failed version, so that newer ones must not wait
-     * @param isStoreUp checks with other objects if the store that has returned this failure still works
+     * @param isStoreUp reads other objects to check whether the store that returned the failure still works
      */
     public record FailurePolicy(boolean skipsFailedVersions, Predicate<RemoteException> isStoreUp) {}
 
@@ -186,7 +186,7 @@ public final class Mirror {
         }
 
         /**
-         * Damaged objects cause the same errors as an outage, so only other objects can decide. Each failure is checked
+         * Damaged objects cause the same errors as an outage, so read other objects to distinguish them. Every failure is checked
          * if no later pass will repeat its step.
          */
         private boolean isOutage(RemoteException failure) {
@@ -202,7 +202,7 @@ public final class Mirror {
             return !failures.isStoreUp().test(failure);
         }
 
-        /** Fails as Flare would for a version from the future. */
+        /** Rejects a version that is dated in the future, as Flare would. */
         private void requireStorableDate(Step.Copy copy) {
             Instant date = Instant.ofEpochMilli(copy.orderMillis());
             if (date.isAfter(clock.instant().plus(Replica.MAX_AHEAD))) {

@@ -75,7 +75,7 @@ final class RemoteListing implements Iterator<KeyVersions> {
                 : new RemoteListing(client, bucket, Operation.OBJECTS_V1, OptionalInt.empty());
     }
 
-    /** Waits for the first page. A full page counts, because the store may wrongly call it the last one. */
+    /** Waits for the first page. Returns true for any full page, because the store may wrongly mark it as the last. */
     boolean mayHaveSeveralPages() {
         return hasNext() && (nextPage != null || entries.size() >= USUAL_PAGE_ENTRIES);
     }

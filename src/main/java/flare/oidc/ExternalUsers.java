@@ -136,7 +136,7 @@ final class ExternalUsers {
                         : CompletableFuture.failedFuture(failure));
     }
 
-    /** The mapping rejects more names than fit into a command, and the state machine more than a user may have. */
+    /** Returns true if the login has too many groups or policies for one command or for one user. */
     private static boolean isOverLimit(Throwable failure) {
         return FlareException.unwrap(failure) instanceof OidcException || hasFault(failure, Fault.LIMIT_EXCEEDED);
     }

@@ -14,7 +14,7 @@ public record WriteProof(S3Client client, RemoteResponse response) {
     private static final Set<String> STORE_HEADERS =
             Set.of("x-amz-request-id", "x-amz-version-id", "x-amz-delete-marker");
 
-    /** Sends a write without a result, and retries until Flare itself has acknowledged it. */
+    /** Sends a write whose response has no body, and retries until Flare itself has acknowledged it. */
     public static RemoteResponse sendToFlare(S3Client client, RemoteRequest request) {
         return client.retries().call(() -> new WriteProof(client, client.sendOnce(request)).requireAcknowledgment());
     }
@@ -32,7 +32,7 @@ public record WriteProof(S3Client client, RemoteResponse response) {
                 .orElseThrow(this::unconfirmed);
     }
 
-    /** Checks a write without a result, at a store that is known to send its own headers. */
+    /** Checks a write whose response has no body. The store must be one that sends S3's response headers. */
     public RemoteResponse requireAcknowledgment() {
         requireAcknowledgmentOr(() -> false);
         return response;

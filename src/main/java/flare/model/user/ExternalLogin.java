@@ -18,7 +18,7 @@ public record ExternalLogin(
         Set<GroupName> groups,
         Source source) {
 
-    /** The way in which the claims arrived, which determines if they can be outdated. The names are stored. */
+    /** The source of the claims, which determines whether they can be outdated. The constants' names are stored. */
     public enum Source {
         /** The source of every login below feature level 12. */
         UNKNOWN,
@@ -26,7 +26,7 @@ public record ExternalLogin(
         BROWSER,
         /** A client has presented a token with an issue time. */
         TOKEN,
-        /** A client has presented a token without an issue time. The identity has that of the previous login. */
+        /** A client has presented a token without an issue time. The identity keeps the previous login's time. */
         UNDATED_TOKEN;
 
         public boolean mayBeOutdated() {

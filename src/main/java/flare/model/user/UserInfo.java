@@ -23,7 +23,7 @@ import java.util.TreeSet;
  * @param origin present if the user was created by a login at an identity provider
  * @param sessionSecret empty until the user first needs one
  * @param sessionGeneration the number of times that the user's sessions have been ended
- * @param sessionsEndedMillis a provider's token that was issued until this time gets no session; 0 if none is rejected
+ * @param sessionsEndedMillis a provider's token that was issued at or before this time gets no session; 0 if unset
  */
 public record UserInfo(
         UserProfile profile,

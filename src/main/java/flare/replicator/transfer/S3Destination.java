@@ -185,7 +185,7 @@ record S3Destination(
     private Optional<StoreObject> head(RemoteRequest request) {
         RemoteResponse response = remote.client().query(request);
         if (!WriteProof.hasStoreHeader(response)) {
-            // The response may be a proxy's. Its 404 or its own page must not cause a change to be skipped.
+            // A proxy may have sent the response. A proxy's 404 or web page must not cause a change to be skipped.
             remote.requireVersioning();
         }
         return response.status() == 404 ? Optional.empty() : Optional.of(describe(response));

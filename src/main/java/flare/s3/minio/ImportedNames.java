@@ -19,7 +19,7 @@ import java.util.function.BiFunction;
  */
 public final class ImportedNames {
 
-    /** With the source's label, this begins the Id of an imported policy, and names the mark of an imported group. */
+    /** The prefix of an imported policy's Id and of an imported group's mark. The source's label follows it. */
     public static final String MARK_PREFIX = "imported-from-";
 
     private final PolicyService policies;
@@ -67,7 +67,7 @@ public final class ImportedNames {
             for (String name : Set.copyOf(names)) {
                 if (text.endsWith("-" + name)) {
                     String mark = MARK_PREFIX + text.substring(0, text.length() - name.length() - 1);
-                    // If both have the mark, then MinIO had both names, and nothing was renamed.
+                    // If the import has marked both names, then both existed in MinIO and neither was renamed.
                     done = done.thenCompose(earlier -> hasMark.apply(text, mark)
                             .thenAcceptBoth(hasMark.apply(name, mark), (ofCandidate, ofName) -> {
                                 if (ofCandidate && !ofName) {
