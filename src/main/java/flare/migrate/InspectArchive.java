@@ -1,8 +1,12 @@
 package flare.migrate;
 
-import flare.model.FlareException;
+import static flare.io.FragmentCipher.FRAGMENT_BYTES;
+import static flare.io.FragmentCipher.KEY_BYTES;
+import static flare.io.FragmentCipher.NONCE_BYTES;
+import static flare.io.FragmentCipher.TAG_BYTES;
+
+import flare.io.FragmentCipher;
 import flare.remote.ByteStream;
-import flare.s3.minio.EncryptedBody;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -11,13 +15,15 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
+import javax.crypto.AEADBadTagException;
+import javax.crypto.Cipher;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Decrypts a response of MinIO's {@code inspect-data} as it arrives.
  *
  * <pre>
- *   format (1 byte) | key | a zip file in the fragments of {@link EncryptedBody}
+ *   format (1 byte) | key | a zip file in the fragments of {@link FragmentCipher}
  * </pre>
  */
 final class InspectArchive extends InputStream {
@@ -31,7 +37,7 @@ final class InspectArchive extends InputStream {
     }
 
     private final ByteStream body;
-    private final EncryptedBody cipher;
+    private final FragmentCipher cipher;
     private @Nullable ByteBuffer received = ByteBuffer.allocate(0);
     private InputStream decrypted = InputStream.nullInputStream();
     private byte[] nextFragment;
@@ -39,12 +45,13 @@ final class InspectArchive extends InputStream {
 
     private InspectArchive(ByteStream body) throws IOException {
         this.body = body;
-        byte[] header = receive(1 + EncryptedBody.KEY_BYTES);
-        this.nextFragment = receive(EncryptedBody.ENCRYPTED_FRAGMENT_BYTES);
+        byte[] header = receive(1 + KEY_BYTES);
+        this.nextFragment = receive(FRAGMENT_BYTES + TAG_BYTES);
         if (nextFragment.length == 0 || header[0] != FORMAT) {
             throw new IOException("the response has an unknown format");
         }
-        this.cipher = new EncryptedBody(Arrays.copyOfRange(header, 1, header.length));
+        this.cipher = new FragmentCipher(
+                FragmentCipher.Algorithm.AES, Arrays.copyOfRange(header, 1, header.length), new byte[NONCE_BYTES]);
     }
 
     /** Visits each file and closes the body. Throws if the archive is incomplete. */
@@ -59,7 +66,7 @@ final class InspectArchive extends InputStream {
                 visitor.visit(entry.getName(), zip);
             }
             archive.transferTo(OutputStream.nullOutputStream());
-        } catch (FlareException | IllegalArgumentException e) {
+        } catch (IllegalArgumentException e) {
             throw new IOException("the response is damaged or incomplete", e);
         }
     }
@@ -77,8 +84,14 @@ final class InspectArchive extends InputStream {
     private InputStream current() throws IOException {
         if (decrypted.available() == 0 && nextFragment.length > 0) {
             byte[] fragment = nextFragment;
-            nextFragment = receive(EncryptedBody.ENCRYPTED_FRAGMENT_BYTES);
-            decrypted = new ByteArrayInputStream(cipher.decryptFragment(fragment, ++counter, nextFragment.length == 0));
+            nextFragment = receive(FRAGMENT_BYTES + TAG_BYTES);
+            try {
+                decrypted = new ByteArrayInputStream(
+                        cipher.transform(Cipher.DECRYPT_MODE, fragment, ++counter, nextFragment.length == 0));
+            } catch (AEADBadTagException e) {
+                // The exception is unchecked, so that a visitor cannot mistake it for damage to a single file.
+                throw new IllegalArgumentException("Cannot decrypt fragment " + counter, e);
+            }
         }
         return decrypted;
     }

@@ -1,11 +1,16 @@
 package flare.s3.minio;
 
+import static flare.io.FragmentCipher.FRAGMENT_BYTES;
+import static flare.io.FragmentCipher.KEY_BYTES;
+import static flare.io.FragmentCipher.NONCE_BYTES;
+import static flare.io.FragmentCipher.TAG_BYTES;
+
+import flare.io.FragmentCipher;
 import flare.model.Fault;
 import flare.model.FlareException;
 import flare.sigv4.SecretKey;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.util.Arrays;
@@ -13,10 +18,7 @@ import java.util.Random;
 import javax.crypto.AEADBadTagException;
 import javax.crypto.Cipher;
 import javax.crypto.SecretKeyFactory;
-import javax.crypto.spec.GCMParameterSpec;
-import javax.crypto.spec.IvParameterSpec;
 import javax.crypto.spec.PBEKeySpec;
-import javax.crypto.spec.SecretKeySpec;
 
 /**
  * The format of the encrypted bodies in MinIO's admin API. The password is the caller's secret key.
@@ -25,48 +27,28 @@ import javax.crypto.spec.SecretKeySpec;
  *   salt (32 bytes) | algorithm (1) | nonce (8) | fragments of up to 16 KiB, each followed by a tag (16)
  * </pre>
  *
- * A fragment's nonce ends with a little-endian counter from 1. Its associated data is a flag that marks the last
- * fragment, followed by the tag of an empty message under counter 0.
+ * @see FragmentCipher
  */
-public final class EncryptedBody {
+final class EncryptedBody {
 
     private static final int SALT_BYTES = 32;
-    private static final int NONCE_BYTES = 8;
     private static final int HEADER_BYTES = SALT_BYTES + 1 + NONCE_BYTES;
-    private static final int FRAGMENT_BYTES = 16 * 1024;
-    private static final int TAG_BYTES = 16;
-    public static final int KEY_BYTES = 32;
-    public static final int ENCRYPTED_FRAGMENT_BYTES = FRAGMENT_BYTES + TAG_BYTES;
     private static final int PBKDF2_ROUNDS = 8192;
-    private static final byte LAST_FRAGMENT = (byte) 0x80;
 
     private static final byte ARGON2_AES = 0;
     private static final byte ARGON2_CHACHA = 1;
     private static final byte PBKDF2_AES = 2;
 
-    private final byte algorithm;
-    private final byte[] key;
-    private final byte[] nonce;
+    private final FragmentCipher cipher;
 
     private EncryptedBody(byte[] header, SecretKey secret) {
         byte[] salt = Arrays.copyOf(header, SALT_BYTES);
         boolean argon2 = needsArgon2(header);
-        this.algorithm = header[SALT_BYTES];
-        this.nonce = Arrays.copyOfRange(header, SALT_BYTES + 1, HEADER_BYTES);
-        this.key = secret.deriveKey(
-                password -> argon2 ? Argon2.deriveKey(password, salt, KEY_BYTES) : pbkdf2(password, salt));
-    }
-
-    /** Creates the cipher for a stream without a header, which uses AES with this key and a nonce of zeros. */
-    public EncryptedBody(byte[] key) {
-        this.algorithm = PBKDF2_AES;
-        this.key = key.clone();
-        this.nonce = new byte[NONCE_BYTES];
-    }
-
-    /** Decrypts one fragment of a stream. Throws INVALID_REQUEST if it was changed, or if the stream was truncated. */
-    public byte[] decryptFragment(byte[] fragment, int counter, boolean isLast) {
-        return transformFragment(Cipher.DECRYPT_MODE, fragment, counter, isLast);
+        this.cipher = new FragmentCipher(
+                header[SALT_BYTES] == ARGON2_CHACHA ? FragmentCipher.Algorithm.CHACHA : FragmentCipher.Algorithm.AES,
+                secret.deriveKey(
+                        password -> argon2 ? Argon2.deriveKey(password, salt, KEY_BYTES) : pbkdf2(password, salt)),
+                Arrays.copyOfRange(header, SALT_BYTES + 1, HEADER_BYTES));
     }
 
     /** Throws INVALID_REQUEST unless the body has this format. */
@@ -84,7 +66,7 @@ public final class EncryptedBody {
     static byte[] decrypt(byte[] body, SecretKey secret) {
         requireFormat(body);
         byte[] fragments = Arrays.copyOfRange(body, HEADER_BYTES, body.length);
-        return new EncryptedBody(body, secret).transform(Cipher.DECRYPT_MODE, fragments, ENCRYPTED_FRAGMENT_BYTES);
+        return new EncryptedBody(body, secret).transform(Cipher.DECRYPT_MODE, fragments, FRAGMENT_BYTES + TAG_BYTES);
     }
 
     /** Encrypts with PBKDF2, which every client accepts and which needs no memory. */
@@ -113,35 +95,11 @@ public final class EncryptedBody {
     }
 
     private byte[] transformFragment(int mode, byte[] fragment, int counter, boolean isLast) {
-        if (mode == Cipher.DECRYPT_MODE && fragment.length < TAG_BYTES) {
-            throw undecryptable();
-        }
         try {
-            Cipher cipher = cipher(mode, counter);
-            cipher.updateAAD(new byte[] {isLast ? LAST_FRAGMENT : 0});
-            cipher.updateAAD(cipher(Cipher.ENCRYPT_MODE, 0).doFinal());
-            return cipher.doFinal(fragment);
+            return cipher.transform(mode, fragment, counter, isLast);
         } catch (AEADBadTagException e) {
             throw undecryptable();
-        } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("The JDK lacks the cipher for algorithm " + algorithm, e);
         }
-    }
-
-    private Cipher cipher(int mode, int counter) throws GeneralSecurityException {
-        byte[] iv = ByteBuffer.allocate(NONCE_BYTES + Integer.BYTES)
-                .order(ByteOrder.LITTLE_ENDIAN)
-                .put(nonce)
-                .putInt(counter)
-                .array();
-        if (algorithm == ARGON2_CHACHA) {
-            Cipher cipher = Cipher.getInstance("ChaCha20-Poly1305");
-            cipher.init(mode, new SecretKeySpec(key, "ChaCha20"), new IvParameterSpec(iv));
-            return cipher;
-        }
-        Cipher cipher = Cipher.getInstance("AES/GCM/NoPadding");
-        cipher.init(mode, new SecretKeySpec(key, "AES"), new GCMParameterSpec(TAG_BYTES * Byte.SIZE, iv));
-        return cipher;
     }
 
     private static byte[] pbkdf2(byte[] password, byte[] salt) {
