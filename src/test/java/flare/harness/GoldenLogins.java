@@ -10,11 +10,15 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.util.Map;
 
 /** A withdrawn policy, ended sessions and a removed user of an identity provider (feature level 12), for the tests of stored data. */
-record GoldenLogins(MockProvider provider, URI objects, URI admin) {
+record GoldenLogins(MockProvider provider, URI objects, URI admin, long issuedSeconds) {
 
-    private static final long ISSUED_SECONDS = 1_700_000_000;
+    static final long ISSUED_SECONDS = 1_700_000_000;
     private static final String DORA = "/admin/users/dora@corp";
     private static final HttpClient HTTP = HttpClient.newHttpClient();
+
+    GoldenLogins(MockProvider provider, URI objects, URI admin) {
+        this(provider, objects, admin, ISSUED_SECONDS);
+    }
 
     /** Creates the users, which works below level 12 too. */
     void createUsers() throws Exception {
@@ -44,7 +48,7 @@ record GoldenLogins(MockProvider provider, URI objects, URI admin) {
 
     private String logIn(String subject, String name) throws Exception {
         String token = provider.token(Map.of(
-                "sub", subject, "preferred_username", name, "iat", ISSUED_SECONDS, "policy", "readonly,writeonly"));
+                "sub", subject, "preferred_username", name, "iat", issuedSeconds, "policy", "readonly,writeonly"));
         URI call = objects.resolve("/?Action=AssumeRoleWithWebIdentity&WebIdentityToken=" + token);
         return HTTP.send(HttpRequest.newBuilder(call).build(), BodyHandlers.ofString())
                 .body();

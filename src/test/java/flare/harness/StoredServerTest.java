@@ -13,6 +13,7 @@ import java.net.http.HttpRequest;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Objects;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.io.TempDir;
@@ -54,6 +55,7 @@ class StoredServerTest {
         try (InputStream stored = StoredServerTest.class.getResourceAsStream(archive)) {
             GoldenServer.unpack(Objects.requireNonNull(stored, archive), directory);
         }
+        long issuedSeconds = GoldenLogins.ISSUED_SECONDS;
         try (Flare flare = start()) {
             if (level < FeatureLevel.REPLICAS) {
                 new GoldenImport(new GoldenServer(flare.objects())).assertRejected();
@@ -63,7 +65,9 @@ class StoredServerTest {
             }
             assertWhole(flare, level);
             if (level == 11) {
-                logins(flare).createUsers();
+                // A first login needs a token that was issued after the upgrade.
+                issuedSeconds = Instant.now().getEpochSecond() + 1;
+                logins(flare, issuedSeconds).createUsers();
             }
             new GoldenServer(flare.objects()).put("/open/later", "later");
             assertThat(featureLevel(flare))
@@ -86,10 +90,10 @@ class StoredServerTest {
                 new GoldenEvents(again.objects(), again.admin()).write();
             }
             if (level == 11) {
-                logins(again).revoke();
+                logins(again, issuedSeconds).revoke();
             }
             if (level >= 11) {
-                logins(again).assertRevoked();
+                logins(again, issuedSeconds).assertRevoked();
             }
             if (level >= 7) {
                 new GoldenServer(again.objects()).assertSuccessorIsReused(again.admin());
@@ -131,8 +135,8 @@ class StoredServerTest {
                 .asInt();
     }
 
-    private GoldenLogins logins(Flare flare) {
-        return new GoldenLogins(provider, flare.objects(), flare.admin());
+    private GoldenLogins logins(Flare flare, long issuedSeconds) {
+        return new GoldenLogins(provider, flare.objects(), flare.admin(), issuedSeconds);
     }
 
     private Flare start() {
