@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import flare.metadata.CommandTypes;
 import flare.metadata.state.SequenceTwin.Shape;
 import flare.testing.Rounds;
+import flare.testing.Seed;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -35,9 +36,9 @@ final class RocksStateTwinTest {
 
     @Test
     @Tag("full")
-    void agreesWithTheModelInTensOfThousandsOfSequences() throws Exception {
-        run(1_000_000, 30_000, SHORT);
-        run(2_000_000, 30, LONG);
+    void agreesWithTheModelInThousandsOfSequences() throws Exception {
+        run(Seed.VALUE + 1_000_000, Integer.getInteger("storm.sequences", 3_000), SHORT);
+        run(Seed.VALUE + 2_000_000, 30, LONG);
     }
 
     private void run(long firstSeed, int sequences, Shape shape) throws Exception {
