@@ -101,6 +101,7 @@ public final class EntryCodec {
         byte[] stamp = flare.metadata.wire.Entry.newBuilder()
                 .setStampMillis(time.stampMillis())
                 .setSurelyMillis(time.earliestMillis() == Long.MAX_VALUE ? 0 : time.earliestMillis())
+                .setDisputed(time.disputed())
                 .build()
                 .toByteArray();
         ByteArrayOutputStream joined = new ByteArrayOutputStream(encoded.length + stamp.length);
@@ -152,6 +153,8 @@ public final class EntryCodec {
                     CommandSpecs.read(operation)));
         }
         long earliest = entry.getSurelyMillis();
-        return new Entry(new LogTime(entry.getStampMillis(), earliest == 0 ? Long.MAX_VALUE : earliest), commands);
+        return new Entry(
+                new LogTime(entry.getStampMillis(), earliest == 0 ? Long.MAX_VALUE : earliest, entry.getDisputed()),
+                commands);
     }
 }

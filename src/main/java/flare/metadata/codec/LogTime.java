@@ -1,13 +1,26 @@
 package flare.metadata.codec;
 
+import java.time.Duration;
+
 /**
  * The time at which the leader accepted an entry.
  *
  * @param stampMillis the log time, which is used for dates and expiry. Only {@code ResetTime} sets it back.
  * @param earliestMillis a lower bound on the real time. It is less than the log time if a clock jumped ahead. Object
  *     locks are checked against this bound, so that a wrong clock cannot cause the loss of locked data.
+ * @param disputed true if half of the known clocks are more than {@link #MAX_DISAGREEMENT} ahead of the timestamp
  */
-public record LogTime(long stampMillis, long earliestMillis) {
+public record LogTime(long stampMillis, long earliestMillis, boolean disputed) {
+
+    /**
+     * The largest difference between two sources of time at which a default retention is still applied. It covers a
+     * hardware clock that is set to local time. Changing this value needs a new feature level.
+     */
+    public static final Duration MAX_DISAGREEMENT = Duration.ofDays(1);
+
+    public LogTime(long stampMillis, long earliestMillis) {
+        this(stampMillis, earliestMillis, false);
+    }
 
     /** Creates a log time for which the timestamp is assumed to be correct. */
     public static LogTime of(long stampMillis) {

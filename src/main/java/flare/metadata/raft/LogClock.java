@@ -104,9 +104,14 @@ final class LogClock {
                         Durations.format(Duration.ofMillis(clock.millis() - steadyMillis)));
             }
         }
-        return Math.max(stampMillis, logMillis) - earliestMillis > TOLERANCE_MILLIS
-                ? new LogTime(stampMillis, earliestMillis)
-                : LogTime.of(stampMillis);
+        boolean isAhead = Math.max(stampMillis, logMillis) - earliestMillis > TOLERANCE_MILLIS;
+        return new LogTime(stampMillis, isAhead ? earliestMillis : Long.MAX_VALUE, isDisputed(members));
+    }
+
+    private boolean isDisputed(Collection<Long> members) {
+        long[] known = sortedOffsets(members, monotonicMillis());
+        return known.length > 0
+                && known[known.length / 2] - known[(known.length - 1) / 2] > LogTime.MAX_DISAGREEMENT.toMillis();
     }
 
     /**
@@ -118,11 +123,7 @@ final class LogClock {
      */
     long stampMillis(Collection<Long> members, long logMillis) {
         long now = monotonicMillis();
-        long[] known = members.stream()
-                .distinct()
-                .flatMapToLong(member -> member == own ? LongStream.of(clock.millis() - now) : ahead(member))
-                .sorted()
-                .toArray();
+        long[] known = sortedOffsets(members, now);
         if (known.length == 0 || !knowsMajority(members)) {
             // Too few clocks are known, so don't advance the log time (the state machine ignores earlier timestamps).
             // Never return a log time that is ahead of the local clock, because that would end locks early and undo a
@@ -130,6 +131,15 @@ final class LogClock {
             return logMillis == 0 ? clock.millis() : Math.min(logMillis, clock.millis());
         }
         return now + known[(known.length - 1) / 2];
+    }
+
+    private long[] sortedOffsets(Collection<Long> members, long monotonicMillis) {
+        return members.stream()
+                .distinct()
+                .flatMapToLong(
+                        member -> member == own ? LongStream.of(clock.millis() - monotonicMillis) : ahead(member))
+                .sorted()
+                .toArray();
     }
 
     private boolean knowsMajority(Collection<Long> members) {

@@ -29,7 +29,7 @@ public final class ApplyContext {
         this.batch = batch;
         this.position = position;
         this.clockMillis = stamped.stampMillis();
-        this.time = new LogTime(Math.max(clockMillis, lastMillis), stamped.earliestMillis());
+        this.time = new LogTime(Math.max(clockMillis, lastMillis), stamped.earliestMillis(), stamped.disputed());
     }
 
     public EntryBatch batch() {
@@ -49,6 +49,10 @@ public final class ApplyContext {
         return Instant.ofEpochMilli(clockMillis);
     }
 
+    boolean isTimeDisputed() {
+        return time.disputed();
+    }
+
     /** Returns a lower bound on the real time. Object locks use it, so that a fast clock cannot end them early. */
     Instant earliestNow() {
         return Instant.ofEpochMilli(Math.min(time.stampMillis(), time.earliestMillis()));
@@ -56,7 +60,7 @@ public final class ApplyContext {
 
     /** Sets the log time for the remaining commands of this entry and as the starting point for the next entry. */
     void resetTime(long millis) {
-        time = new LogTime(millis, time.earliestMillis());
+        time = new LogTime(millis, time.earliestMillis(), time.disputed());
     }
 
     void startCommand(int indexInEntry) {

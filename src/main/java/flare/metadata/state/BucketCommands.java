@@ -4,6 +4,7 @@ import flare.metadata.Command;
 import flare.metadata.FeatureLevel;
 import flare.metadata.HandlerTable;
 import flare.metadata.codec.LockCodec;
+import flare.metadata.codec.LogTime;
 import flare.metadata.rows.BucketRows;
 import flare.metadata.rows.EntryBatch;
 import flare.metadata.rows.Family;
@@ -19,16 +20,12 @@ import flare.model.FlareException;
 import flare.model.VersionLock;
 import flare.model.VersionLock.Retention;
 import java.nio.ByteBuffer;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.TreeSet;
 
 /** Applies commands that create, delete and configure buckets. */
 final class BucketCommands {
-
-    /** Covers a hardware clock that is set to local time. Changing this value needs a new feature level. */
-    private static final Duration MAX_CLOCK_LAG = Duration.ofDays(1);
 
     static final HandlerTable<BucketCommands> HANDLERS = new HandlerTable<BucketCommands>()
             .on(Command.CreateBucket.class, BucketCommands::create)
@@ -178,8 +175,8 @@ final class BucketCommands {
      * Returns the start of a default retention, which is the log time. Below the feature level, it is the lower bound on
      * the real time, as in older versions. That bound shortens the retention if a clock is or was behind.
      *
-     * <p>If the clock is far behind the log time, either of them may be wrong. A guess could end the lock early or extend
-     * it by years, and neither can be undone.
+     * <p>If the clock is far behind the log time or another clock, either may be wrong. A guess could end the lock early
+     * or extend it by years, and neither can be undone.
      */
     private Instant retentionStart() {
         byte[] row = entry.batch().get(Family.META, Keys.CLUSTER);
@@ -189,9 +186,14 @@ final class BucketCommands {
         if (!usesLogTime) {
             return entry.earliestNow();
         }
+        ApplyContext.require(
+                !entry.isTimeDisputed(),
+                Fault.INVALID_BUCKET_STATE,
+                () -> "Cannot apply the bucket's default retention, because the clocks of the servers"
+                        + " differ by more than a day. Correct the wrong clock.");
         Instant now = Instant.ofEpochMilli(entry.nowMillis());
         ApplyContext.require(
-                !entry.clock().plus(MAX_CLOCK_LAG).isBefore(now),
+                !entry.clock().plus(LogTime.MAX_DISAGREEMENT).isBefore(now),
                 Fault.INVALID_BUCKET_STATE,
                 () -> "Cannot apply the bucket's default retention, because the server's clock (" + entry.clock()
                         + ") is behind the metadata time (" + now

@@ -2,8 +2,10 @@ package flare.metadata.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import flare.metadata.codec.EntryCodec;
 import flare.metadata.codec.LogTime;
 import flare.testing.SetClock;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -40,6 +42,22 @@ class LogClockTest {
         assertThat(clock.awaitsClocks(members, LOG)).isTrue();
         clock.observe(2, own.millis());
         assertThat(clock.awaitsClocks(members, LOG)).isFalse();
+    }
+
+    @Test
+    void marksTheTimeAsDisputedUntilAThirdClockDecides() throws Exception {
+        List<Long> members = List.of(1L, 2L, 3L);
+        clock.observe(2, NOW - DAY);
+        assertThat(clock.now(members, NOW - 9 * DAY).disputed()).isFalse();
+
+        clock.observe(2, NOW - 2 * DAY);
+        byte[] proposal =
+                flare.metadata.wire.Entry.newBuilder().setLevel(1).build().toByteArray();
+        byte[] entry = EntryCodec.stamp(proposal, clock.now(members, NOW - 9 * DAY));
+        assertThat(EntryCodec.decode(ByteBuffer.wrap(entry)).time().disputed()).isTrue();
+
+        clock.observe(3, NOW);
+        assertThat(clock.now(members, NOW - 9 * DAY)).isEqualTo(LogTime.of(NOW));
     }
 
     @Test

@@ -165,6 +165,18 @@ final class LockRulesTest extends VersionRulesFixture {
         assertThat(retentionAt(correct)).isCloseTo(Duration.ofDays(30), Duration.ofMinutes(1));
     }
 
+    @Test
+    void setsNoDefaultRetentionWhileTheClocksDisagreeExceptBeforeTheUpgrade() throws Exception {
+        lockable(Optional.of(new DefaultRetention(Mode.COMPLIANCE, 30, 0)));
+        LogTime disputed = new LogTime(now().toEpochMilli(), Long.MAX_VALUE, true);
+        assertThat(retentionAt(disputed)).isCloseTo(Duration.ofDays(30), Duration.ofMinutes(1));
+
+        accept(new Command.RaiseFeatureLevel(FeatureLevel.RETENTION_FROM_LOG_TIME));
+        assertThat(applyWith(disputed, put(KEY, "b", WriteCondition.NONE)))
+                .asString()
+                .contains("differ by more than a day");
+    }
+
     private Outcome applyWith(LogTime time, Command<?> command) throws Exception {
         return state.apply(new Position(TERM, ++index), time, List.of(new Envelope(0, 0, 0, command)))
                 .get(0);
