@@ -19,14 +19,20 @@ final class QueryResponder {
     private static final Logger LOG = LoggerFactory.getLogger(QueryResponder.class);
 
     private final RatisNode node;
+    private final boolean isStandalone;
     private final Executor readers = QueryThreads.start();
 
-    QueryResponder(RatisNode node) {
+    QueryResponder(RatisNode node, boolean isStandalone) {
         this.node = node;
+        this.isStandalone = isStandalone;
     }
 
     /** Returns an empty message after a failure, as older versions do, because an error would close the connection. */
     CompletableFuture<Message> respond(Message request) {
+        if (isStandalone) {
+            // The Raft port of a standalone server has no authentication, and results can contain secret keys.
+            return CompletableFuture.completedFuture(Message.EMPTY);
+        }
         byte[] query = request.getContent().substring(PREFIX.size()).toByteArray();
         return CompletableFuture.completedFuture(node)
                 .thenCompose(RatisNode::confirm)

@@ -44,7 +44,7 @@ final class StateMachineHost implements MetadataStateMachine.Host {
         this.node = node;
         this.membership = membership;
         this.directory = node.directory();
-        this.queries = new QueryResponder(node);
+        this.queries = new QueryResponder(node, settings.peers().isEmpty());
         this.isUsed = !directory.unidentified();
         this.failure = node.failure();
         this.local = replicated.local();
