@@ -11,6 +11,7 @@ import java.net.Socket;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -51,6 +52,9 @@ final class RollbackCheck {
     private static final ByteString RECORDED_INDEX = ByteString.copyFromUtf8("recorded-index ");
     private static final int CONNECT_TIMEOUT_MILLIS = 1_000;
 
+    /** Covers several rounds of an election. */
+    private static final Duration SKIP_AFTER_TIMEOUT = Duration.ofSeconds(15);
+
     /** @param committed this peer's commit index; empty if the other peer does not know it or did not respond */
     private record Response(RaftPeer peer, OptionalLong committed, boolean responded, boolean timedOut) {}
 
@@ -61,6 +65,9 @@ final class RollbackCheck {
     private final Timeouts timeouts;
     /** The peers that have responded, and know of no entry that this peer lacks. */
     private final Set<RaftPeerId> confirmed = ConcurrentHashMap.newKeySet();
+
+    /** The times at which a check before a vote last timed out, by candidate. */
+    private final Map<RaftPeerId, Long> timedOutNanos = new ConcurrentHashMap<>();
 
     private volatile long lastAtStart;
 
@@ -109,6 +116,22 @@ final class RollbackCheck {
         if (isPending(other)) {
             Response response = query(other, timeouts.first());
             evaluate(response, Math.max(lastAtStart, committed.getAsLong()));
+        }
+    }
+
+    /**
+     * Like {@link #recheck}, but skips a candidate that has just timed out. The check takes longer than the candidate waits
+     * for a vote, so a link that works in only one direction would otherwise prevent every election.
+     */
+    void recheckCandidate(RaftPeer candidate, LongSupplier committed) throws IOException {
+        long startNanos = System.nanoTime();
+        Long last = timedOutNanos.get(candidate.getId());
+        if (last != null && startNanos - last < SKIP_AFTER_TIMEOUT.toNanos()) {
+            return;
+        }
+        recheck(candidate, committed);
+        if (System.nanoTime() - startNanos >= timeouts.first().toNanos()) {
+            timedOutNanos.put(candidate.getId(), System.nanoTime());
         }
     }
 

@@ -50,7 +50,7 @@ final class RollbackWatch {
         long last = request.getCandidateLastEntry().getIndex();
         division.others().stream()
                 .filter(peer -> peer.getId().toString().equals(candidate))
-                .forEach(this::recheck);
+                .forEach(peer -> recheck(peer, true));
         return !isOlderCopy && commits.indexOf(candidate).orElse(last) <= last;
     }
 
@@ -60,15 +60,20 @@ final class RollbackWatch {
 
     private void recheckAll() {
         try {
-            division.others().forEach(this::recheck);
+            division.others().forEach(peer -> recheck(peer, false));
         } catch (FlareException e) {
             LOG.debug("The peer stopped during a rollback check", e);
         }
     }
 
-    private void recheck(RaftPeer other) {
+    private void recheck(RaftPeer other, boolean isCandidate) {
+        if (timer.isShutdown()) {
+            return;
+        }
         try {
-            if (!timer.isShutdown()) {
+            if (isCandidate) {
+                check.recheckCandidate(other, division::committed);
+            } else {
                 check.recheck(other, division::committed);
             }
         } catch (IOException e) {

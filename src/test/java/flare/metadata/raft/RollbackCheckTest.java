@@ -1,6 +1,7 @@
 package flare.metadata.raft;
 
 import static java.util.concurrent.TimeUnit.SECONDS;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -25,6 +26,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.UUID;
+import java.util.concurrent.atomic.AtomicLong;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
@@ -112,6 +114,22 @@ class RollbackCheckTest {
             RollbackCheck check = check(timeouts, at("a", silent.getLocalPort()), at("b", FreePorts.one()));
 
             assertThatCode(() -> check.check(empty, 1)).doesNotThrowAnyException();
+        }
+    }
+
+    @Test
+    void onlyTheFirstVoteWaitsForASilentCandidate() throws IOException {
+        try (ServerSocket silent = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
+            RaftPeer candidate = at("a", silent.getLocalPort());
+            RollbackCheck check = check(SHORT_THEN_LONG, candidate);
+            AtomicLong checks = new AtomicLong();
+
+            // A timeout in the background does not count, because the peer may have been switched off.
+            check.recheck(candidate, () -> 1);
+            check.recheckCandidate(candidate, checks::incrementAndGet);
+            check.recheckCandidate(candidate, checks::incrementAndGet);
+
+            assertThat(checks).hasValue(1);
         }
     }
 
