@@ -58,10 +58,15 @@ final class HiddenKeys {
             }
             IntSummaryStatistics depths =
                     listed.stream().mapToInt(key -> key.split("/", -1).length).summaryStatistics();
+            boolean isComplete = true;
             for (int depth = depths.getMin() + 1;
                     depth <= depths.getMax() + EXTRA_DEPTH || hasFilesFrom(depth, drives);
                     depth++) {
-                searchAt(depth, drives);
+                isComplete &= searchAt(depth, drives);
+            }
+            if (!isComplete) {
+                throw new IOException(
+                        "MinIO's drives did not return all listed keys, so a drive is offline or keys were deleted");
             }
         } finally {
             listed.clear();
@@ -74,7 +79,9 @@ final class HiddenKeys {
         }
     }
 
-    private void searchAt(int depth, Drives drives) throws IOException {
+    /** Returns false if listed keys are missing from the result, because MinIO silently skips a drive after an error. */
+    private boolean searchAt(int depth, Drives drives) throws IOException {
+        Set<String> visible = new HashSet<>();
         drives.inspect("*/".repeat(depth) + XlMeta.NAME, (path, content) -> {
             List<String> names = List.of(path.split("/", -1));
             if (isMetadata(path) && names.size() > depth) {
@@ -84,9 +91,15 @@ final class HiddenKeys {
                     Map<String, Long> versions = found.computeIfAbsent(key, any -> new HashMap<>());
                     readVersions(content).forEach((id, nanos) -> versions.merge(id, nanos, Math::max));
                     requireWithinLimit(found.size());
+                } else if (visible.size() < listed.size()) {
+                    visible.add(key);
                 }
             }
         });
+        return visible.size()
+                >= listed.stream()
+                        .filter(key -> key.replaceFirst("/\\z", "").split("/", -1).length == depth)
+                        .count();
     }
 
     private static boolean hasFilesFrom(int depth, Drives drives) throws IOException {

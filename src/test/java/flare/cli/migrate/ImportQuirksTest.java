@@ -97,6 +97,13 @@ class ImportQuirksTest {
     }
 
     @Test
+    void doesNotTrustASearchThatOmitsAListedKey() {
+        hideInMinio("key/b");
+        source.put("on/another-drive");
+        assertThat(run(1, "--final", "--skip-users")).contains("did not return all listed keys", "not finished");
+    }
+
+    @Test
     void staysOpenIfAHiddenVersionIsUnreadable() {
         hideInMinio("key/b");
         addFilter((request, response) -> request.parameters().containsValue(MinioDrive.OLDER.toString())
