@@ -107,8 +107,8 @@ public interface UserService {
     /** Returns the cutoffs for a token that acts as {@code user}, which is empty before the subject's first login. */
     CompletionStage<TokenCutoffs> findTokenCutoffs(String provider, String subject, Optional<UserInfo> user);
 
-    /** Stores the lifetime of a provider's token without an issue time if it is the longest so far. Returns the longest. */
-    CompletionStage<Duration> raiseTokenLifetime(String provider, Duration observed);
+    /** Stores the lifetime of a subject's token without an issue time if it is the longest so far. Returns the longest. */
+    CompletionStage<Duration> raiseTokenLifetime(String provider, String subject, Duration observed);
 
     PolicyService policies();
 

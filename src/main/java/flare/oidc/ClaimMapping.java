@@ -15,6 +15,7 @@ import java.text.Normalizer;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -124,6 +125,19 @@ final class ClaimMapping {
     /** Returns true if the token may be older than the last login or withdrawal, so that it must not add permissions. */
     boolean mayOnlyRemove() {
         return hasUnknownOrder || !mayAddGrants;
+    }
+
+    /** Returns the claimed groups and policies that the user lacks, or none if a later login has replaced these claims. */
+    ProviderGrants unappliedGrants(UserInfo user) {
+        ExternalLogin login = toWithdrawal(user.id(), ProviderGrants.NONE, ProviderGrants.NONE);
+        if (login.isSupersededBy(user.origin().orElseThrow())) {
+            return ProviderGrants.NONE;
+        }
+        Set<PolicyName> policies = new HashSet<>(policies());
+        policies.removeAll(user.attachedPolicies());
+        Set<GroupName> groups = new HashSet<>(groups());
+        groups.removeAll(user.groups());
+        return new ProviderGrants(policies, groups);
     }
 
     /** Returns all mapped groups if the provider has sent only a reference to the groups claim, and otherwise none. */

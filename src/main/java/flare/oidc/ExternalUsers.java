@@ -39,7 +39,7 @@ final class ExternalUsers {
                 .thenCompose(existing -> TokenAge.of(token, existing, users).thenCompose(age -> {
                     ClaimMapping mapping = ClaimMapping.ofToken(token, existing, age);
                     existing.ifPresentOrElse(user -> rejectOmissions(mapping, user), age::requireNotRevoked);
-                    return store(mapping, existing);
+                    return store(mapping, existing).thenCompose(user -> requireClaimedDenies(mapping, user));
                 }))
                 // The cutoffs are read again, because the sessions may have been ended during the login.
                 .thenCompose(user -> TokenAge.of(token, Optional.of(user), users)
@@ -96,6 +96,18 @@ final class ExternalUsers {
                 throw denied("Cannot determine whether a Deny applies to you. " + mapping.describePermissionClaims());
             });
         });
+    }
+
+    /** A token that is too old to add groups or policies must not get a session that lacks their Deny. */
+    private CompletionStage<UserInfo> requireClaimedDenies(ClaimMapping mapping, UserInfo user) {
+        return UnconfirmedDenies.existIn(mapping.unappliedGrants(user), users.policies())
+                .thenApply(lacksDeny -> {
+                    if (lacksDeny) {
+                        throw denied("The token names a group or policy with a Deny, but is too old to add it to user "
+                                + user.name() + ". Request a new token, or log in to the console");
+                    }
+                    return user;
+                });
     }
 
     private CompletionStage<UserInfo> create(ClaimMapping mapping) {

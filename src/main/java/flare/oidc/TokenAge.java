@@ -6,6 +6,8 @@ import flare.model.user.ExternalIdentity;
 import flare.model.user.UserInfo;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collections;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -17,7 +19,7 @@ record TokenAge(long issuedMillis, TokenCutoffs cutoffs) {
 
     /** @param user the user as whom the token acts, or empty before a person's first login */
     static CompletionStage<TokenAge> of(Providers.Verified token, Optional<UserInfo> user, UserService users) {
-        return findIssueTime(token, users)
+        return findIssueTime(token, user.isPresent(), users)
                 .thenCombine(
                         users.findTokenCutoffs(
                                 token.provider().name(), token.claims().subject(), user),
@@ -40,18 +42,21 @@ record TokenAge(long issuedMillis, TokenCutoffs cutoffs) {
     }
 
     /**
-     * Estimates a missing issue time from the longest lifetime that the provider's undated tokens have shown. The estimate
+     * Estimates a missing issue time from the longest lifetime that the subject's undated tokens have shown. The estimate
      * is never later than the token's first use. Rejecting all such tokens would lock the user out forever.
      */
-    private static CompletionStage<Instant> findIssueTime(Providers.Verified token, UserService users) {
+    private static CompletionStage<Instant> findIssueTime(
+            Providers.Verified token, boolean hasUser, UserService users) {
         Optional<Instant> issued = token.claims().time(ExternalIdentity.ISSUED_AT);
         if (issued.isPresent()) {
             return CompletableFuture.completedFuture(issued.get());
         }
         Instant expiry = token.claims().time("exp").orElseThrow();
         Duration remaining = Duration.between(token.provider().now(), expiry);
-        Duration observed = remaining.compareTo(MIN_ASSUMED_LIFETIME) > 0 ? remaining : Duration.ZERO;
-        return users.raiseTokenLifetime(token.provider().name(), observed)
-                .thenApply(longest -> expiry.minus(longest.isZero() ? MIN_ASSUMED_LIFETIME : longest));
+        Duration own = Collections.max(List.of(remaining, MIN_ASSUMED_LIFETIME));
+        // Anyone may have an account at a public provider, and must not be able to write to the Raft log.
+        Duration toStore = hasUser && own.compareTo(MIN_ASSUMED_LIFETIME) > 0 ? own : Duration.ZERO;
+        return users.raiseTokenLifetime(token.provider().name(), token.claims().subject(), toStore)
+                .thenApply(longest -> expiry.minus(Collections.max(List.of(longest, own))));
     }
 }

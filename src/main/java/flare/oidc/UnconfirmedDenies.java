@@ -14,9 +14,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
-/** Finds the groups and policies with a Deny that a person may have although the provider has not listed them. */
+/** Finds the groups and policies with a Deny that a person may have although a login cannot confirm them. */
 final class UnconfirmedDenies {
 
     private static final int PAGE_POLICIES = 100;
@@ -30,34 +31,53 @@ final class UnconfirmedDenies {
         if (unconfirmed.isEmpty() && !mapping.hasUnconfirmedPolicies()) {
             return CompletableFuture.completedFuture(ProviderGrants.NONE);
         }
-        return collectDenying(service, "", new HashSet<>()).thenCombine(service.listGroups(), (denying, allGroups) -> {
-            Set<PolicyName> policies = new HashSet<>(mapping.hasUnconfirmedPolicies() ? denying : Set.of());
-            Set<GroupName> groups = allGroups.stream()
-                    .filter(group -> !Collections.disjoint(group.policies(), denying))
-                    .map(GroupInfo::name)
-                    .filter(unconfirmed::contains)
-                    .collect(Collectors.toCollection(HashSet::new));
-            existing.ifPresent(user -> {
-                ProviderGrants provided = user.providerGrants();
-                policies.removeIf(name -> user.attachedPolicies().contains(name)
-                        && !provided.policies().contains(name));
-                groups.removeIf(name ->
-                        user.groups().contains(name) && !provided.groups().contains(name));
-            });
-            return new ProviderGrants(policies, groups);
-        });
+        return collectDenying(service, name -> true, "", new HashSet<>())
+                .thenCombine(service.listGroups(), (denying, allGroups) -> {
+                    Set<PolicyName> policies = new HashSet<>(mapping.hasUnconfirmedPolicies() ? denying : Set.of());
+                    Set<GroupName> groups = allGroups.stream()
+                            .filter(group -> !Collections.disjoint(group.policies(), denying))
+                            .map(GroupInfo::name)
+                            .filter(unconfirmed::contains)
+                            .collect(Collectors.toCollection(HashSet::new));
+                    existing.ifPresent(user -> {
+                        ProviderGrants provided = user.providerGrants();
+                        policies.removeIf(name -> user.attachedPolicies().contains(name)
+                                && !provided.policies().contains(name));
+                        groups.removeIf(name -> user.groups().contains(name)
+                                && !provided.groups().contains(name));
+                    });
+                    return new ProviderGrants(policies, groups);
+                });
+    }
+
+    /** Returns true if one of the groups or policies exists and has a Deny. */
+    static CompletionStage<Boolean> existIn(ProviderGrants grants, PolicyService service) {
+        if (grants.equals(ProviderGrants.NONE)) {
+            return CompletableFuture.completedFuture(false);
+        }
+        return service.listGroups()
+                .thenCompose(allGroups -> {
+                    Set<PolicyName> names = new HashSet<>(grants.policies());
+                    allGroups.stream()
+                            .filter(group -> grants.groups().contains(group.name()))
+                            .forEach(group -> names.addAll(group.policies()));
+                    return collectDenying(service, names::contains, "", new HashSet<>());
+                })
+                .thenApply(denying -> !denying.isEmpty());
     }
 
     private static CompletionStage<Set<PolicyName>> collectDenying(
-            PolicyService service, String after, Set<PolicyName> found) {
+            PolicyService service, Predicate<PolicyName> wanted, String after, Set<PolicyName> found) {
         return service.listPolicies(after, PAGE_POLICIES).thenCompose(page -> {
             page.stream()
+                    .filter(policy -> wanted.test(policy.name()))
                     .filter(policy -> Policy.ofUser(policy.document().bytes()).hasDeny())
                     .map(NamedPolicy::name)
                     .forEach(found::add);
             return page.size() < PAGE_POLICIES
                     ? CompletableFuture.completedFuture(found)
-                    : collectDenying(service, page.get(page.size() - 1).name().value(), found);
+                    : collectDenying(
+                            service, wanted, page.get(page.size() - 1).name().value(), found);
         });
     }
 }

@@ -176,6 +176,52 @@ class ExternalUsersTest extends ProviderFixture {
     }
 
     @Test
+    void restartDoesNotReviveATokenOfAUserThatAnOlderVersionRemoved() {
+        Providers.Verified older = withGroups("dev");
+        await(metadata.submit(
+                new Command.RemoveUser(await(people.logInWithToken(older)).id())));
+        startNewVersion();
+        Providers.Verified newer = withGroups("dev");
+        await(people.logInWithToken(newer));
+        startNewVersion();
+
+        assertFails(people.logInWithToken(older), DENIED, "Request a new token");
+        assertThat(groupsAfter(newer)).containsExactly(DEVS);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"groups, false", "groups, true", "policy, false", "policy, true"})
+    void tokenThatIsTooOldToAddItsDenyGetsNoSession(String claim, boolean isFinalized) {
+        if (isFinalized) {
+            finishUpgrade();
+        }
+        PolicyName deny = new PolicyName("dev");
+        String document = """
+                {"Statement": [{"Effect": "Deny", "Action": "s3:*", "Resource": "*"}]}""";
+        await(users.policies().putPolicy(deny, document.getBytes(StandardCharsets.UTF_8)));
+        await(users.policies().putGroup(DEVS, Change.adding(List.of(deny))));
+        Map<String, List<String>> claims =
+                new HashMap<>(Map.of("groups", List.of("adm"), "policy", List.of("readonly")));
+        CanonicalId id = await(people.logIn(token(claims))).id();
+        claims.put(claim, List.of("adm", "readonly", "dev"));
+        Providers.Verified restricted = token(claims);
+        await(users.policies().changeUser(id, Change.none(), Change.removing(List.of(ADMINS))));
+
+        assertFails(people.logInWithToken(restricted), DENIED, "Request a new token");
+        assertThat(await(people.logInWithToken(token(claims))).id()).isEqualTo(id);
+    }
+
+    @Test
+    void longLivedTokenOfAnotherPersonLocksNobodyOut() {
+        await(users.endSessions(await(people.logIn(withGroups("dev"))).id()));
+        clock.move(Duration.ofDays(2));
+        long expiry = clock.instant().plus(Duration.ofDays(365)).getEpochSecond();
+        groupsAfter(await(providers.verify(mock.token(Map.of("sub", "other", "groups", "dev", "exp", expiry)))));
+
+        assertThat(groupsAfter(undatedToken(Duration.ofHours(1)))).containsExactly(DEVS);
+    }
+
+    @Test
     void upgradeKeepsOtherTokensValidButLetsThemRestoreNothing() {
         Providers.Verified older = withGroups("adm", "dev");
         CanonicalId id = await(people.logInWithToken(older)).id();

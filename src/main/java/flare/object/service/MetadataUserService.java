@@ -248,8 +248,8 @@ public final class MetadataUserService implements UserService {
     }
 
     @Override
-    public CompletionStage<Duration> raiseTokenLifetime(String provider, Duration observed) {
-        return revocations.raiseTokenLifetime(provider, observed);
+    public CompletionStage<Duration> raiseTokenLifetime(String provider, String subject, Duration observed) {
+        return revocations.raiseTokenLifetime(provider, subject, observed);
     }
 
     @Override

@@ -40,11 +40,15 @@ final class RevocationRecords {
         REMOVAL
     }
 
+    /** The first and the last start of a process below the feature level, or 0 if there was none. */
+    private record Upgrade(long firstMillis, long lastMillis) {}
+
     private static final Logger LOG = LoggerFactory.getLogger(RevocationRecords.class);
     private static final int SAVE_ATTEMPTS = 10;
     private static final Duration SAVE_BACKOFF = Duration.ofMillis(200);
     private static final String UPGRADE = "upgrade";
     private static final String MILLIS = "millis";
+    private static final String FIRST_MILLIS = "first-millis";
     private static final String GENERATION = "generation";
 
     private final Metadata metadata;
@@ -60,7 +64,7 @@ final class RevocationRecords {
 
     void recordUpgrade() {
         ownUpgradeMillis = clock.millis();
-        saveUpgrade();
+        var unused = syncUpgrade();
     }
 
     /** Must complete before the revocation is submitted, so that no token is accepted between the two. */
@@ -98,23 +102,30 @@ final class RevocationRecords {
         String account = user.map(RevocationRecords::account).orElse(account(provider, subject));
         CompletionStage<WorkerCursor> withdrawal = read(withdrawnKey(account));
         CompletionStage<WorkerCursor> end = read(endedKey(account));
-        return readUpgradeMillis()
-                .thenCompose(upgradeMillis -> end.thenCombine(withdrawal, (ended, withdrawn) -> {
-                    long sessionMillis = Math.max(
+        return syncUpgrade()
+                .thenCompose(upgrade -> end.thenCombine(withdrawal, (ended, withdrawn) -> {
+                    long recordedMillis = Math.max(
                             ended.number(MILLIS),
                             user.map(UserInfo::sessionsEndedMillis).orElse(0L));
-                    if (user.isEmpty() || mayHaveUnrecordedRevocation(user.get(), ended, upgradeMillis)) {
-                        sessionMillis = Math.max(sessionMillis, upgradeMillis);
-                    }
+                    long sessionMillis = Math.max(
+                            recordedMillis,
+                            user.map(found -> unrecordedCutoff(found, ended, upgrade))
+                                    .orElse(upgrade.lastMillis()));
                     return new TokenCutoffs(
-                            sessionMillis, Math.max(sessionMillis, Math.max(upgradeMillis, withdrawn.number(MILLIS))));
+                            sessionMillis,
+                            Math.max(sessionMillis, Math.max(upgrade.lastMillis(), withdrawn.number(MILLIS))));
                 }));
     }
 
     /** Older versions only counted the ends of sessions, and kept no trace of a removed user. */
-    private static boolean mayHaveUnrecordedRevocation(UserInfo user, WorkerCursor ended, long upgradeMillis) {
-        return (user.sessionsEndedMillis() == 0 && user.sessionGeneration() > ended.number(GENERATION))
-                || (user.origin().isPresent() && user.created().toEpochMilli() > upgradeMillis);
+    private static long unrecordedCutoff(UserInfo user, WorkerCursor ended, Upgrade upgrade) {
+        long createdMillis = user.origin().isPresent() ? user.created().toEpochMilli() : 0;
+        boolean hasUnrecordedEnd =
+                user.sessionsEndedMillis() == 0 && user.sessionGeneration() > ended.number(GENERATION);
+        if (hasUnrecordedEnd || createdMillis > upgrade.lastMillis()) {
+            return upgrade.lastMillis();
+        }
+        return createdMillis > upgrade.firstMillis() ? upgrade.firstMillis() : 0;
     }
 
     /** Returns true if the login asks for the name of another person's removed user. */
@@ -125,8 +136,8 @@ final class RevocationRecords {
                         !holder.position().isEmpty() && !holder.position().equals(account));
     }
 
-    CompletionStage<Duration> raiseTokenLifetime(String provider, Duration observed) {
-        String key = "lifetime/" + provider;
+    CompletionStage<Duration> raiseTokenLifetime(String provider, String subject, Duration observed) {
+        String key = "lifetime/" + account(provider, subject);
         return read(key)
                 .thenCompose(stored -> stored.number(MILLIS) >= observed.toMillis()
                         ? CompletableFuture.completedFuture(Duration.ofMillis(stored.number(MILLIS)))
@@ -134,22 +145,26 @@ final class RevocationRecords {
                                 .thenApply(saved -> observed));
     }
 
-    private CompletionStage<Long> readUpgradeMillis() {
+    /** Reads the times of the upgrade, and stores this process's start if they lack it. */
+    private CompletionStage<Upgrade> syncUpgrade() {
         return read(UPGRADE).thenApply(stored -> {
-            if (stored.number(MILLIS) < ownUpgradeMillis) {
-                saveUpgrade();
+            long last = Math.max(stored.number(MILLIS), ownUpgradeMillis);
+            Upgrade upgrade = new Upgrade(stored.number(FIRST_MILLIS) == 0 ? last : stored.number(FIRST_MILLIS), last);
+            if (stored.number(MILLIS) < last) {
+                saveUpgrade(upgrade);
             }
-            return Math.max(stored.number(MILLIS), ownUpgradeMillis);
+            return upgrade;
         });
     }
 
     /** A store that cannot write must still start, so the next read repeats a failed write. */
-    private void saveUpgrade() {
-        save(UPGRADE, new WorkerCursor("", Map.of(MILLIS, ownUpgradeMillis))).whenComplete((saved, failure) -> {
-            if (failure != null) {
-                LOG.info("Cannot record the time of the upgrade yet: {}", failure.toString());
-            }
-        });
+    private void saveUpgrade(Upgrade upgrade) {
+        save(UPGRADE, new WorkerCursor("", Map.of(FIRST_MILLIS, upgrade.firstMillis(), MILLIS, upgrade.lastMillis())))
+                .whenComplete((saved, failure) -> {
+                    if (failure != null) {
+                        LOG.info("Cannot record the time of the upgrade yet: {}", failure.toString());
+                    }
+                });
     }
 
     private CompletionStage<WorkerCursor> read(String key) {
