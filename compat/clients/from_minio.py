@@ -44,7 +44,7 @@ MINIO_SETTINGS = [
     "quota set old/photos --size 1GiB",
     "version enable old/special --excluded-prefixes tmp/",
     "ilm rule add old/special --prefix logs/ --expire-days 90 --expire-all-object-versions",
-    "ilm rule add old/history --noncurrent-expire-days 36500",
+    "ilm rule add old/history --prefix page --noncurrent-expire-days 36500",
     "event add old/history arn:minio:sqs::HOOK:webhook --event put,get --prefix events/",
 ]
 # The differences that clients can see after an import, each with the subject and some words of its entry in the report.
@@ -303,7 +303,7 @@ def check_locks_and_expiry(c: Context, m: Migration) -> None:
             require_entry(report, f"backups, key '{key}'", "stays")
         equal(m.boto3(m.new, "backdate", "anna"), "error 403")
     with c.step("RP3: an old version expires under an earlier rule"):
-        m.mc("ilm rule add new/aging --expire-days 30")
+        m.mc("ilm rule add new/aging --expire-days 3000")
         m.boto3(m.old, "add_old_object")
         true(re.search(r"^aging +2 .* 2 \(", m.guide("Copy", 0, "--bucket aging"), re.MULTILINE), "two objects were not copied")
         wait_until(lambda: m.mc("find new/aging").split() == ["new/aging/new"], "the old object has expired")
@@ -358,7 +358,8 @@ def job(c: Context) -> None:
     os.makedirs(c.path("certs"))
     request = ["openssl", "req", "-x509", "-newkey", "rsa:2048", "-nodes", "-days", "2", "-subj", "/CN=compat"]
     c.run(*request, "-addext", "subjectAltName=IP:127.0.0.1", "-keyout", "certs/private.key", "-out", "certs/public.crt")
-    flare = Server(c.work, options=["-Dflare.s3.minio-api=true"])
+    # An imported version expires at the next midnight, so the days must be short.
+    flare = Server(c.work, options=["-Dflare.s3.minio-api=true", "-Dflare.lifecycle.day=10s"])
     webhook = Webhook()
     try:
         m = Migration(c, flare, webhook)
