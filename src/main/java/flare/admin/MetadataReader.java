@@ -22,7 +22,8 @@ public record MetadataReader(Metadata metadata, Duration timeout) {
                         failure instanceof TimeoutException
                                 ? new FlareException(
                                         Fault.UNAVAILABLE,
-                                        "The metadata did not respond within " + Durations.format(timeout))
+                                        "The metadata did not respond within " + Durations.format(timeout) + " ("
+                                                + metadata.status().describe() + ")")
                                 : failure));
     }
 }

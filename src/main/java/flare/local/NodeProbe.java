@@ -14,7 +14,9 @@ import java.util.Optional;
 /** Queries the state of nodes through their admin ports. */
 final class NodeProbe {
 
-    private static final Duration TIMEOUT = Duration.ofSeconds(5);
+    /** Longer than a node waits for the metadata before it responds with the reason why it is not ready. */
+    private static final Duration TIMEOUT = Duration.ofSeconds(10);
+
     private static final ObjectMapper JSON = new ObjectMapper();
 
     private final HttpClient http = HttpClient.newBuilder()

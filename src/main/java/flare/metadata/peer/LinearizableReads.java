@@ -26,7 +26,13 @@ final class LinearizableReads {
     LinearizableReads(ActorSystem<?> system, String actorName, Peers peers, Duration timeout) {
         this.peers = peers;
         this.confirmations = system.systemActorOf(
-                ReadActor.create(() -> peers.choose().confirm(), timeout, System::nanoTime), actorName, Props.empty());
+                ReadActor.create(
+                        () -> peers.choose().confirm(),
+                        () -> peers.serving().node().status(false).describe(),
+                        timeout,
+                        System::nanoTime),
+                actorName,
+                Props.empty());
     }
 
     <R> CompletionStage<R> read(Query<R> query) {

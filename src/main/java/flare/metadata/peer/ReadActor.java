@@ -46,6 +46,7 @@ final class ReadActor<P> extends AbstractBehavior<ReadActor.Message<P>> {
     private static final Duration RETRY_AFTER = Duration.ofMillis(50);
 
     private final Supplier<CompletionStage<P>> confirm;
+    private final Supplier<String> progress;
     private final Duration timeout;
     private final LongSupplier nanoTime;
     private List<Waiting<P>> waiting = new ArrayList<>();
@@ -54,17 +55,20 @@ final class ReadActor<P> extends AbstractBehavior<ReadActor.Message<P>> {
     private ReadActor(
             ActorContext<Message<P>> context,
             Supplier<CompletionStage<P>> confirm,
+            Supplier<String> progress,
             Duration timeout,
             LongSupplier nanoTime) {
         super(context);
         this.confirm = confirm;
+        this.progress = progress;
         this.timeout = timeout;
         this.nanoTime = nanoTime;
     }
 
+    /** @param progress describes the state of the serving peer for the error of a read that has timed out */
     static <P> Behavior<Message<P>> create(
-            Supplier<CompletionStage<P>> confirm, Duration timeout, LongSupplier nanoTime) {
-        return Behaviors.setup(context -> new ReadActor<>(context, confirm, timeout, nanoTime));
+            Supplier<CompletionStage<P>> confirm, Supplier<String> progress, Duration timeout, LongSupplier nanoTime) {
+        return Behaviors.setup(context -> new ReadActor<>(context, confirm, progress, timeout, nanoTime));
     }
 
     @Override
@@ -145,11 +149,24 @@ final class ReadActor<P> extends AbstractBehavior<ReadActor.Message<P>> {
         long now = nanoTime.getAsLong();
         List<Waiting<P>> late =
                 waiting.stream().filter(read -> read.deadlineNanos - now <= 0).toList();
+        if (late.isEmpty()) {
+            return;
+        }
         waiting.removeAll(late);
         fail(
                 late,
                 Unavailable.because(
-                        "The Raft leader did not confirm the read within " + Durations.format(timeout), cause));
+                        "The Raft leader did not confirm the read within " + Durations.format(timeout) + " ("
+                                + describeProgress() + ")",
+                        cause));
+    }
+
+    private String describeProgress() {
+        try {
+            return progress.get();
+        } catch (RuntimeException stopped) {
+            return FlareException.rootMessage(stopped);
+        }
     }
 
     private void fail(List<Waiting<P>> reads, FlareException error) {

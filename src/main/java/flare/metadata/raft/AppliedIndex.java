@@ -31,6 +31,13 @@ final class AppliedIndex {
         }
     }
 
+    /** Returns the highest index that was requested and is not applied yet, or -1 if there is none. */
+    long awaited() {
+        synchronized (waiting) {
+            return waiting.isEmpty() ? -1 : waiting.lastKey();
+        }
+    }
+
     /** Returns true if the state machine has failed or was closed. */
     boolean isStopped() {
         return stopped;

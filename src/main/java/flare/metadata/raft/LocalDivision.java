@@ -129,7 +129,7 @@ final class LocalDivision implements LogDiskWatch.Log {
         return get().getRaftLog().getLastCommittedIndex();
     }
 
-    RaftStatus status(boolean failed, long applied, boolean sessionLive) {
+    RaftStatus status(boolean failed, MetadataStateMachine stateMachine, boolean sessionLive) {
         DivisionInfo info = info();
         long term = info.getCurrentTerm();
         // A leader is ready once it has applied the first entry of its term. Check that the term has not changed.
@@ -139,12 +139,13 @@ final class LocalDivision implements LogDiskWatch.Log {
                 Optional.ofNullable(info.getLeaderId()).map(RaftPeerId::toString),
                 term,
                 leads ? OptionalLong.of(term) : OptionalLong.empty(),
-                applied,
+                stateMachine.appliedIndex(),
                 committed(),
                 sessionLive,
                 conf().getCurrentPeers().stream()
                         .map(peer -> peer.getId().toString())
-                        .collect(Collectors.toSet()));
+                        .collect(Collectors.toSet()),
+                stateMachine.awaitedIndex());
     }
 
     StallWatch.Progress progress(long applied) {

@@ -130,6 +130,10 @@ final class MetadataStateMachine extends BaseStateMachine {
         return applied.get();
     }
 
+    long awaitedIndex() {
+        return applied.awaited();
+    }
+
     /** Completes once {@link #appliedIndex} has reached {@code index}. */
     CompletableFuture<Void> applied(long index) {
         return applied.reached(index);

@@ -281,7 +281,7 @@ public final class RatisNode implements CommandLog, AutoCloseable {
     }
 
     public RaftStatus status(boolean sessionLive) {
-        return division.status(failed(), appliedIndex(), sessionLive);
+        return division.status(failed(), stateMachine, sessionLive);
     }
 
     @Override

@@ -52,7 +52,8 @@ class HealthRoutesTest extends AdminPortFixture {
 
         assertThat(response.status().intValue()).isEqualTo(503);
         assertThat(json(response).path("reasons").get(0).asText())
-                .isEqualTo("cannot read the metadata: The metadata did not respond within 200 ms");
+                .isEqualTo("cannot read the metadata: The metadata did not respond within 200 ms ("
+                        + metadata.status().describe() + ")");
     }
 
     @Test

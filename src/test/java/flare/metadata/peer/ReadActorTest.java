@@ -20,7 +20,7 @@ class ReadActorTest {
     private final ScriptedLog log = new ScriptedLog();
     private final AtomicLong nanos = new AtomicLong();
     private final ActorRef<ReadActor.Message<Void>> actor =
-            KIT.spawn(ReadActor.create(log::confirm, TIMEOUT, nanos::get));
+            KIT.spawn(ReadActor.create(log::confirm, () -> "no progress", TIMEOUT, nanos::get));
 
     @AfterAll
     static void stop() {
@@ -55,7 +55,7 @@ class ReadActorTest {
         assertThat(read)
                 .failsWithin(LIMIT)
                 .withThrowableOfType(java.util.concurrent.ExecutionException.class)
-                .withMessageContaining("did not confirm");
+                .withMessageContaining("did not confirm the read within 5 s (no progress)");
     }
 
     @Test

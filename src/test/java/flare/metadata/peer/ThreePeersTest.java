@@ -87,7 +87,8 @@ class ThreePeersTest {
         assertThat(read)
                 .failsWithin(LIMIT)
                 .withThrowableOfType(ExecutionException.class)
-                .withMessageContaining("did not confirm");
+                .withMessageContaining("did not confirm")
+                .withMessageContaining("Raft peer " + leader);
         await().atMost(LIMIT)
                 .until(() -> metadata(leader).status().leadingTerm().isEmpty());
     }
