@@ -22,7 +22,9 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.nio.file.attribute.BasicFileAttributes;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.Optional;
@@ -126,7 +128,7 @@ final class Secrets {
             }
             rejectLink(previous, "flare.cluster-secret-file");
             Optional<DiskCopies.Content> existing =
-                    Files.notExists(previous) ? Optional.empty() : copies.readOther(previous);
+                    isReachable(previous) ? copies.readOther(previous) : Optional.empty();
             return ClusterSecretCopies.create(
                     copies, existing.map(ClusterSecretCopies::text).orElseGet(() -> generate(settings)));
         } catch (IOException e) {
@@ -136,6 +138,27 @@ final class Secrets {
                     e);
         } catch (IllegalArgumentException e) {
             throw StartFailedException.misconfigured(e.getMessage() + ". Correct " + previous + ".", e);
+        }
+    }
+
+    /**
+     * Returns false if the file does not exist or its directory is closed to this user. The latter is normal, because a
+     * server with disks does not need its working directory. Throws after an I/O error.
+     */
+    private static boolean isReachable(Path file) throws IOException {
+        try {
+            Files.readAttributes(file, BasicFileAttributes.class);
+            return true;
+        } catch (NoSuchFileException | AccessDeniedException e) {
+            return false;
+        } catch (IOException e) {
+            // The JDK has no exception type for a path that leads through a file.
+            for (Path parent = file.getParent(); parent != null; parent = parent.getParent()) {
+                if (Files.isRegularFile(parent)) {
+                    return false;
+                }
+            }
+            throw e;
         }
     }
 

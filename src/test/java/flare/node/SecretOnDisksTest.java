@@ -67,6 +67,15 @@ class SecretOnDisksTest {
     }
 
     @Test
+    void generatesASecretIfTheDataDirectoryIsAFile() throws IOException {
+        Files.createFile(dataDir);
+
+        start();
+
+        assertThat(copy(0)).isNotEmptyFile();
+    }
+
+    @Test
     void optingInCopiesTheExistingSecretAndThenIgnoresItsFile() throws IOException {
         Path original = Files.writeString(Files.createDirectory(dataDir).resolve("cluster-secret"), OLD + "\n");
         assertEverywhere(start(), OLD);
