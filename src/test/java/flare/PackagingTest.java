@@ -130,7 +130,7 @@ class PackagingTest {
     }
 
     @Test
-    void theImageHasChattr() throws Exception {
+    void theImageHasTheProgramsThatTheServerRuns() throws Exception {
         for (String file : List.of("runtime/release", "lib/native/x", "bin/flare", "conf/x", "licenses/x")) {
             write("flare/" + file, "");
         }
@@ -139,7 +139,8 @@ class PackagingTest {
 
         run("bash", Path.of("dist/image").toAbsolutePath().toString(), root + "/flare", "1", root + "/image.tar");
 
-        assertThat(run("sh", "-c", "tar -xOf image.tar system.tar | tar -t")).contains("bin/chattr\n", "/libe2p.so");
+        assertThat(run("sh", "-c", "tar -xOf image.tar system.tar | tar -t"))
+                .contains("bin/chattr\n", "/libe2p.so", "bin/stat\n");
     }
 
     @Test
