@@ -197,7 +197,7 @@ def require_entry(report: str, bucket: str, words: str) -> None:
 
 
 def wait_until(condition: Callable[[], object], description: str) -> None:
-    deadline = time.monotonic() + 90
+    deadline = time.monotonic() + LIMIT_SECONDS
     while not condition():
         true(time.monotonic() < deadline, f"timed out waiting until {description}")
         time.sleep(0.1)
