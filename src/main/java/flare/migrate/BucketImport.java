@@ -107,18 +107,28 @@ final class BucketImport {
     }
 
     private Map<String, Map<String, Long>> findHiddenKeys(MinioAdmin minio) {
+        if (options.has(Flag.SKIP_KEY_SEARCH)) {
+            risks.addFailedSearch("--skip-key-search is set", minio.scanTime(), hasImportedHiddenKeys());
+            return Map.of();
+        }
         HiddenKeys hidden = new HiddenKeys();
         try {
-            HiddenKeys.requireWithinLimit(scannedObjects);
             minio.requireInspection();
             hidden.search(source.list(), (pattern, visitor) -> minio.inspect(name, pattern, visitor));
         } catch (IOException e) {
             risks.addFailedSearch(
                     String.valueOf(e.getMessage()),
                     minio.scanTime(),
-                    !hidden.found().isEmpty());
+                    !hidden.found().isEmpty() || hasImportedHiddenKeys());
         }
         return hidden.found();
+    }
+
+    private boolean hasImportedHiddenKeys() {
+        return state != State.ABSENT
+                && HiddenKeys.wereImported(
+                        sink.reader().list(),
+                        Set.copyOf(options.selection().keys().getOrDefault(name, List.of())));
     }
 
     private void requireOwnMark(String url) {

@@ -1,8 +1,13 @@
 package flare.migrate;
 
+import flare.migrate.KeyBatches.Batch;
 import flare.mirror.KeyVersions;
+import flare.mirror.Version;
 import java.io.IOException;
 import java.io.InputStream;
+import java.util.ArrayDeque;
+import java.util.Collection;
+import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.IntSummaryStatistics;
@@ -16,12 +21,15 @@ import java.util.concurrent.atomic.AtomicBoolean;
  * Finds the keys that MinIO omits from all listings. MinIO stores the key {@code a/b} as {@code a/b/xl.meta}, and its
  * listing does not descend into {@code a} if that is an object too. The admin API can fetch such files by a pattern.
  *
- * <p>The search uses one pattern per depth. The recursive pattern only tests for deeper files, because MinIO expands it
- * wrongly below a directory with a bracket or a backslash in its name.
+ * <p>The search uses one pattern per batch and depth. The recursive pattern only tests for deeper files, because MinIO
+ * expands it wrongly below a directory with a bracket or a backslash in its name.
  */
 final class HiddenKeys {
 
     /** MinIO walks its drives one at a time, keeps all paths in memory, and sends small objects with their metadata. */
+    private static final int BATCH_KEYS = 10_000;
+
+    /** The limit on the hidden keys of a bucket, which stay in memory. */
     static final int MAX_KEYS = 100_000;
 
     /** The files of listed keys end above this additional depth, so their names cannot disturb the recursive pattern. */
@@ -35,7 +43,6 @@ final class HiddenKeys {
         void inspect(String pattern, InspectArchive.Visitor visitor) throws IOException;
     }
 
-    private final Set<String> listed = new HashSet<>();
     private final Map<String, Map<String, Long>> found = new HashMap<>();
 
     /**
@@ -48,76 +55,105 @@ final class HiddenKeys {
 
     /** Throws if the search is incomplete. The keys that were found until then remain. */
     void search(Iterator<KeyVersions> listing, Drives drives) throws IOException {
-        try {
-            while (listing.hasNext()) {
-                listed.add(listing.next().key());
-                requireWithinLimit(listed.size());
-            }
-            if (listed.isEmpty()) {
-                return;
-            }
-            IntSummaryStatistics depths =
-                    listed.stream().mapToInt(key -> key.split("/", -1).length).summaryStatistics();
-            boolean isComplete = true;
-            for (int depth = depths.getMin() + 1;
-                    depth <= depths.getMax() + EXTRA_DEPTH || hasFilesFrom(depth, drives);
-                    depth++) {
-                isComplete &= searchAt(depth, drives);
-            }
-            if (!isComplete) {
-                throw new IOException(
-                        "MinIO's drives did not return all listed keys, so a drive is offline or keys were deleted");
-            }
-        } finally {
-            listed.clear();
+        searchBatches(new KeyBatches(listing, BATCH_KEYS), drives);
+    }
+
+    void searchBatches(Iterator<Batch> batches, Drives drives) throws IOException {
+        boolean isComplete = true;
+        while (batches.hasNext()) {
+            isComplete &= searchBatch(batches.next(), drives);
+        }
+        if (!isComplete) {
+            throw new IOException(
+                    "MinIO's drives did not return all listed keys, so a drive is offline or keys were deleted");
         }
     }
 
-    static void requireWithinLimit(long keys) throws IOException {
-        if (keys > MAX_KEYS) {
-            throw new IOException("the bucket has more than " + MAX_KEYS + " keys");
+    /** Returns true if Flare's listing has an imported key below another one, and the operator has not named that key. */
+    static boolean wereImported(Iterator<KeyVersions> inFlare, Set<String> namedKeys) {
+        Deque<String> prefixes = new ArrayDeque<>();
+        while (inFlare.hasNext()) {
+            KeyVersions next = inFlare.next();
+            String key = next.key();
+            if (next.oldestFirst().stream().anyMatch(Version::isReplica)) {
+                prefixes.removeIf(earlier -> !key.startsWith(earlier));
+                if (!namedKeys.contains(key) && isBelowAny(key, prefixes)) {
+                    return true;
+                }
+                prefixes.add(key);
+            }
         }
+        return false;
+    }
+
+    private boolean searchBatch(Batch batch, Drives drives) throws IOException {
+        // A folder marker hides nothing, because it has a directory of its own.
+        if (batch.keys().stream().allMatch(key -> key.endsWith("/"))) {
+            return true;
+        }
+        IntSummaryStatistics depths =
+                batch.keys().stream().mapToInt(HiddenKeys::depthOf).summaryStatistics();
+        boolean isComplete = true;
+        for (int depth = depths.getMin() + 1;
+                depth <= depths.getMax() + EXTRA_DEPTH || hasFilesFrom(batch, depth, drives);
+                depth++) {
+            isComplete &= searchAt(batch, depth, drives);
+        }
+        return isComplete;
     }
 
     /** Returns false if listed keys are missing from the result, because MinIO silently skips a drive after an error. */
-    private boolean searchAt(int depth, Drives drives) throws IOException {
+    private boolean searchAt(Batch batch, int depth, Drives drives) throws IOException {
+        Set<String> listed = batch.keys();
         Set<String> visible = new HashSet<>();
-        drives.inspect("*/".repeat(depth) + XlMeta.NAME, (path, content) -> {
+        drives.inspect(toPattern(batch, depth) + XlMeta.NAME, (path, content) -> {
             List<String> names = List.of(path.split("/", -1));
             if (isMetadata(path) && names.size() > depth) {
                 String key = String.join("/", names.subList(names.size() - 1 - depth, names.size() - 1))
                         .replaceFirst(FOLDER_SUFFIX + "\\z", "/");
-                if (isHidden(key)) {
+                if (!listed.contains(key) && isBelowAny(key, listed)) {
                     Map<String, Long> versions = found.computeIfAbsent(key, any -> new HashMap<>());
                     readVersions(content).forEach((id, nanos) -> versions.merge(id, nanos, Math::max));
-                    requireWithinLimit(found.size());
-                } else if (visible.size() < listed.size()) {
+                    if (found.size() > MAX_KEYS) {
+                        throw new IOException("the bucket has more than " + MAX_KEYS + " hidden keys");
+                    }
+                } else if (key.startsWith(batch.prefix()) && visible.size() < listed.size()) {
                     visible.add(key);
                 }
             }
         });
         return visible.size()
                 >= listed.stream()
-                        .filter(key -> key.replaceFirst("/\\z", "").split("/", -1).length == depth)
+                        .filter(key -> depthOf(key.replaceFirst("/\\z", "")) == depth)
                         .count();
     }
 
-    private static boolean hasFilesFrom(int depth, Drives drives) throws IOException {
+    private static boolean hasFilesFrom(Batch batch, int depth, Drives drives) throws IOException {
         AtomicBoolean exists = new AtomicBoolean();
         drives.inspect(
-                "*/".repeat(depth - 1) + "**/*/" + XlMeta.NAME,
+                toPattern(batch, depth - 1) + "**/*/" + XlMeta.NAME,
                 (path, content) -> exists.compareAndSet(false, isMetadata(path)));
         return exists.get();
+    }
+
+    /** Matches the batch's directories at a depth. A wildcard replaces each character that MinIO may interpret or reject. */
+    private static String toPattern(Batch batch, int depth) {
+        return batch.prefix().replaceAll("[*\\[\\\\]|(?<=\\.)\\.", "?")
+                + "*/".repeat(depth - depthOf(batch.prefix()) + 1);
+    }
+
+    private static int depthOf(String key) {
+        return key.split("/", -1).length;
     }
 
     private static boolean isMetadata(String path) {
         return path.endsWith("/" + XlMeta.NAME);
     }
 
-    private boolean isHidden(String key) {
+    private static boolean isBelowAny(String key, Collection<String> objects) {
         for (int slash = key.indexOf('/'); slash >= 0; slash = key.indexOf('/', slash + 1)) {
-            if (listed.contains(key.substring(0, slash))) {
-                return !listed.contains(key);
+            if (slash < key.length() - 1 && objects.contains(key.substring(0, slash))) {
+                return true;
             }
         }
         return false;

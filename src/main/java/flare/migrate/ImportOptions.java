@@ -29,7 +29,8 @@ public record ImportOptions(
         /** Finishes buckets although the comparison has found differences. */
         FORCE,
         VERIFY_BYTES,
-        SKIP_USERS
+        SKIP_USERS,
+        SKIP_KEY_SEARCH
     }
 
     boolean has(Flag flag) {

@@ -44,6 +44,7 @@ final class ImportRisks {
     void addFailedSearch(String reason, Optional<Instant> scanTime, boolean hasFoundKeys) {
         String message = "Cannot search for hidden keys: " + reason
                 + ". MinIO does not list a key such as a/b if an object a exists."
+                + (hasFoundKeys ? " This bucket has such keys, so more may be missing." : "")
                 + scanTime.map(time -> " Its count from " + time + " includes such keys only if it has one drive.")
                         .orElse("")
                 + " Search MinIO's drives before the final run, as docs/from-minio.md describes";

@@ -85,6 +85,9 @@ public final class ImportCommand implements Callable<Integer> {
     @Option(names = "--skip-users", description = "Leave out MinIO's users, groups and policies.")
     private boolean skipUsers;
 
+    @Option(names = "--skip-key-search", description = "Do not search MinIO's drives for keys that it does not list.")
+    private boolean skipKeySearch;
+
     @Option(
             names = "--user-source",
             paramLabel = "NAME",
@@ -260,6 +263,7 @@ public final class ImportCommand implements Callable<Integer> {
             case FORCE -> force;
             case VERIFY_BYTES -> verifyBytes;
             case SKIP_USERS -> skipUsers;
+            case SKIP_KEY_SEARCH -> skipKeySearch;
         };
     }
 

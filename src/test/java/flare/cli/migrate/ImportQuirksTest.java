@@ -122,6 +122,31 @@ class ImportQuirksTest {
     }
 
     @Test
+    void failsWithoutASearchIfAnEarlierRunFoundAHiddenKey() {
+        source.put("key.txt");
+        hideInMinio("key/b");
+        run(0, "--skip-users");
+        addFilter((request, response) ->
+                request.uri().getPath().endsWith("/inspect-data") ? Response.error(403, "AccessDenied") : response);
+        assertThat(run(1, "--final", "--remove", "--skip-users")).contains("hidden keys", "not finished");
+        assertThat(run(0, "--final", "--remove", "--skip-users", "--force"))
+                .contains("Keep the source's data")
+                .doesNotContain("Nothing is missing");
+        assertThat(run(1, "--skip-users")).contains("hidden keys", "finished earlier");
+        assertThat(get("/key/b")).isEqualTo("v000000000002");
+    }
+
+    @Test
+    void reportsASkippedSearch() {
+        source.put("key/", "key2/b");
+        hideInMinio("key/b");
+        run(0, "--skip-users", "--skip-key-search");
+        assertThat(run(0, "--final", "--skip-users", "--skip-key-search"))
+                .contains("--skip-key-search is set", "Keep the source's data")
+                .doesNotContain("Nothing is missing");
+    }
+
+    @Test
     void verdictClaimsOnlyWhatWasChecked() {
         assertThat(run(0)).contains("No listed version is missing");
         assertThat(run(0, "--final")).contains("Nothing is missing");

@@ -68,7 +68,7 @@ final class VersionedSource implements AutoCloseable {
         if (newest == null || query.containsKey("tagging")) {
             return Response.error(404, newest == null ? "NoSuchKey" : "NoSuchTagSet");
         }
-        String id = query.getOrDefault("versionId", id(newest));
+        String id = query.getOrDefault("versionId", key.equals(hiddenKey) ? MinioDrive.NEWER.toString() : id(newest));
         String data = data(key, id);
         return Response.ok(data)
                 .with("etag", md5(data))
