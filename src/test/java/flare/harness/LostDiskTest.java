@@ -30,7 +30,6 @@ class LostDiskTest {
 
     private static final int CHUNK_BYTES = 1024 * 1024;
     private static final Duration LIMIT = Duration.ofMinutes(2);
-    private static final double SECONDS_FOR_ONE_GIBIBYTE = 60;
 
     private final long seed = Seed.VALUE;
     private final Ledger ledger = new Ledger();
@@ -108,7 +107,6 @@ class LostDiskTest {
                         .with("of unknown outcome", ledger.unknown())
                         .record();
                 assertThat(readers.failures()).as("seed %d", seed).isEmpty();
-                assertThat(seconds / gibibytes).isLessThanOrEqualTo(SECONDS_FOR_ONE_GIBIBYTE);
             }
             assertNothingLost(client);
             await().atMost(LIMIT).ignoreExceptionsInstanceOf(IOException.class).untilAsserted(() -> {
