@@ -15,14 +15,13 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * Finds the keys that MinIO omits from all listings. MinIO stores the key {@code a/b} as {@code a/b/xl.meta}, and its
  * listing does not descend into {@code a} if that is an object too. The admin API can fetch such files by a pattern.
  *
- * <p>The search uses one pattern per batch and depth. The recursive pattern only tests for deeper files, because MinIO
- * expands it wrongly below a directory with a bracket or a backslash in its name.
+ * <p>The search uses one pattern per batch and depth. It avoids the recursive pattern, which MinIO expands wrongly
+ * below a directory with a bracket or a backslash in its name.
  */
 final class HiddenKeys {
 
@@ -32,8 +31,8 @@ final class HiddenKeys {
     /** The limit on the hidden keys of a bucket, which stay in memory. */
     static final int MAX_KEYS = 100_000;
 
-    /** The files of listed keys end above this additional depth, so their names cannot disturb the recursive pattern. */
-    private static final int EXTRA_DEPTH = 3;
+    /** The data files of an object are this far below it. */
+    private static final int EXTRA_DEPTH = 2;
 
     private static final String FOLDER_SUFFIX = "__XLDIR__";
 
@@ -42,6 +41,9 @@ final class HiddenKeys {
     interface Drives {
         void inspect(String pattern, InspectArchive.Visitor visitor) throws IOException;
     }
+
+    /** Ends a download early. */
+    private static final class EntryFoundException extends IOException {}
 
     private final Map<String, Map<String, Long>> found = new HashMap<>();
 
@@ -95,7 +97,7 @@ final class HiddenKeys {
                 batch.keys().stream().mapToInt(HiddenKeys::depthOf).summaryStatistics();
         boolean isComplete = true;
         for (int depth = depths.getMin() + 1;
-                depth <= depths.getMax() + EXTRA_DEPTH || hasFilesFrom(batch, depth, drives);
+                depth <= depths.getMax() + EXTRA_DEPTH || mayHaveKeysAt(batch, depth, drives);
                 depth++) {
             isComplete &= searchAt(batch, depth, drives);
         }
@@ -128,12 +130,19 @@ final class HiddenKeys {
                         .count();
     }
 
-    private static boolean hasFilesFrom(Batch batch, int depth, Drives drives) throws IOException {
-        AtomicBoolean exists = new AtomicBoolean();
-        drives.inspect(
-                toPattern(batch, depth - 1) + "**/*/" + XlMeta.NAME,
-                (path, content) -> exists.compareAndSet(false, isMetadata(path)));
-        return exists.get();
+    /** Returns false if there is no directory at this depth, and thus no key at or below it. */
+    private static boolean mayHaveKeysAt(Batch batch, int depth, Drives drives) throws IOException {
+        try {
+            drives.inspect(toPattern(batch, depth - 1) + "*", (path, content) -> {
+                // Stopping at a data file costs one more level, but avoids downloading objects.
+                if (path.endsWith("/") || path.matches("(?s).*/part\\.\\d+")) {
+                    throw new EntryFoundException();
+                }
+            });
+            return false;
+        } catch (EntryFoundException e) {
+            return true;
+        }
     }
 
     /** Matches the batch's directories at a depth. A wildcard replaces each character that MinIO may interpret or reject. */

@@ -3,16 +3,17 @@ package flare.migrate;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import flare.mirror.KeyVersions;
+import flare.testing.MinioGlob;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -62,18 +63,20 @@ class HiddenKeySearchTest {
         }
     }
 
-    /** Supports only the wildcards, so that any other special character of a pattern fails the test. */
+    @Test
+    void findsKeysFarBelowANameWithABracket() throws IOException {
+        HiddenKeys search = new HiddenKeys();
+        search.search(
+                List.of(new KeyVersions("a[1]", List.of())).iterator(), drive(List.of("a[1]", "a[1]/b/c/d/e/f/g/h")));
+        assertThat(search.found()).containsOnlyKeys("a[1]/b/c/d/e/f/g/h");
+    }
+
     private static HiddenKeys.Drives drive(Collection<String> keys) {
         return (pattern, visitor) -> {
-            assertThat(pattern).doesNotContain("[", "\\", "..", "//");
-            Pattern regex = Pattern.compile(pattern.replace(".", "[.]")
-                    .replace("?", "[^/]")
-                    .replace("**/", "(.+/)?")
-                    .replace("*", "[^/]*"));
             for (String key : keys) {
-                String file = key.replaceFirst("/$", "__XLDIR__") + "/xl.meta";
-                if (regex.matcher(file).matches()) {
-                    visitor.visit("host/drive/bucket/" + file, InputStream.nullInputStream());
+                Optional<String> match = MinioGlob.match(pattern, key.replaceFirst("/$", "__XLDIR__") + "/xl.meta");
+                if (match.isPresent()) {
+                    visitor.visit("host/drive/bucket/" + match.get(), InputStream.nullInputStream());
                 }
             }
         };

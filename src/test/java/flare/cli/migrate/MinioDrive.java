@@ -1,11 +1,13 @@
 package flare.cli.migrate;
 
+import flare.testing.MinioGlob;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.security.GeneralSecurityException;
 import java.time.Instant;
 import java.util.HexFormat;
+import java.util.Optional;
 import java.util.Random;
 import java.util.UUID;
 import java.util.zip.ZipEntry;
@@ -24,11 +26,11 @@ record MinioDrive(String key) {
 
     byte[] inspect(String volume, String pattern) {
         String file = volume.equals(".minio.sys") ? "format.json" : key + "/xl.meta";
-        String regex = pattern.replace('?', '.').replace("**/", "(.+/)?").replace("*", "[^/]+");
+        Optional<String> match = MinioGlob.match(pattern, file);
         ByteArrayOutputStream archive = new ByteArrayOutputStream();
         try (ZipOutputStream zip = new ZipOutputStream(archive)) {
-            if (file.matches(regex)) {
-                zip.putNextEntry(new ZipEntry("host/drive/" + volume + "/" + file));
+            if (match.isPresent()) {
+                zip.putNextEntry(new ZipEntry("host/drive/" + volume + "/" + match.get()));
                 zip.write(metadata());
             }
             zip.finish();
