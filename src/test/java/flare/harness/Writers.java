@@ -52,7 +52,7 @@ final class Writers extends Load {
 
     private void run(int number, SplittableRandom random, ObjectClient client) {
         while (!isStopped()) {
-            pauseIfThrottled(Duration.ofSeconds(2));
+            pauseIfThrottled(Duration.ofSeconds(5));
             String key = "w" + number + "/k" + random.nextInt(KEYS_EACH);
             Optional<Body> body = random.nextInt(DELETE_ONE_IN) == 0
                     ? Optional.empty()
