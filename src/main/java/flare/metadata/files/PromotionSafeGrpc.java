@@ -24,6 +24,7 @@ import org.apache.ratis.server.leader.LogAppenderBase;
  * <p>In the joint configuration, that peer is both a voter and a listener. A new leader of Ratis 3.3.0 creates a log
  * appender for each of the two roles, and then fails because their ids are equal. The same happens after every election
  * and restart. Ratis counts only the second appender's progress, so this class replaces the first with a placeholder.
+ * All other appenders are {@link CatchUpAppender}s.
  */
 public final class PromotionSafeGrpc implements RpcType {
 
@@ -55,7 +56,7 @@ public final class PromotionSafeGrpc implements RpcType {
                     isFirstAppender(leader, id) && hasBothRoles(server.getRaftConf(), id) && !id.equals(server.getId());
             return isFirstOfTwo
                     ? new Placeholder(server, leader, follower)
-                    : super.newLogAppender(server, leader, follower);
+                    : new CatchUpAppender(server, leader, follower);
         }
 
         private synchronized boolean isFirstAppender(LeaderState leader, RaftPeerId id) {

@@ -22,15 +22,17 @@ final class SegmentBytes {
     private SegmentBytes() {}
 
     static byte[] entry(long index, byte[] data) {
+        return entry(LogEntryProto.newBuilder()
+                .setTerm(3)
+                .setIndex(index)
+                .setStateMachineLogEntry(StateMachineLogEntryProto.newBuilder().setLogData(ByteString.copyFrom(data)))
+                .build());
+    }
+
+    static byte[] entry(LogEntryProto entry) {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         try {
-            LogEntryProto.newBuilder()
-                    .setTerm(3)
-                    .setIndex(index)
-                    .setStateMachineLogEntry(
-                            StateMachineLogEntryProto.newBuilder().setLogData(ByteString.copyFrom(data)))
-                    .build()
-                    .writeDelimitedTo(bytes);
+            entry.writeDelimitedTo(bytes);
             CRC32C crc = new CRC32C();
             crc.update(bytes.toByteArray());
             new DataOutputStream(bytes).writeInt((int) crc.getValue());

@@ -1,0 +1,94 @@
+package flare.metadata.files;
+
+import org.apache.ratis.grpc.server.GrpcLogAppender;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.leader.FollowerInfo;
+import org.apache.ratis.server.leader.LeaderState;
+import org.apache.ratis.server.raftlog.RaftLog;
+import org.apache.ratis.server.raftlog.RaftLogIOException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Replicates the log to one follower, and avoids two ways in which Ratis 3.3.0 keeps a follower from catching up.
+ *
+ * <p>Ratis discards the entries that it has collected for a request if a heartbeat becomes due meanwhile. Reads on other
+ * followers trigger heartbeats, so the longer the backlog is, the less likely it is to be sent. This class sends the
+ * entries that were collected until then.
+ *
+ * <p>A former leader's log may end with entries that the new leader does not have. The new leader finds the last common
+ * entry by going back one index per rejection. Ratis keeps pipelining meanwhile, and the rejection of a pipelined request
+ * restarts the search at the end of the follower's log. After a rejection, this class sends one entry at a time (a
+ * probe) until the follower accepts one.
+ */
+final class CatchUpAppender extends GrpcLogAppender {
+
+    /** The next index according to the last rejection. */
+    private volatile long probeIndex = RaftLog.INVALID_LOG_INDEX;
+
+    private volatile long lowestProbeIndex = Long.MAX_VALUE;
+
+    /** Only the appender's thread uses this field. */
+    private boolean collecting;
+
+    CatchUpAppender(RaftServer.Division server, LeaderState leader, FollowerInfo follower) {
+        super(server, leader, follower);
+    }
+
+    @Override
+    public boolean hasAppendEntries() {
+        return !awaitsProbe() && super.hasAppendEntries();
+    }
+
+    /** Ratis stops collecting entries when this time has halved, and discards them unless it is positive. */
+    @Override
+    public long getHeartbeatWaitTimeMs() {
+        long millis = super.getHeartbeatWaitTimeMs();
+        return collecting ? Math.max(1, millis) : millis;
+    }
+
+    /** Returns null if there is nothing to send. */
+    @Override
+    public @Nullable AppendEntriesRequestProto newAppendEntriesRequest(long callId, boolean heartbeat)
+            throws RaftLogIOException {
+        if (heartbeat || getHeartbeatWaitTimeMs() <= 0) {
+            return super.newAppendEntriesRequest(callId, true);
+        }
+        AppendEntriesRequestProto request = awaitsProbe() ? null : collect(callId);
+        return request != null && request.getEntriesCount() > 1 && isProbing()
+                ? request.toBuilder()
+                        .clearEntries()
+                        .addEntries(request.getEntries(0))
+                        .build()
+                : request;
+    }
+
+    @Override
+    protected long getNextIndexForInconsistency(long requestFirstIndex, long replyNextIndex) {
+        long next = super.getNextIndexForInconsistency(requestFirstIndex, replyNextIndex);
+        probeIndex = next;
+        if (next < lowestProbeIndex) {
+            lowestProbeIndex = next;
+            // The search makes progress, so skip the backoff that Ratis applies after each rejection.
+            getFollower().getErrorState().updateErrorCount(false);
+        }
+        return next;
+    }
+
+    private @Nullable AppendEntriesRequestProto collect(long callId) throws RaftLogIOException {
+        collecting = true;
+        try {
+            return super.newAppendEntriesRequest(callId, false);
+        } finally {
+            collecting = false;
+        }
+    }
+
+    private boolean awaitsProbe() {
+        return isProbing() && hasPendingDataRequests();
+    }
+
+    private boolean isProbing() {
+        return getFollower().getMatchIndex() < probeIndex;
+    }
+}
