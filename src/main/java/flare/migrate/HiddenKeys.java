@@ -26,7 +26,7 @@ import java.util.Set;
 final class HiddenKeys {
 
     /** MinIO walks its drives one at a time, keeps all paths in memory, and sends small objects with their metadata. */
-    private static final int BATCH_KEYS = 10_000;
+    private static final int BATCH_KEYS = 100_000;
 
     /** The limit on the hidden keys of a bucket, which stay in memory. */
     static final int MAX_KEYS = 100_000;
@@ -63,7 +63,10 @@ final class HiddenKeys {
     void searchBatches(Iterator<Batch> batches, Drives drives) throws IOException {
         boolean isComplete = true;
         while (batches.hasNext()) {
-            isComplete &= searchBatch(batches.next(), drives);
+            Batch batch = batches.next();
+            // The search below an earlier object also finds the keys that other erasure sets do list.
+            batch.keys().forEach(found::remove);
+            isComplete &= searchBatch(batch, drives);
         }
         if (!isComplete) {
             throw new IOException(

@@ -16,6 +16,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class HiddenKeySearchTest {
@@ -61,6 +62,17 @@ class HiddenKeySearchTest {
                 assertThat(batch.keys()).hasSizeLessThanOrEqualTo(maxKeys);
             }
         }
+    }
+
+    /** MinIO lists the keys below an object that are in another erasure set. */
+    @Test
+    void doesNotReportTheListedKeysOfALaterBatch() throws IOException {
+        Iterator<KeyVersions> listing = Stream.of("a", "a/1", "a/2", "a/3")
+                .map(key -> new KeyVersions(key, List.of()))
+                .iterator();
+        HiddenKeys search = new HiddenKeys();
+        search.searchBatches(new KeyBatches(listing, 2), drive(List.of("a", "a/1", "a/2", "a/3", "a/4")));
+        assertThat(search.found()).containsOnlyKeys("a/4");
     }
 
     @Test
