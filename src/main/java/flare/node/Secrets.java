@@ -149,7 +149,10 @@ final class Secrets {
         try {
             Files.readAttributes(file, BasicFileAttributes.class);
             return true;
-        } catch (NoSuchFileException | AccessDeniedException e) {
+        } catch (NoSuchFileException e) {
+            return false;
+        } catch (AccessDeniedException e) {
+            LOG.warn("No permission to look for an earlier cluster secret in {}, so it is not used", file.getParent());
             return false;
         } catch (IOException e) {
             // The JDK has no exception type for a path that leads through a file.
