@@ -47,7 +47,24 @@ final class PeerRestarts {
             return false;
         }
         PeerPlan.best(states, reserve).flatMap(slots::of).ifPresent(launcher::rejoin);
-        return states.stream().anyMatch(SlotState::acceptsNewPeer);
+        return states.stream().anyMatch(SlotState::acceptsNewPeer) || freeDiskOfRemovedPeer(slots, states, origin);
+    }
+
+    /**
+     * Moves aside the directory of one removed peer. {@link PeerManager} can do that only while another local peer runs.
+     *
+     * @return false if there is no such directory
+     */
+    private static boolean freeDiskOfRemovedPeer(PeerSlots slots, List<SlotState> states, Optional<Origin> origin) {
+        for (SlotState state : states) {
+            Optional<PeerSlot> slot = slots.of(state).filter(PeerSlot::wasRemoved);
+            Optional<FoundPeer> found = state.idle().filter(peer -> isIntact(peer, origin));
+            if (slot.isPresent() && found.isPresent() && state.disk().isPresent()) {
+                slot.get().changeIfIdle(found.get(), () -> RetiredDirectories.replaceLatest(state.directory()));
+                return true;
+            }
+        }
+        return false;
     }
 
     static boolean isIntact(FoundPeer found, Optional<Origin> origin) {

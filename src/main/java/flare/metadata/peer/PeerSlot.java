@@ -105,6 +105,11 @@ final class PeerSlot {
         return lastFailure;
     }
 
+    /** Returns true if the last peer that stopped here did so because the group had removed it. */
+    boolean wasRemoved() {
+        return lastFailure().filter(RemovedPeerException.class::isInstance).isPresent();
+    }
+
     synchronized SlotState state() {
         long now = System.nanoTime();
         Duration limit = phase == SlotState.Phase.BUSY ? BUSY_LIMIT : START_LIMIT;
