@@ -24,6 +24,8 @@ final class NamespacedRoles implements NamespacedNodes {
         this.directory = directory;
         List<String> up = new ArrayList<>(List.of("up", "--netns", "--api", "" + apis, "--data", "" + datas));
         up.addAll(List.of("--copies", "" + copies, "--heap", "192"));
+        // The optimizing JIT compilers of six processes would take most of the CPU time.
+        up.addAll(List.of("--jvm", "-XX:TieredStopAtLevel=1"));
         List.of(settings).forEach(setting -> up.addAll(List.of("--set", setting)));
         cluster(up.toArray(String[]::new));
     }
