@@ -36,9 +36,10 @@
     <test.excluded>slow | long | full</test.excluded>
     <!-- The number of test JVMs that run in parallel. Use 1 when recording measurements. -->
     <test.processes>2</test.processes>
-    <!-- Test JVM options. The optimizing JIT compiler is off because it used a third of the CPU time and most test code
-         runs only briefly. Ratis needs java.nio access for its direct buffers. -->
-    <test.jvm>-Xms512m -Xmx1g -XX:MetaspaceSize=256m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Djava.util.concurrent.ForkJoinPool.common.parallelism=2</test.jvm>
+    <!-- Level 4, the optimizing JIT compiler, uses a third of the CPU time, although most test code runs only briefly. -->
+    <test.jit-level>1</test.jit-level>
+    <!-- Test JVM options. Ratis needs java.nio access for its direct buffers. -->
+    <test.jvm>-Xms512m -Xmx1g -XX:MetaspaceSize=256m -XX:+UseSerialGC -XX:TieredStopAtLevel=${test.jit-level} -Djava.util.concurrent.ForkJoinPool.common.parallelism=2</test.jvm>
   </properties>
 
   <dependencyManagement>
