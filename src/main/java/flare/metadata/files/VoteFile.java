@@ -33,6 +33,7 @@ public final class VoteFile {
     static final long TERM_MARGIN = 100_000;
 
     private static final Logger LOG = LoggerFactory.getLogger(VoteFile.class);
+    private static final String BASE_NAME = "base-term";
     private static final Pattern BASE = Pattern.compile("flare-base-term 1\nterm (\\d{1,18})\n.*\n");
 
     private final Path file;
@@ -41,7 +42,7 @@ public final class VoteFile {
 
     private VoteFile(Path root, Identity identity) throws IOException {
         this.file = MetaDirectory.current(root, identity).resolve(NAME);
-        this.baseFile = root.resolve("base-term");
+        this.baseFile = root.resolve(BASE_NAME);
         this.baseTerm = readBase(baseFile);
     }
 
@@ -55,6 +56,11 @@ public final class VoteFile {
             }
         }
         return votes;
+    }
+
+    /** Throws if the base term in a peer's directory is damaged, which keeps the peer from starting. */
+    public static void checkBaseTerm(Path root) throws IOException {
+        readBase(root.resolve(BASE_NAME));
     }
 
     /** Throws unless Ratis has loaded the file. After a failed lookup, Ratis starts in term 0 and could vote twice. */

@@ -9,6 +9,7 @@ import flare.metadata.files.MetaDirectory;
 import flare.metadata.files.PeerRecord.Origin;
 import flare.metadata.files.RestoreRecord;
 import flare.metadata.files.StoppedPeer;
+import flare.metadata.files.VoteFile;
 import flare.rocksdb.RocksLibrary;
 import java.io.IOException;
 import java.io.InputStream;
@@ -139,6 +140,7 @@ public final class MetadataRecovery {
         try {
             MetaDirectory.checkExpectedIndex(peer.root(), peer.last().index());
             CommitRecord.check(peer, all, dataDir);
+            VoteFile.checkBaseTerm(peer.root());
         } catch (IOException e) {
             damage = damage.or(() -> Optional.of(IoReason.of(e)));
         }
