@@ -21,6 +21,7 @@ class ReplicationCommandsTest extends TwoSitesFixture {
         for (int i = 0; i < repeats; i++) {
             run(0, "add", bucket);
             run(0, "verify", "");
+            east.run(0, "target test " + bucket);
             awaitReplication();
         }
         assertThat(gateway.connections).hasSizeBetween(1, repeats - 1);

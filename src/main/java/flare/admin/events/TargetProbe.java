@@ -3,6 +3,7 @@ package flare.admin.events;
 import flare.admin.json.AdminJson;
 import flare.admin.json.target.TargetTestResult;
 import flare.admin.json.target.TargetTestResult.Check;
+import flare.admin.replication.TargetClients;
 import flare.events.send.EventMessage;
 import flare.events.send.Sender;
 import flare.events.send.Senders;
@@ -35,12 +36,19 @@ import java.util.function.Function;
 import java.util.function.UnaryOperator;
 
 /** Tests a target's address and credentials. It sends a test event, or checks the remote buckets. */
-record TargetProbe(Clock clock, Function<BucketName, Optional<LocalBucket>> sources) {
+record TargetProbe(Clock clock, Function<BucketName, Optional<LocalBucket>> sources, TargetClients<S3Client> clients) {
 
     private static final RetryPolicy NO_RETRIES = new RetryPolicy(1, Duration.ofSeconds(1), Duration.ofSeconds(10));
 
     /** The limit for the test event, so that the result arrives before the admin request times out. */
     private static final Duration MAX_SEND_TIME = Duration.ofSeconds(25);
+
+    TargetProbe(Clock clock, Function<BucketName, Optional<LocalBucket>> sources) {
+        this(
+                clock,
+                sources,
+                new TargetClients<>(target -> StoreOptions.of(target).client(NO_RETRIES, clock)));
+    }
 
     /** Blocks until the target has responded or timed out. */
     TargetTestResult run(Target target) {
@@ -73,7 +81,7 @@ record TargetProbe(Clock clock, Function<BucketName, Optional<LocalBucket>> sour
     }
 
     private List<Check> checkBuckets(Target target) {
-        S3Client client = StoreOptions.of(target).client(NO_RETRIES, clock);
+        S3Client client = clients.get(target);
         List<Check> checks = new ArrayList<>();
         for (BucketName bucket :
                 target.pairs().stream().map(BucketPair::remote).distinct().toList()) {

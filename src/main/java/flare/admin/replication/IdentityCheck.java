@@ -31,14 +31,14 @@ final class IdentityCheck {
 
     private final LocalStore store;
     private final Clock clock;
-    private final TargetClients clients;
+    private final TargetClients<TargetClient> clients;
     /** A separate limit, so that checks and long comparisons cannot starve each other. */
     private final RemoteCalls remoteCalls = new RemoteCalls(MAX_CALLS);
 
     IdentityCheck(LocalStore store, Clock clock) {
         this.store = store;
         this.clock = clock;
-        this.clients = new TargetClients(target -> new TargetClient(target, clock, STALL_TIMEOUT));
+        this.clients = new TargetClients<>(target -> new TargetClient(target, clock, STALL_TIMEOUT));
     }
 
     /** Returns the status. An unreachable destination has an error, and a recreated one has a pending scan. */
@@ -77,7 +77,7 @@ final class IdentityCheck {
     private String readIdentity(Subscription saved, Target target) {
         SubscriptionId id = saved.id();
         LocalBucket local = new LocalBucket(store, id.bucket(), saved.bucketName());
-        TargetClient client = clients.get(target);
+        TargetClient client = clients.get(target).withSeparateRateLimit();
         return store.metadata()
                 .read(new ChangeQuery.GetRules(id.bucket(), Purpose.REPLICATION))
                 .map(rules -> DestinationCheck.contact(

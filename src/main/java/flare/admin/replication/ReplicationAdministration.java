@@ -62,7 +62,7 @@ public final class ReplicationAdministration {
     private final Clock clock;
     private final RemoteCalls remoteCalls = new RemoteCalls(MAX_REMOTE_CALLS);
     private final RuleEditor editor;
-    private final TargetClients clients;
+    private final TargetClients<TargetClient> clients;
     private final IdentityCheck identityCheck;
 
     public ReplicationAdministration(LocalStore store, Clock clock) {
@@ -70,7 +70,7 @@ public final class ReplicationAdministration {
         this.metadata = store.metadata();
         this.clock = clock;
         this.editor = new RuleEditor(metadata);
-        this.clients = new TargetClients(target -> new TargetClient(target, clock));
+        this.clients = new TargetClients<>(target -> new TargetClient(target, clock));
         this.identityCheck = new IdentityCheck(store, clock);
     }
 
@@ -101,8 +101,8 @@ public final class ReplicationAdministration {
         checked.requireSupportedBy(target.kind());
         if (checksDestination) {
             LocalBucket local = new LocalBucket(store, bucket.id(), bucket.name());
-            remoteCalls.run(
-                    () -> DestinationCheck.run(local, clients.get(target).open(local, remote, bytes -> {}), checked));
+            remoteCalls.run(() -> DestinationCheck.run(
+                    local, clients.get(target).withSeparateRateLimit().open(local, remote, bytes -> {}), checked));
         }
         editor.change(bucket.id(), rules -> putRule(rules, destination, rule));
         return status(new Selector(selector.bucket(), selector.target(), Optional.of(remote)));
@@ -251,7 +251,7 @@ public final class ReplicationAdministration {
     private TargetClient connect(Subscription subscription) {
         Selector selector =
                 new Selector(Optional.empty(), Optional.of(subscription.id().target()), Optional.empty());
-        return clients.get(selector.requireTarget(store));
+        return clients.get(selector.requireTarget(store)).withSeparateRateLimit();
     }
 
     /** Compares a bucket with one destination. Each call of the iterator does one step, and the last value is the result. */

@@ -2,7 +2,6 @@ package flare.admin.replication;
 
 import flare.model.target.Target;
 import flare.model.target.TargetName;
-import flare.replicator.transfer.TargetClient;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -14,34 +13,33 @@ import java.util.function.Function;
  * Caches one connection pool per target for admin calls. An HTTP client keeps its threads until it is garbage collected,
  * so a client per call could exhaust the thread limit when a command covers many buckets. This class is thread-safe.
  */
-final class TargetClients {
+public final class TargetClients<C> {
 
     private static final long MAX_IDLE_SECONDS = 60;
 
-    private record Entry(Target target, TargetClient client, long lastCall) {}
+    private record Entry<C>(Target target, C client, long lastCall) {}
 
-    private final Function<Target, TargetClient> factory;
+    private final Function<Target, C> factory;
     private final Executor afterIdleTime;
-    private final Map<TargetName, Entry> clients = new ConcurrentHashMap<>();
+    private final Map<TargetName, Entry<C>> clients = new ConcurrentHashMap<>();
     private long calls;
 
-    TargetClients(Function<Target, TargetClient> factory) {
+    public TargetClients(Function<Target, C> factory) {
         this(factory, CompletableFuture.delayedExecutor(MAX_IDLE_SECONDS, TimeUnit.SECONDS, Runnable::run));
     }
 
-    TargetClients(Function<Target, TargetClient> factory, Executor afterIdleTime) {
+    TargetClients(Function<Target, C> factory, Executor afterIdleTime) {
         this.factory = factory;
         this.afterIdleTime = afterIdleTime;
     }
 
     /** Returns a client for one call. Idle clients are evicted, so a removed target leaves no threads or credentials. */
-    synchronized TargetClient get(Target target) {
-        Entry cached = clients.get(target.name());
-        TargetClient client =
-                cached != null && cached.target().equals(target) ? cached.client() : factory.apply(target);
-        Entry entry = new Entry(target, client, ++calls);
+    public synchronized C get(Target target) {
+        Entry<C> cached = clients.get(target.name());
+        C client = cached != null && cached.target().equals(target) ? cached.client() : factory.apply(target);
+        Entry<C> entry = new Entry<>(target, client, ++calls);
         clients.put(target.name(), entry);
         afterIdleTime.execute(() -> clients.remove(target.name(), entry));
-        return client.withSeparateRateLimit();
+        return client;
     }
 }

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 
 class TargetClientsTest {
     private final List<Runnable> timers = new ArrayList<>();
-    private final TargetClients clients = new TargetClients(this::create, timers::add);
+    private final TargetClients<TargetClient> clients = new TargetClients<>(this::create, timers::add);
     private int created;
 
     @Test
