@@ -58,4 +58,13 @@ class EvaluationBudgetTest {
     void expandsManyVariablesWithinTheBudget() {
         checkKeys(1000, Policies.ofUser(ALLOW_ALL + "," + deny("${*}".repeat(470), "")));
     }
+
+    /** An expansion that nests its parts takes quadratic time, and overflows the stack with this many variables. */
+    @Test
+    void expandsVariablesWithoutNesting() {
+        int variables = 30_000;
+        WildcardPattern pattern =
+                WildcardPattern.withVariables("${*}".repeat(variables), WildcardPattern.Wildcards.YES);
+        assertThat(pattern.matches("*".repeat(variables), Policies.facts())).isTrue();
+    }
 }

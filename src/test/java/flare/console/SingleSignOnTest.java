@@ -16,14 +16,18 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.classic.spi.ThrowableProxyUtil;
 import ch.qos.logback.core.AppenderBase;
 import com.fasterxml.jackson.databind.JsonNode;
+import flare.cli.FlareCommand;
 import flare.console.Browser.Page;
 import flare.console.Browser.Response;
+import flare.s3.StsClient;
 import flare.sigv4.AccessKeyId;
 import flare.sigv4.SecretKey;
 import flare.sigv4.Signer;
 import flare.sigv4.WireRequest;
 import flare.telemetry.audit.AuditLines;
 import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.net.URI;
 import java.net.URLEncoder;
 import java.nio.file.Path;
@@ -399,6 +403,42 @@ class SingleSignOnTest {
         @Test
         void acceptsTheLifetimeOfALongLivedTokenAsTheDuration() throws IOException {
             require(server.assumeRole("", server.corp.token(person("tom", STAFF)), "&DurationSeconds=86400"));
+        }
+
+        @Test
+        void theCommandRejectsATrustRuleWithOnlyABranch() throws IOException {
+            addRole("deploy", "{\"sub\": \"repo:own/x:*\"}");
+            StringWriter error = new StringWriter();
+            String command =
+                    "user trust add deploy --provider k8s --claim ref=refs/heads/main --admin " + server.flare.admin();
+
+            assertThat(FlareCommand.create()
+                            .setErr(new PrintWriter(error, true))
+                            .execute(command.split(" ", -1)))
+                    .isNotZero();
+
+            assertThat(error.toString()).contains("does not identify a workload");
+            String token =
+                    server.k8s.token(Map.of("sub", "repo:other/x:ref:refs/heads/main", "ref", "refs/heads/main"));
+            assertError(server.assumeRole("deploy", token, ""), 403, "trust rule");
+        }
+
+        @Test
+        void webIdentityCredentialsCanAssumeANarrowerRole() throws IOException {
+            addRole("catalog", "{\"sub\": \"subject-1\"}");
+            Response parent = server.assumeRole("catalog", server.k8s.token(Map.of()), "");
+
+            Signer child = new StsClient(
+                            server.flare.objects().getPort(),
+                            element(parent, "AccessKeyId"),
+                            element(parent, "SecretAccessKey"),
+                            element(parent, "SessionToken"))
+                    .assumeRole("Policy", StsClient.allow("s3:GetObject", "photos/a"))
+                    .signer();
+
+            assertThat(read(child, "a")).isEqualTo(200);
+            assertThat(read(signer(parent), "missing")).isEqualTo(404);
+            assertThat(read(child, "missing")).isEqualTo(403);
         }
 
         @Test

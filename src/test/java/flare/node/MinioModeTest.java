@@ -3,18 +3,28 @@ package flare.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import flare.Flare;
 import flare.StartFailedException;
 import flare.config.Settings;
 import flare.config.minio.MinioEnvironment;
 import flare.config.minio.MinioOptions;
 import flare.events.CapturedLog;
 import flare.io.DurableFiles;
+import flare.remote.Endpoint;
+import flare.remote.RemoteRequest;
+import flare.remote.RetryPolicy;
+import flare.remote.S3Client;
+import flare.sigv4.AccessKeyId;
+import flare.sigv4.SecretKey;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Clock;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -41,6 +51,35 @@ class MinioModeTest {
         assertThat(restarted.settings().admin().port()).isEqualTo(9090);
         assertThat(Settings.load(restarted.overrides()).s3())
                 .isEqualTo(restarted.settings().s3());
+    }
+
+    @Test
+    @Tag("full")
+    void aRestartMakesAPublicDefaultBucketPrivate() throws Exception {
+        assertThat(startAndReadAnonymously("pub:public")).isEqualTo(200);
+        assertThat(startAndReadAnonymously("pub:private")).isEqualTo(403);
+    }
+
+    private int startAndReadAnonymously(String defaultBuckets) throws Exception {
+        variables.put("MINIO_DEFAULT_BUCKETS", defaultBuckets);
+        MinioMode mode =
+                resolve("flare { bind = 127.0.0.1, http.port = 0, admin.port = 0, raft.port = 0, data.port = 0 }");
+        mode.beforeStart();
+        try (Flare flare = Flare.start(mode.settings())) {
+            var credentials = new S3Client.Credentials(new AccessKeyId("admin"), SecretKey.of("minio-secret"));
+            client(flare, Optional.of(credentials)).send(RemoteRequest.of("PUT", "/pub/key"));
+            return client(flare, Optional.empty())
+                    .query(RemoteRequest.of("GET", "/pub/key"))
+                    .status();
+        }
+    }
+
+    private static S3Client client(Flare flare, Optional<S3Client.Credentials> credentials) {
+        Endpoint endpoint = Endpoint.parse("http://127.0.0.1:" + flare.objects().getPort());
+        return new S3Client(
+                new S3Client.Connection(endpoint, credentials, Optional.empty()),
+                RetryPolicy.DEFAULT,
+                Clock.systemUTC());
     }
 
     @Test

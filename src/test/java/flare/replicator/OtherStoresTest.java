@@ -1,7 +1,17 @@
 package flare.replicator;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import flare.remote.RemoteResponse;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.net.URI;
+import java.net.http.HttpHeaders;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
@@ -82,5 +92,59 @@ class OtherStoresTest extends TwoSitesFixture {
         assertThat(run(1, "verify", ""))
                 .contains("headers differ: cache-control")
                 .doesNotContain("x-amz-meta");
+    }
+
+    @Test
+    void sendsANonAsciiFileNameAsAnExtendedParameter() throws IOException {
+        east.send("PUT", "/" + bucket + "?policy", """
+                {"Statement": [{"Effect": "Allow", "Principal": "*", "Action": "s3:PutObject",
+                "Resource": "arn:aws:s3:::%s/*"}]}""".formatted(bucket));
+        // The JDK's HTTP client cannot send UTF-8 in a header.
+        try (Socket socket = new Socket(
+                InetAddress.getLoopbackAddress(), URI.create(east.url).getPort())) {
+            String request = "PUT " + path("key") + " HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n"
+                    + "Content-Disposition: attachment; filename=\"报告 ü.pdf\"\r\nContent-Length: 4\r\n\r\ntext";
+            socket.getOutputStream().write(request.getBytes(UTF_8));
+            assertThat(socket.getInputStream()).asString(UTF_8).startsWith("HTTP/1.1 200");
+        }
+        replicate("--s3 " + gateway.url(), "");
+        awaitReplication();
+        assertThat(west.header(path("key"), "content-disposition"))
+                .isEqualTo("attachment; filename*=UTF-8''%E6%8A%A5%E5%91%8A%20%C3%BC.pdf");
+        assertThat(run(0, "verify", "--bytes")).contains("no differences");
+    }
+
+    @Test
+    void verifyAcceptsTheEncryptedEtagOfAFolderMarker() {
+        east.put(path("dir/"), "", "x-amz-server-side-encryption", "AES256");
+        replicate("--s3 " + gateway.url(), "");
+        awaitReplication();
+        gateway.intercept(
+                request -> request.method().equals("HEAD") && request.path().equals(path("dir/")), request -> {
+                    RemoteResponse response = gateway.forward(request);
+                    Map<String, List<String>> headers =
+                            new HashMap<>(response.headers().map());
+                    headers.put("etag", List.of('"' + "2f".repeat(48) + '"'));
+                    return new RemoteResponse(
+                            response.status(), HttpHeaders.of(headers, (name, value) -> true), response.body());
+                });
+        assertThat(run(0, "verify", "--bytes")).contains("no differences");
+    }
+
+    @Test
+    void conflictNamesTheWriterAndTheRemedyForAnUploadOrADeletion() {
+        replicate("--s3 " + gateway.url(), "--no-existing");
+        CompletableFuture<Boolean> release = gateway.hold(request -> true);
+        east.put(path("uploaded"), "older");
+        east.send("DELETE", path("deleted"), "");
+        west.put(path("uploaded"), "newer");
+        west.put(path("deleted"), "newer");
+        release.complete(true);
+        eventually(() -> assertThat(report())
+                .contains(
+                        "A client or another tool wrote it",
+                        "Upload the correct object to the source",
+                        "Delete it at the destination",
+                        "--overwrite"));
     }
 }

@@ -54,6 +54,13 @@ class DeleteObjectsTest {
     }
 
     @Test
+    void rejectsAControlCharacterInsteadOfDeletingAnotherKey() throws IOException {
+        port.send("PUT", "/object/a%EF%BF%BDb", "text");
+        assertError(delete("<Object><Key>a&#xb;b</Key></Object>"), 400, "MalformedXML");
+        assertThat(port.get("/object/a%EF%BF%BDb").statusCode()).isEqualTo(200);
+    }
+
+    @Test
     void reportsOnlyErrorsInQuietMode() throws IOException {
         put("quiet/a");
         put("quiet/b");

@@ -120,6 +120,21 @@ class MultipartRequestsLiveTest {
     }
 
     @Test
+    void listsAControlCharacterInUploadsAndVersionsAsAReference() throws IOException {
+        ok(client.put("/control", ""));
+        for (String path : new String[] {"/control/a%0Bb", "/control/ab"}) {
+            create(path);
+            ok(client.put(path, CONTENT));
+        }
+        for (String query : new String[] {"uploads&max-uploads=1", "versions&max-keys=1"}) {
+            assertThat(client.get("/control?" + query).body())
+                    .contains("<Key>a&#xb;b</Key>", "<NextKeyMarker>a&#xb;b</NextKeyMarker>");
+            assertThat(client.get("/control?" + query + "&key-marker=a%0Bb").body())
+                    .contains("<Key>ab</Key>");
+        }
+    }
+
+    @Test
     void acceptsTheBucketKeyHeaderWithSseS3() throws IOException {
         RawClient.Response put =
                 client.put("/object/bucket-key", "x", and(SSE_S3, MODE + "-bucket-key-enabled", "true"));

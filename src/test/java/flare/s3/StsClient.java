@@ -46,7 +46,7 @@ public record StsClient(int port, String accessKey, String secretKey, String tok
     }
 
     /** Returns a user policy with one Allow statement. */
-    static String allow(String action, String resource) {
+    public static String allow(String action, String resource) {
         return UsersPort.policy(
                 "{'Effect': 'Allow', 'Action': '" + action + "', 'Resource': 'arn:aws:s3:::" + resource + "'}");
     }
@@ -125,7 +125,7 @@ public record StsClient(int port, String accessKey, String secretKey, String tok
         return new WireRequest(request.method(), request.rawPath(), request.rawQuery(), headers);
     }
 
-    Signer signer() {
+    public Signer signer() {
         Signer signer = new Signer(new AccessKeyId(accessKey), SecretKey.of(secretKey), SignedClient.REGION);
         return token.isEmpty() ? signer : signer.withSessionToken(token);
     }

@@ -271,6 +271,18 @@ class ImportQuirksTest {
         assertThat(run(1, "--final")).contains(VersionedSource.id(2)).doesNotContain("Delete");
     }
 
+    @Test
+    void forceCopiesADeleteMarkerAfterAnUnreadableVersion() {
+        source.put("key");
+        source.delete("key");
+        failDownloads(
+                request -> request.parameters().containsValue(VersionedSource.id(2)),
+                Response.error(403, "InvalidObjectState"));
+        assertThat(run(1, "--final", "--force")).contains("InvalidObjectState");
+        assertThat(get("/key")).contains("NoSuchKey");
+        assertThat(get("/key?versionId=" + VersionedSource.id(1))).isEqualTo("v1");
+    }
+
     @ParameterizedTest
     @CsvSource({"503, SlowDown, 3", "400, ExpiredToken, 1"})
     void forceSkipsNothingWhileNoObjectIsReadable(int status, String code, int exitStatus) {

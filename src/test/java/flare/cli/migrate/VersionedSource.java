@@ -12,6 +12,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.BiFunction;
@@ -29,6 +30,7 @@ final class VersionedSource implements AutoCloseable {
     volatile String hiddenKey = "";
 
     private final String bucket;
+    private final Set<Entry> deleteMarkers = ConcurrentHashMap.newKeySet();
 
     /** The number of versions by key. The data of the second version is "v2". */
     private final NavigableMap<String, Integer> versions = new ConcurrentSkipListMap<>();
@@ -48,6 +50,11 @@ final class VersionedSource implements AutoCloseable {
     /** Adds a version to each key. */
     void put(String... keys) {
         Stream.of(keys).forEach(key -> versions.merge(key, 1, Integer::sum));
+    }
+
+    /** Adds a delete marker, which only the listings show. */
+    void delete(String key) {
+        deleteMarkers.add(new Entry(key, versions.merge(key, 1, Integer::sum)));
     }
 
     private Response respond(Request request) {
@@ -88,11 +95,16 @@ final class VersionedSource implements AutoCloseable {
                 }
             }
         });
+        if (!listsVersions) {
+            remaining.removeAll(deleteMarkers);
+        }
+        String objectTag = listsVersions ? "Version" : "Contents";
         int limit = Integer.parseInt(query.getOrDefault("max-keys", Integer.toString(PAGE_ENTRIES)));
         StringBuilder xml = new StringBuilder(element("EncodingType", "url"));
         remaining.stream()
                 .limit(limit)
-                .forEach(entry -> xml.append(element(listsVersions ? "Version" : "Contents", entry.toXml())));
+                .forEach(entry ->
+                        xml.append(element(deleteMarkers.contains(entry) ? "DeleteMarker" : objectTag, entry.toXml())));
         if (remaining.size() > limit) {
             Entry last = remaining.get(limit - 1);
             String marker = encodesMarker ? PercentCode.encodeQuery(last.key()) : last.key();

@@ -86,7 +86,7 @@ public final class DiskProcess implements AutoCloseable {
         await().atMost(LIMIT).until(() -> metadata().notReadyReasons().isEmpty());
     }
 
-    void open() throws IOException {
+    public void open() throws IOException {
         Store.SharedCache cache = new Store.SharedCache();
         Store.Memory memory = new Store.Memory(16 << 20, 1 << 20, Optional.of(cache));
         LiveState.Opener opener = directory -> {
@@ -159,7 +159,7 @@ public final class DiskProcess implements AutoCloseable {
         return root.resolve("data").resolve("meta");
     }
 
-    Path meta(int disk) {
+    public Path meta(int disk) {
         return disks.directories().get(disk).resolve("meta");
     }
 
@@ -263,12 +263,12 @@ public final class DiskProcess implements AutoCloseable {
     }
 
     /** Stops without closing the session, which would wait for a majority. */
-    void abandon() throws IOException {
+    public void abandon() throws IOException {
         metadata().abandon();
         metadata = Optional.empty();
     }
 
-    void stop() throws IOException {
+    public void stop() throws IOException {
         opened.forEach(FaultyState::release);
         if (metadata.isPresent()) {
             metadata.get().close();

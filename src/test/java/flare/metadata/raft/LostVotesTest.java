@@ -6,13 +6,17 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import flare.harness.LoopImage;
 import flare.harness.Programs;
+import flare.metadata.files.FoundPeer;
 import flare.metadata.group.RaftTransport;
+import flare.metadata.peer.DiskProcess;
 import flare.metadata.peer.LedgerState;
 import flare.metadata.peer.RaftCluster;
+import flare.testing.FreePorts;
 import flare.testing.Results;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -24,6 +28,7 @@ import java.util.UUID;
 import java.util.stream.Stream;
 import org.apache.ratis.util.ExitUtils;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -59,6 +64,37 @@ class LostVotesTest {
         assertThat(found).isEqualTo(new Found(CYCLES / 2, 0, 0));
     }
 
+    @Test
+    void aPeerOfAServerWithSeveralDisksKeepsItsVoteOnXfs() throws Exception {
+        try (LoopImage image = mount("disk-0", "xfs", "defaults");
+                DiskProcess process = new DiskProcess(directory, 3, "port = " + FreePorts.run(10))) {
+            process.start();
+            process.awaitVoters(3);
+            process.stop();
+            FoundPeer peer = FoundPeer.in(process.meta(0));
+            String voter = peer.id().orElseThrow();
+            int port = URI.create("//" + peer.members().get(voter)).getPort();
+            Path raft = process.meta(0).resolve("raft");
+            UUID group = group(raft);
+            Vote vote = new Vote(
+                    kept(raft, group).term + 1,
+                    FoundPeer.in(process.meta(1)).id().orElseThrow());
+            process.failDisk(1);
+            process.failDisk(2);
+
+            process.open();
+            try (VoteRequests requests = new VoteRequests(voter, port, group)) {
+                requests.awaitVoter();
+                assertThat(requests.isGranted(vote.candidate, vote.term)).isTrue();
+                image.cutPower();
+            }
+            process.abandon();
+            mountAgain(image);
+
+            assertThat(kept(raft, group)).isEqualTo(vote);
+        }
+    }
+
     /** Negative control: shows that the test can detect a lost vote. */
     @ParameterizedTest
     @CsvSource("ext4, defaults")
@@ -74,7 +110,7 @@ class LostVotesTest {
         ExitUtils.disableSystemExit();
         int forgotten = 0;
         int twice = 0;
-        try (LoopImage image = mount(fileSystem, mountOption);
+        try (LoopImage image = mount(VOTER, fileSystem, mountOption);
                 RaftCluster cluster = new RaftCluster(directory, PEERS.size())) {
             cluster.startAll(PEERS);
             await().atMost(LIMIT).until(() -> cluster.leader().isPresent());
@@ -120,9 +156,9 @@ class LostVotesTest {
         return new Found(cycles, forgotten, twice);
     }
 
-    private LoopImage mount(String fileSystem, String mountOption) {
+    private LoopImage mount(String name, String fileSystem, String mountOption) {
         try {
-            return LoopImage.create(directory, VOTER, fileSystem, mountOption);
+            return LoopImage.create(directory, name, fileSystem, mountOption);
         } catch (IOException e) {
             System.out.println("A12 lost votes: SKIPPED, this host gives no loop images: " + e.getMessage());
             assumeTrue(false, "this host gives no loop images: " + e.getMessage());
