@@ -1,6 +1,7 @@
 package flare.harness;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.SoftAssertions.assertSoftly;
 import static org.awaitility.Awaitility.await;
 
@@ -29,7 +30,10 @@ import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs the commands of docs/backup.md in a shell. Only the directories, the domain and the ports differ from the page. */
+/**
+ * Runs the commands of docs/backup.md and the recovery of docs/disks.md in a shell. Only the directories, the domain
+ * and the ports differ from the pages.
+ */
 @Tag("slow")
 class BackupPageTest {
 
@@ -85,6 +89,39 @@ class BackupPageTest {
         startAll();
 
         finishRestore(machines.get(2));
+    }
+
+    @Test
+    @Tag("full")
+    @EnabledOnOs(value = OS.LINUX, disabledReason = "needs several loopback addresses")
+    void recoversAClusterWithAListOfPeersFromOneMachine() throws Exception {
+        prepareCluster(3, 2);
+        startAll();
+        ServerProcess survivor = machines.get(1);
+        eventually(() -> assertThat(client(survivor).put("before", content)).isEqualTo(200));
+        // The read waits until the survivor has applied the write.
+        eventually(() -> assertThat(client(survivor).get("before")).hasValue(content));
+        stop();
+        run(machines.get(0), List.of("rm -r /mnt/disk*/meta"));
+
+        String recover = commands("docs/disks.md", "Recover the metadata").get(1);
+        assertThatThrownBy(() -> run(survivor, List.of(recover.replaceFirst("--lost \\S+", ""))))
+                .hasMessageContainingAll("found     voter node2.test", "as in --lost node1.test,node3.test");
+        run(survivor, List.of(recover));
+        List<String> steps = commands("On a cluster with a list of peers");
+        run(machines.get(0), steps.subList(1, steps.size()));
+        run(machines.get(2), steps.subList(1, steps.size()));
+        startAll();
+
+        eventually(() -> assertThat(voters(survivor)).hasSize(5).contains("node1.test", "node2.test", "node3.test"));
+        eventually(() -> assertThat(client(survivor).put("recovered", content)).isEqualTo(200));
+        for (ServerProcess each : machines) {
+            eventually(() -> {
+                assertThat(client(each).get("before")).hasValue(content);
+                assertThat(client(each).get("recovered")).hasValue(content);
+            });
+        }
+        run(survivor, List.of("flare fsck --disks --repair"));
     }
 
     @Test
@@ -171,10 +208,13 @@ class BackupPageTest {
         machines.forEach(ServerProcess::awaitReady);
     }
 
-    /** Returns the shell blocks between a heading and the next one. */
     private static List<String> commands(String heading) throws IOException {
-        List<String> blocks = Stream.of(
-                        Files.readString(Path.of("docs/backup.md")).split("(?m)^##+ ", -1))
+        return commands("docs/backup.md", heading);
+    }
+
+    /** Returns the shell blocks between a heading and the next one. */
+    private static List<String> commands(String page, String heading) throws IOException {
+        List<String> blocks = Stream.of(Files.readString(Path.of(page)).split("(?m)^##+ ", -1))
                 .filter(section -> section.startsWith(heading + "\n"))
                 .flatMap(section -> BLOCK.matcher(section).results())
                 .map(block -> block.group(1))
