@@ -230,11 +230,18 @@ def javascript():
     return target
 
 
+def newest_go_version(package: str, pinned: str) -> str:
+    """Never returns a version before the pinned one, although a module proxy may list only older ones."""
+    listed = run(["go", "list", "-m", "-f", "{{.Version}}", package.split("/cmd/")[0] + "@latest"]).split()[-1]
+    return max(listed, pinned, key=lambda version: [int(number) for number in re.findall(r"\d+", version)])
+
+
 def go(name):
     """A Go program built from the module that versions.GO names: minutes the first time."""
     with locks["go"]:
         module, version = versions.GO[name].split("@")
-        version = "latest" if newest else version
+        if newest:
+            version = newest_go_version(module, version)
         program = module.rsplit("/", 1)[1]
         target = os.path.join(CACHE, "go", version)
         path = os.path.join(target, program)

@@ -26,8 +26,8 @@ def run_minio(c: Context, directory: str) -> Iterator[str]:
         yield f"http://{address}"
 
 
-def flare(c: Context, *arguments: str) -> None:
-    c.run(os.path.join(HOME, "flare"), *arguments, "--admin", c.server.admin)
+def flare(c: Context, *arguments: str, fails: str | bool = False) -> None:
+    c.run(os.path.join(HOME, "flare"), *arguments, "--admin", c.server.admin, fails=fails)
 
 
 def replicate(c: Context, *commands: str) -> None:
@@ -87,6 +87,13 @@ def check(c: Context, source: Aws, store: Aws) -> None:
             source.api("put-object-tagging", bucket, "--key", key, "--version-id", oldest, "--tagging", "TagSet=[{Key=a,Value=b}]")
         replicate(c, "resync")
         equal(store.list_versions(bucket), before, "versions")
+    # SeaweedFS 4.18 resets the content type of an object when its retention or legal hold changes.
+    expected, actual = (side.api("head-object", *changed)["ContentType"] for side in (source, store))
+    if bucket.endswith(SEAWEEDFS.NAME) and actual != expected:
+        with c.step("verify reports the content type that the store has lost"):
+            flare(c, "replication", "verify", bucket, fails="changed: These headers differ: content-type")
+            write_note(c, source, bucket, "changed", "4")
+            replicate(c)
     with c.step("verify finds no difference"):
         flare(c, "replication", "verify", bucket, "--bytes")
         flare(c, "replication", "remove", bucket)
