@@ -55,7 +55,7 @@ public record Membership(Identity identity, Member own, List<RaftPeer> initialPe
         try (PeerRpc rpc = new PeerRpc(QUERY_TIMEOUT, transport)) {
             if (members.joins()) {
                 Member own = members.own().withId(members.own().id() + "-" + randomSuffix());
-                return join(directory, members, own, rpc, Optional.of(limit));
+                return join(directory, members, own, Optional.empty(), rpc, Optional.of(limit));
             }
             UUID group = Bootstrap.await(directory, members, bind, rpc, transport);
             Identity identity = new Identity(members.own().id(), group);
@@ -86,11 +86,14 @@ public record Membership(Identity identity, Member own, List<RaftPeer> initialPe
     /**
      * Returns the membership of a new peer that finds its group through the configured peers. Waits indefinitely,
      * because the other machines may start much later.
+     *
+     * @param group the only group to join, or empty to join any
      */
     public static Membership joinConfigured(
-            MetaDirectory directory, RaftMembers members, Member own, RaftTransport transport) throws IOException {
+            MetaDirectory directory, RaftMembers members, Member own, Optional<UUID> group, RaftTransport transport)
+            throws IOException {
         try (PeerRpc rpc = new PeerRpc(QUERY_TIMEOUT, transport)) {
-            return join(directory, members, own, rpc, Optional.empty());
+            return join(directory, members, own, group, rpc, Optional.empty());
         }
     }
 
@@ -112,14 +115,20 @@ public record Membership(Identity identity, Member own, List<RaftPeer> initialPe
     }
 
     private static Membership join(
-            MetaDirectory directory, RaftMembers members, Member own, PeerRpc rpc, Optional<Duration> limit)
+            MetaDirectory directory,
+            RaftMembers members,
+            Member own,
+            Optional<UUID> group,
+            PeerRpc rpc,
+            Optional<Duration> limit)
             throws IOException {
         long startNanos = System.nanoTime();
         long nextLogNanos = startNanos + LOG_INTERVAL.toNanos();
         while (true) {
             List<String> problems = new ArrayList<>();
             for (Member seed : members.others()) {
-                Optional<Membership> found = joinBy(seed, own, rpc, problem -> problems.add(seed + " " + problem));
+                Optional<Membership> found =
+                        joinBy(seed, own, group, rpc, problem -> problems.add(seed + " " + problem));
                 if (found.isPresent()) {
                     directory.setJoining(true);
                     return found.get();
@@ -143,13 +152,18 @@ public record Membership(Identity identity, Member own, List<RaftPeer> initialPe
         }
     }
 
-    private static Optional<Membership> joinBy(Member seed, Member own, PeerRpc rpc, Consumer<String> onProblem) {
+    private static Optional<Membership> joinBy(
+            Member seed, Member own, Optional<UUID> wanted, PeerRpc rpc, Consumer<String> onProblem) {
         boolean responded = false;
         try {
             RaftPeer peer = peer(seed).build();
             List<RaftGroupId> groups = rpc.groups(peer);
             responded = true;
             for (RaftGroupId group : groups) {
+                if (wanted.isPresent() && !wanted.get().equals(group.getUuid())) {
+                    onProblem.accept("runs another Raft group than this process");
+                    return Optional.empty();
+                }
                 GroupInfoReply info = rpc.info(peer, group);
                 Optional<RaftConfigurationProto> conf = info.getConf();
                 if (conf.isPresent() && conf.get().getPeersCount() > 0) {

@@ -31,7 +31,8 @@ public final class MembershipWatch implements Closeable {
 
         void joined() throws IOException;
 
-        void removed();
+        /** @param committed true if the leader has confirmed that the removal is committed */
+        void removed(boolean committed);
 
         /** Called if the peer stopped unexpectedly and is still a member. */
         void broken();
@@ -119,7 +120,7 @@ public final class MembershipWatch implements Closeable {
         String id = own.peer.getId().toString();
         if (!view.get().contains(id)) {
             if (!joining) {
-                events.removed();
+                events.removed(isRemovalCommitted());
             }
         } else if (view.get().listenerIds().contains(id) && !view.get().leaderSendsTo(id)) {
             // If one listener fails, Ratis stops replicating to all listeners that were added in the same term. Leaving
@@ -144,7 +145,7 @@ public final class MembershipWatch implements Closeable {
                 removed = false;
             }
             if (removed) {
-                events.removed();
+                events.removed(isRemovalCommitted());
             } else {
                 events.broken();
             }
@@ -163,6 +164,22 @@ public final class MembershipWatch implements Closeable {
                 return false;
             }
             GroupClient.pause();
+        }
+    }
+
+    /** A leader also reports uncommitted members, but accepts a request that repeats them only once they are committed. */
+    private boolean isRemovalCommitted() {
+        try {
+            Optional<GroupView> without =
+                    leadersView().filter(view -> !view.contains(own.peer.getId().toString()));
+            if (without.isPresent()) {
+                client.setMembers(
+                        without.get(), without.get().voters(), without.get().listeners());
+            }
+            return without.isPresent();
+        } catch (IOException | RuntimeException e) {
+            LOG.debug("Cannot confirm the removal of this peer", e);
+            return false;
         }
     }
 

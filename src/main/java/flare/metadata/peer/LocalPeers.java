@@ -65,6 +65,7 @@ final class LocalPeers implements Peers {
         this.serving = startup.first();
         this.reserve = reserve;
         this.onFailure = onFailure;
+        launcher.restrictTo(serving.node().members().group());
         this.manager = new PeerManager(this::choose, slots, startup, reserve, clock);
         this.beacon = new GroupBeacon(
                 launcher.configured(),

@@ -22,12 +22,14 @@ import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
+import java.time.Clock;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.UUID;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -47,6 +49,7 @@ final class PeerLauncher implements Closeable {
     private final RatisNode.Replicated replicated;
     private final SecureRandom random = new SecureRandom();
     private Optional<Seed> seed = Optional.empty();
+    private volatile Optional<UUID> servedGroup = Optional.empty();
 
     PeerLauncher(
             RaftMetadata.Options options, RaftMetadata.Disks disks, RatisNode.Replicated replicated, LocalGroup group) {
@@ -82,6 +85,15 @@ final class PeerLauncher implements Closeable {
 
     RaftTransport transport() {
         return replicated.transport();
+    }
+
+    Clock clock() {
+        return replicated.clock();
+    }
+
+    /** Keeps later peers from joining any other group, whose metadata the running process would mistake for its own. */
+    void restrictTo(UUID group) {
+        servedGroup = Optional.of(group);
     }
 
     /** Returns true if other processes are configured, through which this one can find its group. */
@@ -173,7 +185,7 @@ final class PeerLauncher implements Closeable {
             Member own = claim(id, 0);
             return start(slot, onFailure, directory -> {
                 prepare(directory, new PeerRecord(own.port(), Optional.empty()));
-                return Membership.joinConfigured(directory, configured, own, transport());
+                return Membership.joinConfigured(directory, configured, own, servedGroup, transport());
             });
         });
     }

@@ -173,7 +173,7 @@ final class PeerManager implements Closeable {
                     .flatMap(PeerSlot::peer)
                     .map(OpenPeer::node)
                     .filter(node -> state.id().equals(Optional.of(node.peer())))
-                    .ifPresent(node -> node.fail(new RemovedPeerException(node.peer())));
+                    .ifPresent(node -> node.fail(new RemovedPeerException(node.peer(), true)));
         }
         for (SlotState state : plan.obsolete()) {
             FoundPeer found = state.idle().orElseThrow();

@@ -2,6 +2,8 @@ package flare.metadata.peer;
 
 import flare.metadata.files.FoundPeer;
 import flare.metadata.files.PeerRecord.Origin;
+import flare.metadata.raft.RemovedPeerException;
+import java.time.Clock;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -47,24 +49,34 @@ final class PeerRestarts {
             return false;
         }
         PeerPlan.best(states, reserve).flatMap(slots::of).ifPresent(launcher::rejoin);
-        return states.stream().anyMatch(SlotState::acceptsNewPeer) || freeDiskOfRemovedPeer(slots, states, origin);
+        return states.stream().anyMatch(SlotState::acceptsNewPeer)
+                || retireRemovedPeer(slots, states, origin, launcher.clock());
     }
 
     /**
-     * Moves aside the directory of one removed peer. {@link PeerManager} can do that only while another local peer runs.
+     * Frees the disk of a removed peer, which {@link PeerManager} does only while another local peer runs. A peer whose
+     * removal is not known to be committed stays in place and is resumed later, because an election may need its vote.
      *
-     * @return false if there is no such directory
+     * @return false if no disk has a removed peer
      */
-    private static boolean freeDiskOfRemovedPeer(PeerSlots slots, List<SlotState> states, Optional<Origin> origin) {
+    private static boolean retireRemovedPeer(
+            PeerSlots slots, List<SlotState> states, Optional<Origin> origin, Clock clock) {
+        boolean hasRemovedPeer = false;
         for (SlotState state : states) {
-            Optional<PeerSlot> slot = slots.of(state).filter(PeerSlot::wasRemoved);
+            Optional<PeerSlot> slot = slots.of(state);
             Optional<FoundPeer> found = state.idle().filter(peer -> isIntact(peer, origin));
-            if (slot.isPresent() && found.isPresent() && state.disk().isPresent()) {
-                slot.get().changeIfIdle(found.get(), () -> RetiredDirectories.replaceLatest(state.directory()));
+            if (slot.isEmpty() || found.isEmpty() || state.disk().isEmpty()) {
+                continue;
+            }
+            Optional<RemovedPeerException> removal = slot.get().removalOf(found.get());
+            if (removal.filter(RemovedPeerException::isCommitted).isPresent()) {
+                // If the other machines were reset to an earlier state, only this directory has the later writes.
+                slot.get().changeIfIdle(found.get(), () -> RetiredDirectories.keep(state.directory(), clock.instant()));
                 return true;
             }
+            hasRemovedPeer |= removal.isPresent();
         }
-        return false;
+        return hasRemovedPeer;
     }
 
     static boolean isIntact(FoundPeer found, Optional<Origin> origin) {

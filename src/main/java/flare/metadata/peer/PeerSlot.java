@@ -105,9 +105,12 @@ final class PeerSlot {
         return lastFailure;
     }
 
-    /** Returns true if the last peer that stopped here did so because the group had removed it. */
-    boolean wasRemoved() {
-        return lastFailure().filter(RemovedPeerException.class::isInstance).isPresent();
+    /** Returns the removal that has stopped the given peer, if that was the slot's last failure. */
+    Optional<RemovedPeerException> removalOf(FoundPeer stopped) {
+        return lastFailure()
+                .filter(RemovedPeerException.class::isInstance)
+                .map(RemovedPeerException.class::cast)
+                .filter(removal -> stopped.id().equals(Optional.of(removal.peer())));
     }
 
     synchronized SlotState state() {

@@ -32,9 +32,9 @@ final class PeerFailure {
         return replaceable;
     }
 
-    void removed() {
+    void removed(boolean committed) {
         if (replaceable) {
-            report(new RemovedPeerException(peer));
+            report(new RemovedPeerException(peer, committed));
             return;
         }
         report(new IllegalStateException("Peer " + peer

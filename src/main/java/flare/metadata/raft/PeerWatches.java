@@ -129,8 +129,8 @@ final class PeerWatches implements Closeable {
         }
 
         @Override
-        public void removed() {
-            failure.removed();
+        public void removed(boolean committed) {
+            failure.removed(committed);
         }
 
         @Override

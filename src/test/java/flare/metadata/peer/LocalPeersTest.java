@@ -5,8 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import flare.io.DiskSet.Disk;
-import flare.metadata.PeerIds;
-import flare.metadata.RaftChange;
 import flare.metadata.files.FoundPeer;
 import flare.metadata.files.PeerRecord.Origin;
 import flare.metadata.files.RestoreRecord;
@@ -19,14 +17,10 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -230,90 +224,6 @@ class LocalPeersTest {
             process.start();
             assertThat(process.read("key")).isEqualTo(1);
         }
-    }
-
-    @Test
-    void aWipedProcessRejoinsAfterTheFoundersAreGone() throws Exception {
-        List<String> settings = settingsOfThreeProcesses();
-        try (DiskProcess a = new DiskProcess(root.resolve("a"), 2, settings.get(0));
-                DiskProcess b = new DiskProcess(root.resolve("b"), 2, settings.get(1));
-                DiskProcess c = new DiskProcess(root.resolve("c"), 2, settings.get(2))) {
-            startTogether(a, b, c);
-            a.put("key", 1);
-            for (DiskProcess process : List.of(a, b)) {
-                awaitFiveVoters(a, b, c);
-                String founder = process.peerOn(0).orElseThrow();
-                process.wipe(0);
-                await().atMost(LIMIT)
-                        .until(() -> process.peerOn(0)
-                                .filter(id -> !id.equals(founder))
-                                .isPresent());
-            }
-            awaitFiveVoters(a, b, c);
-
-            c.stop();
-            c.wipe(0);
-            c.wipe(1);
-            c.start();
-            assertThat(c.read("key")).isEqualTo(1);
-            awaitFiveVoters(a, b, c);
-            assertThat(a.metadata().status().voters()).allMatch(PeerIds::isLocal);
-        }
-    }
-
-    @Test
-    void aProcessWithOneDiskRejoinsAfterItsPeerWasRemoved() throws Exception {
-        List<String> settings = settingsOfThreeProcesses();
-        try (DiskProcess a = new DiskProcess(root.resolve("a"), 1, settings.get(0));
-                DiskProcess b = new DiskProcess(root.resolve("b"), 1, settings.get(1));
-                DiskProcess c = new DiskProcess(root.resolve("c"), 1, settings.get(2))) {
-            startTogether(a, b, c);
-            c.stop();
-            a.put("key", 1);
-            DiskProcess.get(a.metadata().peers().change(new RaftChange.Remove(List.of("p2"), true)));
-
-            c.open();
-            await().atMost(LIMIT)
-                    .until(() -> !c.failures.isEmpty()
-                            || a.metadata().status().voters().size() == 3);
-            assertThat(c.failures).isEmpty();
-            assertThat(c.read("key")).isEqualTo(1);
-            assertThat(FoundPeer.in(c.meta(0).resolveSibling("meta.removed")).id())
-                    .contains("p2");
-        }
-    }
-
-    private static List<String> settingsOfThreeProcesses() {
-        List<Integer> ports = List.of(FreePorts.run(10), FreePorts.run(10), FreePorts.run(10));
-        String peers = IntStream.range(0, 3)
-                .mapToObj(i -> "\"p" + i + "@127.0.0.1:" + ports.get(i) + "\"")
-                .collect(Collectors.joining(",", "peers = [", "], port = "));
-        return ports.stream().map(port -> peers + port).toList();
-    }
-
-    private static void startTogether(DiskProcess... processes) throws Exception {
-        List<Callable<Boolean>> starts = Stream.of(processes)
-                .<Callable<Boolean>>map(process -> () -> {
-                    process.start();
-                    return true;
-                })
-                .toList();
-        ExecutorService threads = Executors.newCachedThreadPool();
-        try {
-            for (Future<Boolean> start : threads.invokeAll(starts)) {
-                start.get();
-            }
-        } finally {
-            threads.shutdownNow();
-        }
-    }
-
-    private static void awaitFiveVoters(DiskProcess... processes) {
-        await().atMost(LIMIT)
-                .until(() -> Stream.of(processes)
-                                .mapToInt(process -> process.votingDisks().size())
-                                .sum()
-                        == 5);
     }
 
     private DiskProcess started(int disks) throws Exception {

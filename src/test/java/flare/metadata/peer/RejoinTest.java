@@ -1,0 +1,165 @@
+package flare.metadata.peer;
+
+import static flare.testing.DiskFailures.await;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import flare.metadata.PeerIds;
+import flare.metadata.RaftChange;
+import flare.metadata.files.FoundPeer;
+import flare.metadata.raft.RemovedPeerException;
+import flare.testing.FreePorts;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests a process that has lost all its Raft peers while the other processes of its cluster continue. */
+class RejoinTest {
+
+    private static final Duration LIMIT = DiskProcess.LIMIT;
+
+    @TempDir
+    Path root;
+
+    @Test
+    @Tag("full")
+    void aWipedProcessRejoinsAfterTheFoundersAreGone() throws Exception {
+        List<String> settings = settingsOfThreeProcesses();
+        try (DiskProcess a = new DiskProcess(root.resolve("a"), 2, settings.get(0));
+                DiskProcess b = new DiskProcess(root.resolve("b"), 2, settings.get(1));
+                DiskProcess c = new DiskProcess(root.resolve("c"), 2, settings.get(2))) {
+            startTogether(a, b, c);
+            a.put("key", 1);
+            for (DiskProcess process : List.of(a, b)) {
+                awaitFiveVoters(a, b, c);
+                String founder = process.peerOn(0).orElseThrow();
+                process.wipe(0);
+                await().atMost(LIMIT)
+                        .until(() -> process.peerOn(0)
+                                .filter(id -> !id.equals(founder))
+                                .isPresent());
+            }
+            awaitFiveVoters(a, b, c);
+
+            c.stop();
+            c.wipe(0);
+            c.wipe(1);
+            c.start();
+            assertThat(c.read("key")).isEqualTo(1);
+            awaitFiveVoters(a, b, c);
+            assertThat(a.metadata().status().voters()).allMatch(PeerIds::isLocal);
+        }
+    }
+
+    @Test
+    @Tag("slow")
+    void aProcessWithOneDiskRejoinsAfterItsPeerWasRemoved() throws Exception {
+        List<String> settings = settingsOfThreeProcesses();
+        try (DiskProcess a = new DiskProcess(root.resolve("a"), 1, settings.get(0));
+                DiskProcess b = new DiskProcess(root.resolve("b"), 1, settings.get(1));
+                DiskProcess c = new DiskProcess(root.resolve("c"), 1, settings.get(2))) {
+            startTogether(a, b, c);
+            c.stop();
+            a.put("key", 1);
+            DiskProcess.get(a.metadata().peers().change(new RaftChange.Remove(List.of("p2"), true)));
+
+            c.open();
+            await().atMost(LIMIT)
+                    .until(() -> !c.failures.isEmpty()
+                            || a.metadata().status().voters().size() == 3);
+            assertThat(c.failures).isEmpty();
+            assertThat(c.read("key")).isEqualTo(1);
+            try (Stream<Path> directories = Files.list(c.disks.directories().get(0))) {
+                assertThat(directories.filter(directory -> directory.toString().contains("meta.retired-")))
+                        .map(directory -> FoundPeer.in(directory).id())
+                        .containsExactly(Optional.of("p2"));
+            }
+        }
+    }
+
+    @Test
+    @Tag("full")
+    void resumesAPeerWhoseRemovalIsNotCommitted() throws Exception {
+        List<String> settings = settingsOfThreeProcesses();
+        try (DiskProcess a = new DiskProcess(root.resolve("a"), 1, settings.get(0));
+                DiskProcess b = new DiskProcess(root.resolve("b"), 1, settings.get(1));
+                DiskProcess c = new DiskProcess(root.resolve("c"), 1, settings.get(2))) {
+            startTogether(a, b, c);
+            c.put("key", 1);
+            a.stop();
+
+            c.metadata().node().fail(new RemovedPeerException("p2", false));
+
+            await().atMost(LIMIT)
+                    .ignoreExceptions()
+                    .until(() -> !c.metadata().node().failed() && c.read("key") == 1);
+            assertThat(c.peerOn(0)).contains("p2");
+            assertThat(c.failures).isEmpty();
+        }
+    }
+
+    @Test
+    @Tag("full")
+    void aRunningProcessRejoinsOnlyItsOwnGroup() throws Exception {
+        List<String> settings = settingsOfThreeProcesses();
+        String firstPort = settings.get(0).substring(settings.get(0).lastIndexOf("port = "));
+        try (DiskProcess a = new DiskProcess(root.resolve("a"), 1, settings.get(0));
+                DiskProcess b = new DiskProcess(root.resolve("b"), 1, settings.get(1));
+                DiskProcess c = new DiskProcess(root.resolve("c"), 1, settings.get(2));
+                DiskProcess foreign = new DiskProcess(root.resolve("foreign"), 1, firstPort)) {
+            startTogether(a, b, c);
+            a.stop();
+            foreign.start();
+
+            c.metadata().node().fail(new RemovedPeerException("p2", true));
+
+            await().atMost(LIMIT).until(() -> !c.metadata().node().failed());
+            assertThat(c.metadata().node().members().group())
+                    .isEqualTo(b.metadata().node().members().group());
+        }
+    }
+
+    private static List<String> settingsOfThreeProcesses() {
+        List<Integer> ports = List.of(FreePorts.run(10), FreePorts.run(10), FreePorts.run(10));
+        String peers = IntStream.range(0, 3)
+                .mapToObj(i -> "\"p" + i + "@127.0.0.1:" + ports.get(i) + "\"")
+                .collect(Collectors.joining(",", "peers = [", "], port = "));
+        return ports.stream().map(port -> peers + port).toList();
+    }
+
+    private static void startTogether(DiskProcess... processes) throws Exception {
+        List<Callable<Boolean>> starts = Stream.of(processes)
+                .<Callable<Boolean>>map(process -> () -> {
+                    process.start();
+                    return true;
+                })
+                .toList();
+        ExecutorService threads = Executors.newCachedThreadPool();
+        try {
+            for (Future<Boolean> start : threads.invokeAll(starts)) {
+                start.get();
+            }
+        } finally {
+            threads.shutdownNow();
+        }
+    }
+
+    private static void awaitFiveVoters(DiskProcess... processes) {
+        await().atMost(LIMIT)
+                .until(() -> Stream.of(processes)
+                                .mapToInt(process -> process.votingDisks().size())
+                                .sum()
+                        == 5);
+    }
+}
