@@ -54,7 +54,7 @@ class MinioModeTest {
     }
 
     @Test
-    @Tag("full")
+    @Tag("slow")
     void aRestartMakesAPublicDefaultBucketPrivate() throws Exception {
         assertThat(startAndReadAnonymously("pub:public")).isEqualTo(200);
         assertThat(startAndReadAnonymously("pub:private")).isEqualTo(403);

@@ -18,7 +18,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code flare metadata recover} must count a voter with damaged vote files as intact only if that voter can start. */
-@Tag("full")
 class DamagedVotesTest {
 
     private static final int DISKS = 3;
@@ -42,6 +41,7 @@ class DamagedVotesTest {
     }
 
     @Test
+    @Tag("full")
     void votersWithEmptyVoteFilesNeedNoRecovery() throws Exception {
         for (int disk = 0; disk < DISKS; disk++) {
             Files.writeString(voteFile(disk), "");
@@ -52,6 +52,7 @@ class DamagedVotesTest {
     }
 
     @Test
+    @Tag("full")
     void recoversIfTwoVoteFilesAreMissingAndTheThirdIsEmpty() throws Exception {
         Files.delete(voteFile(0));
         Files.delete(voteFile(1));
@@ -62,6 +63,7 @@ class DamagedVotesTest {
     }
 
     @Test
+    @Tag("slow")
     void recoversIfDamagedBaseTermsKeepTheVotersFromStarting() throws Exception {
         for (int disk = 0; disk < DISKS; disk++) {
             Files.writeString(process.meta(disk).resolve("base-term"), "");

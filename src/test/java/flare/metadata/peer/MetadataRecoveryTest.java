@@ -40,7 +40,6 @@ import org.junit.jupiter.api.io.TempDir;
  * Runs the offline commands on copies of the directories of three stopped voters. Peer a stopped early. Peers b and c
  * have a later write, which b has only in its log, as after a crash.
  */
-@Tag("full")
 class MetadataRecoveryTest {
 
     private static final Duration LIMIT = Duration.ofSeconds(60);
@@ -97,6 +96,7 @@ class MetadataRecoveryTest {
     }
 
     @Test
+    @Tag("full")
     void exportsTheLogTailAndLeavesThePeerUnchanged() throws Exception {
         Map<Path, Integer> before = contents(disk("b"));
         Path backup = root.resolve("backup.tar");
@@ -122,6 +122,7 @@ class MetadataRecoveryTest {
     }
 
     @Test
+    @Tag("full")
     void exportsFromTheSnapshotIfTheStateIsDamaged() throws Exception {
         for (Path file : DurableFiles.files(meta(root, "b").resolve("state"))) {
             Files.writeString(file, "damaged");
@@ -135,6 +136,7 @@ class MetadataRecoveryTest {
     }
 
     @Test
+    @Tag("slow")
     void refusesWhileAMajorityMayExistOrWithoutConfirmation() throws Exception {
         Map<Path, Integer> before = contents(root);
         assertThat(flare("recover", CONFIRM, disk("a"), disk("b"))).isEqualTo(1);
@@ -149,6 +151,7 @@ class MetadataRecoveryTest {
     }
 
     @Test
+    @Tag("full")
     void refusesWhileAPeerRunsAndReportsThatPeersLocation() throws Exception {
         assertThat(flare("recover", CONFIRM, disk("b"), "--lost", "a,c"))
                 .as(output)
@@ -167,6 +170,7 @@ class MetadataRecoveryTest {
     }
 
     @Test
+    @Tag("full")
     void recoversFromTheMostAdvancedPeerAndIgnoresTheOldGroupAfterward() throws Exception {
         // Without its vote file, b cannot start and does not count toward a majority.
         for (Path file : DurableFiles.files(disk("b"))) {
@@ -186,6 +190,7 @@ class MetadataRecoveryTest {
     }
 
     @Test
+    @Tag("full")
     void completesARecoveryThatCrashedBetweenItsTwoRenames() throws Exception {
         assertThat(flare("recover", CONFIRM, disk("b"), "--lost", "a,c"))
                 .as(output)
@@ -199,6 +204,7 @@ class MetadataRecoveryTest {
     }
 
     @Test
+    @Tag("full")
     void startsOverAfterACrashWhileTheNewPeerWasBuilt() throws Exception {
         Files.createDirectories(disk("b").resolve("meta.restoring/import/state"));
         Files.createDirectories(disk("b").resolve("meta.work/state-1"));

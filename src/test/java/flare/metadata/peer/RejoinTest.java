@@ -89,7 +89,7 @@ class RejoinTest {
     }
 
     @Test
-    @Tag("full")
+    @Tag("slow")
     void resumesAPeerWhoseRemovalIsNotCommitted() throws Exception {
         List<String> settings = settingsOfThreeProcesses();
         try (DiskProcess a = new DiskProcess(root.resolve("a"), 1, settings.get(0));
@@ -110,7 +110,7 @@ class RejoinTest {
     }
 
     @Test
-    @Tag("full")
+    @Tag("slow")
     void aRunningProcessRejoinsOnlyItsOwnGroup() throws Exception {
         List<String> settings = settingsOfThreeProcesses();
         String firstPort = settings.get(0).substring(settings.get(0).lastIndexOf("port = "));
