@@ -31,7 +31,11 @@ public final class MembershipWatch implements Closeable {
 
         void joined() throws IOException;
 
-        /** @param committed true if the leader has confirmed that the removal is committed */
+        /**
+         * Called when this peer is no longer in the group's configuration.
+         *
+         * @param committed true if the leader has confirmed that the removal is committed
+         */
         void removed(boolean committed);
 
         /** Called if the peer stopped unexpectedly and is still a member. */
@@ -167,7 +171,10 @@ public final class MembershipWatch implements Closeable {
         }
     }
 
-    /** A leader also reports uncommitted members, but accepts a request that repeats them only once they are committed. */
+    /**
+     * Returns true if the leader has committed a configuration without this peer. The configuration that a leader reports
+     * may be uncommitted, so this sends a no-op membership change, which Ratis rejects until the commit.
+     */
     private boolean isRemovalCommitted() {
         try {
             Optional<GroupView> without =

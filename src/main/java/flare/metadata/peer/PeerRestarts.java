@@ -54,8 +54,9 @@ final class PeerRestarts {
     }
 
     /**
-     * Frees the disk of a removed peer, which {@link PeerManager} does only while another local peer runs. A peer whose
-     * removal is not known to be committed stays in place and is resumed later, because an election may need its vote.
+     * Moves aside the directory of a removed peer, so that a new peer can use its disk. {@link PeerManager} normally does
+     * this, but needs a running local peer. If the removal is not known to be committed, the directory stays in place and
+     * the peer is restarted later, because an election may need its vote.
      *
      * @return false if no disk has a removed peer
      */
@@ -70,7 +71,7 @@ final class PeerRestarts {
             }
             Optional<RemovedPeerException> removal = slot.get().removalOf(found.get());
             if (removal.filter(RemovedPeerException::isCommitted).isPresent()) {
-                // If the other machines were reset to an earlier state, only this directory has the later writes.
+                // Never delete it: if the other machines were rolled back, it holds the only copy of the later writes.
                 slot.get().changeIfIdle(found.get(), () -> RetiredDirectories.keep(state.directory(), clock.instant()));
                 return true;
             }

@@ -105,7 +105,7 @@ final class PeerSlot {
         return lastFailure;
     }
 
-    /** Returns the removal that has stopped the given peer, if that was the slot's last failure. */
+    /** Returns the slot's last failure if it reports the removal of the given peer. */
     Optional<RemovedPeerException> removalOf(FoundPeer stopped) {
         return lastFailure()
                 .filter(RemovedPeerException.class::isInstance)

@@ -6,7 +6,6 @@ public final class RemovedPeerException extends Exception {
     private final String peer;
     private final boolean committed;
 
-    /** @param committed false if the group may still need the peer to complete the removal, or may undo it */
     public RemovedPeerException(String peer, boolean committed) {
         super("Peer " + peer + " was removed from the Raft group");
         this.peer = peer;
@@ -17,6 +16,7 @@ public final class RemovedPeerException extends Exception {
         return peer;
     }
 
+    /** Returns true if the removal is known to be committed. Until then, an election may need the peer. */
     public boolean isCommitted() {
         return committed;
     }
