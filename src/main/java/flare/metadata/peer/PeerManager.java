@@ -130,7 +130,7 @@ final class PeerManager implements Closeable {
         }
         notice(before, members);
         PeerPlan plan = new PeerPlan(before, members, launcher.process(), current, reserve);
-        giveUp(plan, members, current);
+        giveUp(plan, members);
         if (cluster.get().featureLevel() < FeatureLevel.LOCAL_PEERS) {
             // The level of a new single server rises at once. In a cluster, that depends on the other processes.
             forming = forming && startup.founded() && !launcher.canRejoin();
@@ -167,7 +167,7 @@ final class PeerManager implements Closeable {
                         found.directory()));
     }
 
-    private void giveUp(PeerPlan plan, GroupMembers members, Origin current) {
+    private void giveUp(PeerPlan plan, GroupMembers members) {
         for (SlotState state : plan.removed()) {
             slots.of(state)
                     .flatMap(PeerSlot::peer)
@@ -177,7 +177,7 @@ final class PeerManager implements Closeable {
         }
         for (SlotState state : plan.obsolete()) {
             FoundPeer found = state.idle().orElseThrow();
-            boolean redundant = state.disk().isPresent() && found.origin().equals(Optional.of(current));
+            boolean redundant = plan.isRedundant(state);
             if (state.mayRetry() || state.failures() <= 1) {
                 slots.of(state)
                         .ifPresent(slot -> slot.changeIfIdle(found, () -> {

@@ -64,6 +64,21 @@ final class PeerPlan {
         };
     }
 
+    /**
+     * Returns true if the group has the metadata of an obsolete slot, so that its directory may be deleted later. This
+     * requires a running local peer that was a member at the same time. Without one, the other machines may have been
+     * rolled back in the meantime, and the directory may hold the only copy of the later writes.
+     */
+    boolean isRedundant(SlotState obsolete) {
+        FoundPeer found = obsolete.idle().orElseThrow();
+        Set<String> formerMembers = found.members().keySet();
+        boolean hadJoined = found.id().filter(formerMembers::contains).isPresent();
+        Set<String> running = ids(filter(slot -> slot.phase() == SlotState.Phase.RUNNING && isMember(slot.id())));
+        return obsolete.disk().isPresent()
+                && found.origin().equals(Optional.of(origin))
+                && (!hadJoined || running.stream().anyMatch(formerMembers::contains));
+    }
+
     boolean hasDeadMembers() {
         Set<String> active = ids(filter(SlotState::isActive));
         return members.stream().anyMatch(id -> PeerIds.processOf(id).equals(process) && !active.contains(id));

@@ -71,7 +71,7 @@ final class PeerRestarts {
             }
             Optional<RemovedPeerException> removal = slot.get().removalOf(found.get());
             if (removal.filter(RemovedPeerException::isCommitted).isPresent()) {
-                // Never delete it: if the other machines were rolled back, it holds the only copy of the later writes.
+                // No local peer is running, so the directory must be kept. See PeerPlan.isRedundant.
                 slot.get().changeIfIdle(found.get(), () -> RetiredDirectories.keep(state.directory(), clock.instant()));
                 return true;
             }

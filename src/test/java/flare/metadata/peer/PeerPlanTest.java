@@ -136,6 +136,28 @@ class PeerPlanTest {
                 .hasMessageContaining("or restores");
     }
 
+    @Test
+    void aRemovedPeerIsRedundantOnlyIfAFormerFellowMemberStillRunsLocally() {
+        SlotState removed = formerMember(Map.of(id(0), "host:1", id(1), "host:2", "b", "other:1"));
+        assertThat(plan(List.of(id(1), "b"), removed, running(1, id(1))).isRedundant(removed))
+                .isTrue();
+        assertThat(plan(List.of(id(2), "b"), removed, running(1, id(1)), running(2, id(2)))
+                        .isRedundant(removed))
+                .isFalse();
+    }
+
+    @Test
+    void aPeerThatNeverJoinedIsRedundant() {
+        SlotState failed = formerMember(Map.of("b", "other:1"));
+        assertThat(plan(List.of(id(1), "b"), failed, running(1, id(1))).isRedundant(failed))
+                .isTrue();
+    }
+
+    private static SlotState formerMember(Map<String, String> members) {
+        Optional<PeerRecord> peerRecord = Optional.of(new PeerRecord(0, Optional.of(ORIGIN)));
+        return idle(0, new FoundPeer(Path.of("meta"), Optional.of(id(0)), peerRecord, members, Optional.empty()));
+    }
+
     private static PeerPlan plan(List<String> voters, SlotState... slots) {
         List<Member> members =
                 voters.stream().map(id -> new Member(id, "host", 1)).toList();

@@ -8,11 +8,11 @@ import flare.metadata.RaftChange;
 import flare.metadata.files.FoundPeer;
 import flare.metadata.raft.RemovedPeerException;
 import flare.testing.FreePorts;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -80,10 +80,35 @@ class RejoinTest {
                             || a.metadata().status().voters().size() == 3);
             assertThat(c.failures).isEmpty();
             assertThat(c.read("key")).isEqualTo(1);
-            try (Stream<Path> directories = Files.list(c.disks.directories().get(0))) {
-                assertThat(directories.filter(directory -> directory.toString().contains("meta.retired-")))
-                        .map(directory -> FoundPeer.in(directory).id())
-                        .containsExactly(Optional.of("p2"));
+            assertThat(retiredPeers(c, 0)).containsExactly("p2");
+        }
+    }
+
+    @Test
+    @Tag("slow")
+    void keepsEveryDirectoryOfAProcessWhosePeersWereAllRemoved() throws Exception {
+        List<String> settings = settingsOfThreeProcesses();
+        try (DiskProcess a = new DiskProcess(root.resolve("a"), 2, settings.get(0));
+                DiskProcess b = new DiskProcess(root.resolve("b"), 2, settings.get(1));
+                DiskProcess c = new DiskProcess(root.resolve("c"), 3, settings.get(2))) {
+            startTogether(a, b, c);
+            awaitFiveVoters(a, b, c);
+            await().atMost(LIMIT)
+                    .until(() -> c.peerOn(1)
+                            .filter(FoundPeer.in(c.meta(1)).members()::containsKey)
+                            .isPresent());
+            c.stop();
+            List<String> removed =
+                    List.of(c.peerOn(0).orElseThrow(), c.peerOn(1).orElseThrow());
+            a.put("key", 1);
+            DiskProcess.get(a.metadata().peers().change(new RaftChange.Remove(removed, true)));
+
+            c.open();
+
+            for (int disk : List.of(0, 1)) {
+                await().atMost(LIMIT)
+                        .until(() -> c.peerOn(disk).filter(removed::contains).isEmpty());
+                assertThat(retiredPeers(c, disk)).containsExactly(removed.get(disk));
             }
         }
     }
@@ -127,6 +152,15 @@ class RejoinTest {
             await().atMost(LIMIT).until(() -> !c.metadata().node().failed());
             assertThat(c.metadata().node().members().group())
                     .isEqualTo(b.metadata().node().members().group());
+        }
+    }
+
+    private static List<String> retiredPeers(DiskProcess process, int disk) throws IOException {
+        try (Stream<Path> directories = Files.list(process.disks.directories().get(disk))) {
+            return directories
+                    .filter(directory -> directory.toString().contains("meta.retired-"))
+                    .flatMap(directory -> FoundPeer.in(directory).id().stream())
+                    .toList();
         }
     }
 
