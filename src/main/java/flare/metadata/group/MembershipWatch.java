@@ -173,7 +173,7 @@ public final class MembershipWatch implements Closeable {
 
     /**
      * Returns true if the leader has committed a configuration without this peer. The configuration that a leader reports
-     * may be uncommitted, so this sends a no-op membership change, which Ratis rejects until the commit.
+     * may be uncommitted, so this proposes the same members again, which Ratis rejects until the commit.
      */
     private boolean isRemovalCommitted() {
         try {

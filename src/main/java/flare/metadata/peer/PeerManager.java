@@ -17,8 +17,10 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
@@ -62,6 +64,9 @@ final class PeerManager implements Closeable {
 
     // Only the manager's thread uses the following fields.
     private final Set<Path> foreign = new HashSet<>();
+    /** The last peer in each directory that has confirmed a read. */
+    private final Map<Path, String> confirmed = new HashMap<>();
+
     private Optional<Settled> settled = Optional.empty();
     private long settledNanos;
     private Set<String> seen = Set.of();
@@ -125,6 +130,10 @@ final class PeerManager implements Closeable {
             return;
         }
         Origin current = new Origin(cluster.get().clusterId(), cluster.get().epoch(), members.group());
+        String id = peer.node().peer();
+        before.stream()
+                .filter(slot -> slot.id().equals(Optional.of(id)))
+                .forEach(slot -> confirmed.put(slot.directory(), id));
         if (!recordOrigin(current)) {
             return;
         }
@@ -177,7 +186,11 @@ final class PeerManager implements Closeable {
         }
         for (SlotState state : plan.obsolete()) {
             FoundPeer found = state.idle().orElseThrow();
-            boolean redundant = plan.isRedundant(state);
+            boolean failedInSync = found.id()
+                            .filter(id -> id.equals(confirmed.get(state.directory())))
+                            .isPresent()
+                    && slots.of(state).flatMap(slot -> slot.removalOf(found)).isEmpty();
+            boolean redundant = plan.isRedundant(state, failedInSync);
             if (state.mayRetry() || state.failures() <= 1) {
                 slots.of(state)
                         .ifPresent(slot -> slot.changeIfIdle(found, () -> {

@@ -65,18 +65,20 @@ final class PeerPlan {
     }
 
     /**
-     * Returns true if the group has the metadata of an obsolete slot, so that its directory may be deleted later. This
-     * requires a running local peer that was a member at the same time. Without one, the other machines may have been
-     * rolled back in the meantime, and the directory may hold the only copy of the later writes.
+     * Returns true if the group has the metadata of an obsolete slot, so that its directory may be deleted later. Either
+     * the peer has failed here while it was in sync, or a local peer that was a member with it still runs. Otherwise the
+     * other machines may have been rolled back, and the directory may hold the only copy of the later writes.
+     *
+     * @param failedInSync true if the peer has confirmed a read in this process, and did not stop because of its removal
      */
-    boolean isRedundant(SlotState obsolete) {
+    boolean isRedundant(SlotState obsolete, boolean failedInSync) {
         FoundPeer found = obsolete.idle().orElseThrow();
         Set<String> formerMembers = found.members().keySet();
         boolean hadJoined = found.id().filter(formerMembers::contains).isPresent();
         Set<String> running = ids(filter(slot -> slot.phase() == SlotState.Phase.RUNNING && isMember(slot.id())));
         return obsolete.disk().isPresent()
                 && found.origin().equals(Optional.of(origin))
-                && (!hadJoined || running.stream().anyMatch(formerMembers::contains));
+                && (failedInSync || !hadJoined || running.stream().anyMatch(formerMembers::contains));
     }
 
     boolean hasDeadMembers() {

@@ -40,7 +40,11 @@ public final class RetiredDirectories {
 
     /** Renames a directory that Flare must never delete. */
     static void keep(Path directory, Instant now) throws IOException {
-        rename(directory, directory.resolveSibling(KEPT + TIME.format(now)));
+        Path target = directory.resolveSibling(KEPT + TIME.format(now));
+        rename(directory, target);
+        LOG.warn(
+                "Keeping the old metadata in {}. Delete it once you have checked that your latest objects are present.",
+                target);
     }
 
     private static void rename(Path directory, Path target) throws IOException {

@@ -139,17 +139,17 @@ class PeerPlanTest {
     @Test
     void aRemovedPeerIsRedundantOnlyIfAFormerFellowMemberStillRunsLocally() {
         SlotState removed = formerMember(Map.of(id(0), "host:1", id(1), "host:2", "b", "other:1"));
-        assertThat(plan(List.of(id(1), "b"), removed, running(1, id(1))).isRedundant(removed))
+        assertThat(plan(List.of(id(1), "b"), removed, running(1, id(1))).isRedundant(removed, false))
                 .isTrue();
         assertThat(plan(List.of(id(2), "b"), removed, running(1, id(1)), running(2, id(2)))
-                        .isRedundant(removed))
+                        .isRedundant(removed, false))
                 .isFalse();
     }
 
     @Test
     void aPeerThatNeverJoinedIsRedundant() {
         SlotState failed = formerMember(Map.of("b", "other:1"));
-        assertThat(plan(List.of(id(1), "b"), failed, running(1, id(1))).isRedundant(failed))
+        assertThat(plan(List.of(id(1), "b"), failed, running(1, id(1))).isRedundant(failed, false))
                 .isTrue();
     }
 

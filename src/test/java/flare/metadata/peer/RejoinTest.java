@@ -35,7 +35,7 @@ class RejoinTest {
     @Test
     @Tag("full")
     void aWipedProcessRejoinsAfterTheFoundersAreGone() throws Exception {
-        List<String> settings = settingsOfThreeProcesses();
+        List<String> settings = settingsOf(3);
         try (DiskProcess a = new DiskProcess(root.resolve("a"), 2, settings.get(0));
                 DiskProcess b = new DiskProcess(root.resolve("b"), 2, settings.get(1));
                 DiskProcess c = new DiskProcess(root.resolve("c"), 2, settings.get(2))) {
@@ -65,7 +65,7 @@ class RejoinTest {
     @Test
     @Tag("slow")
     void aProcessWithOneDiskRejoinsAfterItsPeerWasRemoved() throws Exception {
-        List<String> settings = settingsOfThreeProcesses();
+        List<String> settings = settingsOf(3);
         try (DiskProcess a = new DiskProcess(root.resolve("a"), 1, settings.get(0));
                 DiskProcess b = new DiskProcess(root.resolve("b"), 1, settings.get(1));
                 DiskProcess c = new DiskProcess(root.resolve("c"), 1, settings.get(2))) {
@@ -87,7 +87,7 @@ class RejoinTest {
     @Test
     @Tag("slow")
     void keepsEveryDirectoryOfAProcessWhosePeersWereAllRemoved() throws Exception {
-        List<String> settings = settingsOfThreeProcesses();
+        List<String> settings = settingsOf(3);
         try (DiskProcess a = new DiskProcess(root.resolve("a"), 2, settings.get(0));
                 DiskProcess b = new DiskProcess(root.resolve("b"), 2, settings.get(1));
                 DiskProcess c = new DiskProcess(root.resolve("c"), 3, settings.get(2))) {
@@ -115,8 +115,29 @@ class RejoinTest {
 
     @Test
     @Tag("slow")
+    void aFailureOfTheOnlyLocalPeerLeavesNoPermanentDirectory() throws Exception {
+        List<String> settings = settingsOf(5);
+        try (DiskProcess a = new DiskProcess(root.resolve("a"), 1, settings.get(0));
+                DiskProcess b = new DiskProcess(root.resolve("b"), 1, settings.get(1));
+                DiskProcess c = new DiskProcess(root.resolve("c"), 1, settings.get(2));
+                DiskProcess d = new DiskProcess(root.resolve("d"), 1, settings.get(3));
+                DiskProcess e = new DiskProcess(root.resolve("e"), 2, settings.get(4))) {
+            startTogether(a, b, c, d, e);
+            await().atMost(LIMIT).until(() -> FoundPeer.in(e.meta(0)).origin().isPresent());
+
+            e.metadata().node().fail(new IOException("The sync timed out"));
+
+            await().atMost(LIMIT).until(() -> e.peerOn(0).isEmpty());
+            assertThat(retiredPeers(e, 0)).isEmpty();
+            assertThat(FoundPeer.in(e.meta(0).resolveSibling("meta.removed")).id())
+                    .contains("p4");
+        }
+    }
+
+    @Test
+    @Tag("slow")
     void resumesAPeerWhoseRemovalIsNotCommitted() throws Exception {
-        List<String> settings = settingsOfThreeProcesses();
+        List<String> settings = settingsOf(3);
         try (DiskProcess a = new DiskProcess(root.resolve("a"), 1, settings.get(0));
                 DiskProcess b = new DiskProcess(root.resolve("b"), 1, settings.get(1));
                 DiskProcess c = new DiskProcess(root.resolve("c"), 1, settings.get(2))) {
@@ -137,7 +158,7 @@ class RejoinTest {
     @Test
     @Tag("slow")
     void aRunningProcessRejoinsOnlyItsOwnGroup() throws Exception {
-        List<String> settings = settingsOfThreeProcesses();
+        List<String> settings = settingsOf(3);
         String firstPort = settings.get(0).substring(settings.get(0).lastIndexOf("port = "));
         try (DiskProcess a = new DiskProcess(root.resolve("a"), 1, settings.get(0));
                 DiskProcess b = new DiskProcess(root.resolve("b"), 1, settings.get(1));
@@ -164,9 +185,10 @@ class RejoinTest {
         }
     }
 
-    private static List<String> settingsOfThreeProcesses() {
-        List<Integer> ports = List.of(FreePorts.run(10), FreePorts.run(10), FreePorts.run(10));
-        String peers = IntStream.range(0, 3)
+    private static List<String> settingsOf(int processes) {
+        List<Integer> ports =
+                Stream.generate(() -> FreePorts.run(10)).limit(processes).toList();
+        String peers = IntStream.range(0, processes)
                 .mapToObj(i -> "\"p" + i + "@127.0.0.1:" + ports.get(i) + "\"")
                 .collect(Collectors.joining(",", "peers = [", "], port = "));
         return ports.stream().map(port -> peers + port).toList();
