@@ -12,6 +12,7 @@ import flare.metadata.FeatureLevel;
 import flare.metadata.Metadata;
 import flare.metadata.MeteredMetadata;
 import flare.metadata.Query;
+import flare.metadata.RaftStatus;
 import flare.metadata.WorkerCursor;
 import flare.metadata.peer.RaftMetadata;
 import flare.metadata.peer.RaftSupervisor;
@@ -25,6 +26,7 @@ import java.net.InetAddress;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -58,7 +60,7 @@ final class OpenedMetadata {
     private final Metrics metrics;
     private final NodesTls nodesTls;
     private final ShutdownStack shutdown;
-    private volatile String step = "is opening its metadata";
+    private volatile Supplier<String> step = () -> "is opening its metadata";
     private volatile @Nullable RaftSupervisor raft;
     private @Nullable Metadata metadata;
 
@@ -127,14 +129,14 @@ final class OpenedMetadata {
     }
 
     void setStep(String phrase) {
-        step = phrase;
+        step = () -> phrase;
     }
 
     /** Describes the current startup step, as a phrase such as "is opening its ports". */
     String step() {
         RaftSupervisor opened = raft;
         return opened == null || opened.notReadyReasons().isEmpty()
-                ? step
+                ? step.get()
                 : "is waiting, because " + opened.notReadyReasons().get(0);
     }
 
@@ -183,10 +185,10 @@ final class OpenedMetadata {
     private RaftSupervisor start(Optional<UUID> known, Consumer<Throwable> onFailure) {
         if (!settings.node().peers().isEmpty()) {
             logOwnName();
-            step = "is looking for its cluster on " + settings.node().peers()
+            step = () -> "is looking for its cluster on " + settings.node().peers()
                     + ". The log shows which machines are missing";
         } else if (!settings.raft().peers().isEmpty()) {
-            step = "is opening its metadata. The first start waits for every peer in flare.raft.peers, "
+            step = () -> "is opening its metadata. The first start waits for every peer in flare.raft.peers, "
                     + settings.raft().peers() + ". The log shows which peers are missing";
         }
         ListenPort.RAFT.requireFree(raftBind(), settings.raft().port());
@@ -202,7 +204,7 @@ final class OpenedMetadata {
                             set,
                             known,
                             otherPorts(),
-                            waiting -> step = waiting,
+                            this::setStep,
                             settings.node().advertise())),
                     Clock.systemUTC(),
                     onFailure);
@@ -283,8 +285,7 @@ final class OpenedMetadata {
                         coding.scheme().map(scheme -> scheme.parity() + 1).orElse(1)),
                 settings.object().chunkSize().toInt(),
                 settings.placement().strategy().spelling());
-        step = "is waiting for a Raft leader, which requires a majority of the peers "
-                + settings.raft().peers();
+        step = () -> describeWait(metadata().status(), settings.raft().peers());
         if (!coding.isOff()) {
             retry(() -> markIfNew(WorkerCursor.INITIAL_CODING));
         }
@@ -308,7 +309,7 @@ final class OpenedMetadata {
                     copies,
                     settings.object().copies());
         }
-        step = "is opening its ports";
+        setStep("is opening its ports");
         return state;
     }
 
@@ -342,6 +343,12 @@ final class OpenedMetadata {
             }
             Await.pause(RETRY_PAUSE);
         }
+    }
+
+    static String describeWait(RaftStatus status, List<?> peers) {
+        return status.leader().isPresent()
+                ? "is catching up with the metadata. " + status.describe()
+                : "is waiting for a Raft leader, which requires a majority of the peers " + peers;
     }
 
     private <R> R await(CompletionStage<R> result) {
