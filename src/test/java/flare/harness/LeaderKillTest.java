@@ -47,8 +47,7 @@ class LeaderKillTest {
         List<String> broken;
         long operations;
         try (topology) {
-            // Without snapshots, each restart would have more log entries to replay than the previous one.
-            topology.set("flare.raft.snapshot-entries", 5_000).start();
+            topology.withFrequentSnapshots().start();
             RegisterLoad load = RegisterLoad.on(topology, CLIENTS, seed);
             try (load) {
                 for (int kill = 0; kill < KILLS; kill++) {
@@ -57,8 +56,10 @@ class LeaderKillTest {
                     long killedAt = System.nanoTime();
                     leader.kill();
                     gapsMillis.add(awaitWrite(topology, leader, killedAt));
+                    load.throttle(true);
                     leader.start();
                     topology.awaitReady();
+                    load.throttle(false);
                 }
             }
             broken = load.notLinearizable();

@@ -2,6 +2,7 @@ package flare.harness;
 
 import java.io.IOException;
 import java.net.URI;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -62,6 +63,7 @@ final class RegisterLoad extends Load {
             }
             // Without a pause, the histories would only take longer to check.
             Sleep.millis(20);
+            pauseIfThrottled(Duration.ofSeconds(1));
         }
     }
 
