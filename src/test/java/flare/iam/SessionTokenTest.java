@@ -159,7 +159,11 @@ class SessionTokenTest {
         assertInvalid(issued, "anna-key is disabled");
         await(users.enableKey(ANNA, KEY.text(), true));
         assertValid(issued);
+        await(users.declareKey(ANNA, CREDENTIALS));
+        assertValid(issued);
         await(users.declareKey(ANNA, new AccessCredentials(KEY.text(), "a new secret key")));
+        assertInvalid(issued, "Wrong signature");
+        await(users.declareKey(ANNA, CREDENTIALS));
         assertInvalid(issued, "Wrong signature");
         await(users.removeKey(ANNA, KEY.text()));
         assertInvalid(issued, "was removed");

@@ -13,6 +13,7 @@ import flare.metadata.rows.Family;
 import flare.metadata.rows.IdentityRows;
 import flare.metadata.rows.Keys;
 import flare.metadata.wire.ExternalIdentityValue;
+import flare.metadata.wire.KeyPairValue;
 import flare.metadata.wire.OriginRow;
 import flare.metadata.wire.UserKeyRow;
 import flare.metadata.wire.UserPolicyRow;
@@ -162,9 +163,7 @@ final class UserCommands {
             requireExpiryIfExternal(user, false);
             addWithinLimit(user, declare.key());
         }
-        user.getKeysBuilder(indexOf(user, accessKey))
-                .setPair(UserCodec.encode(declare.key()))
-                .setDeclared(true);
+        setSecret(user, declare.key()).setDeclared(true);
         return save(user);
     }
 
@@ -176,9 +175,8 @@ final class UserCommands {
         if (put.mode() == KeyMode.ADD || !hasKey(user, accessKey)) {
             addWithinLimit(user, put.key());
         }
-        UserKeyRow.Builder key = user.getKeysBuilder(indexOf(user, accessKey));
-        key.setPair(UserCodec.encode(put.key()))
-                .setDeclared(key.getDeclared() || put.mode() == KeyMode.DECLARE)
+        UserKeyRow.Builder key = setSecret(user, put.key());
+        key.setDeclared(key.getDeclared() || put.mode() == KeyMode.DECLARE)
                 .setLimited(options.limit().isPresent())
                 .clearName()
                 .clearExpiresMillis();
@@ -189,6 +187,20 @@ final class UserCommands {
                 Keys.name(accessKey),
                 IdentityRows.accessKeyRow(put.user().value(), options.limit()));
         return save(user);
+    }
+
+    /**
+     * Stores the secret of an existing key. A changed secret renews the creation time and the serial number. Session and
+     * login tokens depend on those, so they stay invalid if the old secret is set again.
+     */
+    private UserKeyRow.Builder setSecret(UserRow.Builder user, AccessCredentials credentials) {
+        UserKeyRow.Builder key = user.getKeysBuilder(indexOf(user, credentials.accessKey()));
+        KeyPairValue pair = UserCodec.encode(credentials);
+        if (!pair.equals(key.getPair()) && hasLevel(FeatureLevel.REVOCATIONS)) {
+            key.setCreatedMillis(Math.max(entry.nowMillis(), key.getCreatedMillis() + 1))
+                    .setSerial(entry.version());
+        }
+        return key.setPair(pair);
     }
 
     /** Flare does not learn when the provider removes an account, so the keys of such a user must expire. */

@@ -7,6 +7,7 @@ import java.util.Optional;
 /**
  * An access key of a user, with its secret key and status.
  *
+ * @param created the time when the key was added or, from feature level 12, when its secret key was last changed
  * @param declared true if a declaration has listed the key. A later declaration may remove only such keys.
  * @param limited true if the key has a limit (see {@link KeyOptions}). The limit is read only when this key is used.
  * @param serial distinguishes the key from a removed key with the same credentials. It is 0 for a key that was added

@@ -20,6 +20,7 @@ import flare.model.user.UserKey;
 import flare.model.user.UserName;
 import flare.model.user.UserProfile;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -260,18 +261,19 @@ final class ModelUsers {
                     "key");
             old = new UserKey(key, now, true, false, Optional.empty(), Optional.empty(), false, serial);
         }
+        boolean renewed = serial != 0 && !old.credentials().equals(key);
         boolean declared = old.declared() || mode == KeyMode.DECLARE;
         user.keys.put(
                 accessKey,
                 new UserKey(
                         key,
-                        old.created(),
+                        renewed ? Collections.max(List.of(now, old.created().plusMillis(1))) : old.created(),
                         old.enabled(),
                         declared,
                         options.name(),
                         options.expires(),
                         options.limit().isPresent(),
-                        old.serial()));
+                        renewed ? serial : old.serial()));
         user.limits.remove(accessKey);
         options.limit().ifPresent(limit -> user.limits.put(accessKey, limit));
     }
