@@ -190,8 +190,16 @@ public final class ClusterStatus implements ProcessStatus {
                 workers,
                 certificate.get().orElse(null),
                 cluster.isPresent() ? null : NOT_INITIALIZED,
-                notReadyReasons(clusterProblem(cluster)),
+                obstacles(cluster),
                 warnings(copies, coded, level, nodes, stored.recode()));
+    }
+
+    /** A full metadata disk prevents uploads. The process stays ready, so that it still receives reads and deletes. */
+    private List<String> obstacles(Optional<ClusterState> cluster) {
+        Optional<String> shortage = metadata.shortage()
+                .map(reason -> "this process rejects new data, but still serves reads and deletes: " + reason);
+        return Stream.concat(notReadyReasons(clusterProblem(cluster)).stream(), shortage.stream())
+                .toList();
     }
 
     private static StripeStatus stripes(Query.StripeCounts counts) {
@@ -213,14 +221,11 @@ public final class ClusterStatus implements ProcessStatus {
                 ? Optional.of(SingleVoterRisk.LOCAL_PEER_WARNING)
                 : SingleVoterRisk.risk(voters.size(), copies, coded, urls)
                         .map(risk -> risk + ". " + SingleVoterRisk.remedy(listedDisks, level));
-        Optional<String> shortage = metadata.shortage()
-                .map(reason -> "this process rejects new data, but still serves reads and deletes: " + reason);
         Optional<String> diskLoss = DiskLossRisk.warning(copies, coded, nodes);
         Stream<String> export = recode.exportNeeded() ? Stream.of(recode.exportWarning()) : Stream.empty();
         return Stream.of(
                         singleVoter.stream(),
                         export,
-                        shortage.stream(),
                         keys.warnings().stream(),
                         diskLoss.stream(),
                         localWarnings.apply(nodes).stream())

@@ -71,10 +71,12 @@ public final class DiskCheck implements Check {
         List<Finding> findings = new ArrayList<>();
         for (CheckedDirectory checked : directories.get()) {
             try {
-                if (withSyncs) {
+                Finding space = space(checked);
+                // A failed write would make a full disk look broken.
+                if (withSyncs && space.severity() != Severity.FAIL) {
                     findings.add(syncs(checked));
                 }
-                findings.add(space(checked));
+                findings.add(space);
             } catch (IOException | UncheckedIOException e) {
                 findings.add(Finding.fail(
                         SYNC,

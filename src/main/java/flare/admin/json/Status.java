@@ -16,7 +16,8 @@ import org.jspecify.annotations.Nullable;
  * @param nodesWithVoters the ids of the data nodes whose directory also holds a voter of the metadata
  * @param workers the background workers, which make progress only in the coordinator's process
  * @param certificate null if the S3 endpoint does not use TLS
- * @param obstacles the reasons why this process is not ready, as in {@code GET /health/ready}
+ * @param obstacles the reasons why this process cannot store objects: those of {@code GET /health/ready}, and a full
+ *     metadata disk
  * @param warnings risks that do not yet prevent service, each with its remedy
  */
 public record Status(

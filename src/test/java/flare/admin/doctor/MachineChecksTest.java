@@ -42,6 +42,15 @@ class MachineChecksTest {
     }
 
     @Test
+    void doesNotWriteToAFullDisk() throws Exception {
+        CheckedDirectory full = new CheckedDirectory("metadata", directory, "flare.raft.reserve", 1.0);
+
+        assertThat(look(new DiskCheck(() -> List.of(full), Runnable::run)))
+                .extracting(Finding::check)
+                .containsExactly("space");
+    }
+
+    @Test
     void reportsUnwritableDirectoryAndContinues() throws Exception {
         List<Finding> findings = look(new DiskCheck(
                 () -> List.of(

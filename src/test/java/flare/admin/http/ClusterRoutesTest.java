@@ -53,6 +53,18 @@ class ClusterRoutesTest extends AdminPortFixture {
     }
 
     @Test
+    void aFullMetadataDiskIsAnObstacleButKeepsTheProcessReady() {
+        metadata.shortage = Optional.of("1 % of the metadata disk is free");
+
+        assertThat(json(get(LOOPBACK, "/admin/status"))
+                        .path("obstacles")
+                        .path(0)
+                        .asText())
+                .contains("rejects new data", "1 %");
+        assertThat(get(LOOPBACK, "/health/ready").status().intValue()).isEqualTo(200);
+    }
+
+    @Test
     void showsLocalRaftStateWhenMetadataIsUnreadable() {
         metadata.leaderless = true;
 

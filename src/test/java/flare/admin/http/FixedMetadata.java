@@ -50,6 +50,7 @@ final class FixedMetadata implements Metadata {
     boolean leaderless;
     boolean hanging;
     boolean sessionLive = true;
+    Optional<String> shortage = Optional.empty();
     boolean counted = true;
     /** True if deletion is suspended, as it is after a restore. */
     boolean restored;
@@ -64,6 +65,11 @@ final class FixedMetadata implements Metadata {
     final Map<NodeId, NodeState> states = new HashMap<>();
 
     final Map<String, WorkerCursor> cursors = new HashMap<>();
+
+    @Override
+    public Optional<String> shortage() {
+        return shortage;
+    }
 
     @Override
     @SuppressWarnings("unchecked") // the result type matches the command
