@@ -3,6 +3,7 @@ package flare.metadata.state;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import flare.metadata.ClusterSettings;
 import flare.metadata.Command;
 import flare.metadata.Query;
 import flare.metadata.codec.Envelope;
@@ -25,6 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.UUID;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -160,6 +162,27 @@ final class UserRulesTest {
         assertThat(holder("A0").orElseThrow().key("A0").orElseThrow().declared())
                 .isTrue();
         reject(Fault.ACCESS_KEY_ALREADY_EXISTS, "access key B1", new Command.DeclareUserKey(ANNA, pair("B1")));
+    }
+
+    @Test
+    void onlyAChangedSecretRenewsAKeyFromLevel12() throws Exception {
+        apply(new Command.InitCluster(new UUID(1, 1), new ClusterSettings(1, 1 << 20, "round-robin")));
+        apply(new Command.OpenSession(new UUID(2, 2), Optional.empty()));
+        for (int level = 2; level <= 12; level++) {
+            apply(new Command.RaiseFeatureLevel(level));
+        }
+        accept(create(ANNA, "anna", "A1"));
+        accept(new Command.DeclareUserKey(ANNA, pair("A1")));
+        UserKey before = anna().key("A1").orElseThrow();
+        accept(new Command.DeclareUserKey(ANNA, pair("A1")));
+        assertThat(anna().key("A1")).contains(before);
+
+        accept(new Command.DeclareUserKey(ANNA, new AccessCredentials("A1", "a replaced secret")));
+        accept(new Command.DeclareUserKey(ANNA, pair("A1")));
+
+        UserKey after = anna().key("A1").orElseThrow();
+        assertThat(after.created()).isAfter(before.created());
+        assertThat(after.serial()).isGreaterThan(before.serial());
     }
 
     @Test
