@@ -120,10 +120,20 @@ public final class FileChunkStore implements ChunkStore {
      */
     public static FileChunkStore open(
             Path directory, Optional<UUID> expectedCluster, DataSettings settings, Clock clock) {
+        return open(directory, Optional.empty(), expectedCluster, settings, clock);
+    }
+
+    /** Opens a data directory. If {@code expectedNode} is present, the directory must already hold that node. */
+    public static FileChunkStore open(
+            Path directory,
+            Optional<UUID> expectedNode,
+            Optional<UUID> expectedCluster,
+            DataSettings settings,
+            Clock clock) {
         return open(
                 new Platform(new LocalDisk(), clock, Packing.ON_DISK),
                 directory,
-                new Expected(Optional.empty(), expectedCluster),
+                new Expected(expectedNode, expectedCluster),
                 settings);
     }
 

@@ -9,6 +9,7 @@ import flare.data.store.StoreIdentity.Expected;
 import flare.io.IoReason;
 import java.io.Closeable;
 import java.io.IOException;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -38,11 +39,14 @@ final class StoreDirectory implements Closeable {
     /** Throws {@link DataNodeException} if the directory is in use, corrupt, or belongs to another node or cluster. */
     static StoreDirectory open(FailStopDisk disk, StoreLayout layout, Expected expected) {
         try {
+            if (expected.node().isPresent() && !disk.exists(layout.identity())) {
+                throw new NoSuchFileException(layout.identity().toString());
+            }
             boolean writable = disk.failure().isEmpty();
             Closeable lock = lock(disk, layout, writable);
             try {
-                if (!disk.exists(layout.identity())) {
-                    format(disk, layout, expected);
+                if (expected.node().isEmpty() && !disk.exists(layout.identity())) {
+                    format(disk, layout);
                 }
                 StoreIdentity found = StoreIdentity.read(disk, layout);
                 expected.check(found, layout.root());
@@ -90,7 +94,7 @@ final class StoreDirectory implements Closeable {
     }
 
     /** Formats the directory. The identity file is written last, so an interrupted format is simply repeated. */
-    private static void format(FailStopDisk disk, StoreLayout layout, Expected expected) throws IOException {
+    private static void format(FailStopDisk disk, StoreLayout layout) throws IOException {
         checkUnused(disk, layout);
         for (Path directory : List.of(layout.chunks(), layout.temporary(), layout.trash())) {
             disk.createDirectory(directory);
@@ -99,8 +103,7 @@ final class StoreDirectory implements Closeable {
             disk.createDirectory(directory);
         }
         disk.syncDirectory(layout.chunks());
-        new StoreIdentity(expected.node().orElseGet(UUID::randomUUID), Optional.empty(), 0, Optional.empty())
-                .write(disk, layout);
+        new StoreIdentity(UUID.randomUUID(), Optional.empty(), 0, Optional.empty()).write(disk, layout);
         Path parent = layout.root().toAbsolutePath().getParent();
         if (parent != null) {
             disk.syncDirectory(parent);

@@ -6,6 +6,7 @@ import flare.data.DataNodeException;
 import flare.data.disk.Disk;
 import flare.data.store.FileChunkStore;
 import flare.data.store.StoreFiles;
+import flare.data.store.StoreIdentity;
 import flare.io.DurableFiles;
 import flare.io.IoReason;
 import flare.io.SpaceReserve;
@@ -39,7 +40,7 @@ final class DiskMonitor {
     private static final Logger LOG = LoggerFactory.getLogger(DiskMonitor.class);
 
     /**
-     * @param beforeCheck runs at the start of each check, so that tests can make a check hang
+     * @param beforeCheck runs before each check and each attempt to open the store, so that tests can make them hang
      * @param mayFormat false while nothing proves that the store's other disks are present
      * @param onChange called after each change of the state, and before a failed store is closed
      */
@@ -207,6 +208,7 @@ final class DiskMonitor {
 
     private void open(DiskContent content) {
         locked = false;
+        context.beforeCheck().accept(path);
         if (content.node().isPresent()) {
             reserve.releaseIfNeeded();
         }
@@ -220,13 +222,19 @@ final class DiskMonitor {
             if (content.node().isEmpty()) {
                 moveLeftovers(content);
             }
-            store = FileChunkStore.open(path, registry.record().cluster(), context.settings(), Clock.systemUTC());
+            store = FileChunkStore.open(
+                    path, content.node(), registry.record().cluster(), context.settings(), Clock.systemUTC());
         } catch (IOException e) {
             failOpen(content, IoReason.of(e));
             return;
         } catch (DataNodeException e) {
             locked = e.getCause() instanceof Disk.LockedException;
             failOpen(content, String.valueOf(e.getMessage()));
+            return;
+        }
+        DiskContent after = examine();
+        if (!after.mount().volume().equals(content.mount().volume())) {
+            abandon(store, after);
             return;
         }
         if (content.node().isEmpty()) {
@@ -243,10 +251,27 @@ final class DiskMonitor {
             reserve.create();
         }
         registry.place(path, store.uuid(), content.mount());
-        OpenStore opened = new OpenStore(path, store, examine());
+        OpenStore opened = new OpenStore(path, store, after);
         written = null;
         open = opened;
         check(opened);
+    }
+
+    /** Closes a store whose disk was unmounted or failed during the opening. It may now be on the empty mount point. */
+    private void abandon(FileChunkStore store, DiskContent content) {
+        closing = store;
+        finishClosing();
+        setOffline("the disk was unmounted or has failed while it was being opened");
+        // A node without a cluster has never stored a chunk.
+        boolean isNew = store.cluster().isEmpty()
+                && registry.record().findNode(store.uuid()).isEmpty();
+        if (isNew && content.node().equals(Optional.of(store.uuid()))) {
+            try {
+                Files.delete(StoreIdentity.file(path));
+            } catch (IOException e) {
+                LOG.warn("Cannot remove the unused data node from {}: {}", path, IoReason.of(e));
+            }
+        }
     }
 
     private void failOpen(DiskContent content, String error) {
