@@ -145,6 +145,9 @@ final class PeerSlot {
 
     private void run(Starter starter) {
         try {
+            if (!disk().map(disks::isMounted).orElse(true)) {
+                throw new IOException("The disk " + parent() + " is missing or no longer mounted");
+            }
             started(new OpenPeer(starter.start(cause -> reported = cause), true));
         } catch (IOException | RuntimeException | LinkageError e) {
             synchronized (this) {

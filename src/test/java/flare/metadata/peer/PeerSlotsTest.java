@@ -50,6 +50,21 @@ class PeerSlotsTest {
     }
 
     @Test
+    void startsNoPeerOnADiskThatWasUnmountedSinceItsLastCheck() {
+        awaitIdle();
+        disks.unmountUnnoticed(0);
+
+        slots.all().get(0).start("a", true, onFailure -> {
+            Files.createDirectory(meta);
+            throw new IOException("The peer was started");
+        });
+
+        awaitIdle();
+        assertThat(meta).doesNotExist();
+        assertThat(disks.reported()).hasSize(1);
+    }
+
+    @Test
     void opensAReturningDiskOnlyAfterItsOldSlotHasFinished() {
         FoundPeer found = awaitIdle();
         CompletableFuture<Boolean> finished = new CompletableFuture<>();
