@@ -2,6 +2,7 @@ package flare.http.server;
 
 import flare.fuzz.Target;
 import flare.http.Conditions;
+import flare.http.GuardHeaders;
 import flare.http.Headers;
 import flare.http.HttpDate;
 import flare.http.RangeHeader;
@@ -43,6 +44,7 @@ public final class HttpTargets {
                         "GET / HTTP/1.1\r\nHost: x\r\n\r\n",
                         "PUT /b/k HTTP/1.1\r\nHost: x\r\nContent-Length: 5\r\nContent-Type: a/b\r\n\r\nhello",
                         "PUT / HTTP/1.0\r\nTransfer-Encoding: chunked\r\nflare-host: y\r\n\r\n",
+                        "GET /b?prefix=100% HTTP/1.1\r\nHost: x\r\n\r\n",
                         "G\nH\r\r\n\r\n"),
                 text -> {
                     ByteString bytes = ByteString.fromString(text, StandardCharsets.ISO_8859_1);
@@ -65,9 +67,13 @@ public final class HttpTargets {
                         Target.require(
                                 again.length() == head.length() && again.chunked() == head.chunked(),
                                 "annotations change no framing");
+                        // The first parse encodes each stray '%', so the second one has none to report.
+                        String report = "\r\n" + GuardHeaders.VIOLATION + ": " + GuardHeaders.STRAY_PERCENT;
                         // A connection's final head gets another Connection header each time it is parsed.
                         Target.require(
-                                head.last() || again.annotated().equals(head.annotated()),
+                                head.last()
+                                        || again.annotated()
+                                                .equals(head.annotated().replace(report, "")),
                                 "nobody's annotations but ours");
                     }
                 });
