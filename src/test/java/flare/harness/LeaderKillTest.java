@@ -27,6 +27,8 @@ class LeaderKillTest {
     private static final int HEALTHY_MILLIS = 2_000;
     private static final int CLIENTS = 6;
     private static final Duration RESUME_LIMIT = Duration.ofSeconds(5);
+    /** A split vote delays the writes by up to {@code flare.raft.election-timeout-max}. */
+    private static final Duration PER_SPLIT_VOTE = Duration.ofSeconds(2);
 
     @TempDir
     Path directory;
@@ -41,9 +43,10 @@ class LeaderKillTest {
         killLeaders("C1 leader kills", new Topology(directory, 3, 3, 3));
     }
 
-    private static void killLeaders(String name, Topology topology) {
+    private static void killLeaders(String name, Topology topology) throws IOException {
         long seed = Seed.VALUE;
         List<Long> gapsMillis = new ArrayList<>();
+        List<String> late = new ArrayList<>();
         List<String> broken;
         long operations;
         try (topology) {
@@ -53,9 +56,18 @@ class LeaderKillTest {
                 for (int kill = 0; kill < KILLS; kill++) {
                     Sleep.millis(HEALTHY_MILLIS);
                     ServerProcess leader = topology.awaitLeader();
+                    long termBefore = term(leader);
                     long killedAt = System.nanoTime();
                     leader.kill();
-                    gapsMillis.add(awaitWrite(topology, leader, killedAt));
+                    long gap = awaitWrite(topology, leader, killedAt);
+                    long splitVotes = term(topology.awaitLeader()) - termBefore - 1;
+                    gapsMillis.add(gap);
+                    if (gap
+                            > RESUME_LIMIT
+                                    .plus(PER_SPLIT_VOTE.multipliedBy(Math.min(splitVotes, 2)))
+                                    .toMillis()) {
+                        late.add(gap + " ms after term " + termBefore + ", with " + splitVotes + " split votes");
+                    }
                     load.throttle(true);
                     leader.start();
                     topology.awaitReady();
@@ -73,7 +85,11 @@ class LeaderKillTest {
                 .with("keys not linearizable", broken.size())
                 .record();
         assertThat(broken).as("seed %d", seed).isEmpty();
-        assertThat(Collections.max(gapsMillis)).isLessThanOrEqualTo(RESUME_LIMIT.toMillis());
+        assertThat(late).as("writes that resumed late").isEmpty();
+    }
+
+    private static long term(ServerProcess server) throws IOException {
+        return Admin.status(server).requiredAt("/raft/term").asLong();
     }
 
     @Test
