@@ -86,7 +86,7 @@ final class DeliverySimulation implements Metadata, AutoCloseable {
     int steps;
     int openSenders;
 
-    private final ChangeSignal changes = new ChangeSignal(() -> 0);
+    private ChangeSignal changes = new ChangeSignal(() -> 0);
     private final DeliveryMetrics metrics;
     private long nanos = -7;
     private long dueNanos;
@@ -100,6 +100,8 @@ final class DeliverySimulation implements Metadata, AutoCloseable {
 
     /** Replaces the worker without letting it save. Its sends stay in flight. */
     void crash() {
+        // The old signal would keep every crashed worker in memory.
+        changes = new ChangeSignal(() -> 0);
         worker = startWorker();
     }
 
