@@ -257,7 +257,7 @@ final class DiskMonitor {
         check(opened);
     }
 
-    /** Closes a store whose disk was unmounted or failed during the opening. It may now be on the empty mount point. */
+    /** Closes a store whose volume changed while it was opening, and deletes its identity file if it is new. */
     private void abandon(FileChunkStore store, DiskContent content) {
         closing = store;
         finishClosing();
