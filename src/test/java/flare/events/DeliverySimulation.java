@@ -87,20 +87,19 @@ final class DeliverySimulation implements Metadata, AutoCloseable {
     int openSenders;
 
     private ChangeSignal changes = new ChangeSignal(() -> 0);
-    private final DeliveryMetrics metrics;
     private long nanos = -7;
     private long dueNanos;
     private boolean woken;
 
     DeliverySimulation(Path directory) throws IOException {
         stored = new StoredMetadata(directory);
-        metrics = new DeliveryMetrics(meters, () -> stored.now);
         worker = startWorker();
     }
 
     /** Replaces the worker without letting it save. Its sends stay in flight. */
     void crash() {
-        // The old signal would keep every crashed worker in memory.
+        // The signal and the meters end with the process. They would keep every crashed worker in memory.
+        meters.clear();
         changes = new ChangeSignal(() -> 0);
         worker = startWorker();
     }
@@ -231,7 +230,7 @@ final class DeliverySimulation implements Metadata, AutoCloseable {
                         new BlockingMetadata(this, Duration.ofSeconds(5)),
                         this::openSender,
                         new EventRecords("us-east-1", "root-id"),
-                        metrics,
+                        new DeliveryMetrics(meters, () -> stored.now),
                         () -> stored.now,
                         () -> nanos),
                 StoredMetadata.TERM);
