@@ -30,7 +30,10 @@ final class RebuildReport {
             boolean stalled,
             Instant now) {
         Optional<RebuildProgress> unfinished = stored.filter(progress -> !progress.isFinished());
-        if (!stalled && unfinished.isPresent() && isWithin(MAX_PAUSE, unfinished.get(), now)) {
+        if (!stalled
+                && unfinished.isPresent()
+                && unfinished.get().doneBytes() > 0
+                && isWithin(MAX_PAUSE, unfinished.get(), now)) {
             return unfinished.map(RebuildReport::running);
         }
         long left = leftBytes(nodes, missingShards);
@@ -71,7 +74,7 @@ final class RebuildReport {
                 RebuildStatus.FINISHED,
                 progress.doneBytes(),
                 progress.doneBytes(),
-                bytesPerSecond(progress),
+                progress.doneBytes() == 0 ? 0 : bytesPerSecond(progress),
                 workedSeconds(progress),
                 null,
                 Instant.ofEpochSecond(progress.updatedMillis() / 1000).toString());
@@ -83,7 +86,7 @@ final class RebuildReport {
 
     /** Rounds up, so that a short rebuild does not appear to have taken no time. */
     private static long workedSeconds(RebuildProgress progress) {
-        return Math.max(1, (progress.workedMillis() + 999) / 1000);
+        return progress.doneBytes() == 0 ? 0 : Math.max(1, (progress.workedMillis() + 999) / 1000);
     }
 
     private static boolean isWithin(Duration limit, RebuildProgress progress, Instant now) {

@@ -44,8 +44,9 @@ final class ProtectionLines {
     private static String rebuild(RebuildStatus rebuild, List<WorkerStatus> workers) {
         String rate = Text.bytes(rebuild.bytesPerSecond()) + "/s";
         if (rebuild.finishedAt() != null) {
-            return "finished at " + rebuild.finishedAt() + ": " + Text.bytes(rebuild.doneBytes()) + " in "
-                    + Text.duration(rebuild.workedSeconds()) + ", " + rate;
+            String totals = ": " + Text.bytes(rebuild.doneBytes()) + " in " + Text.duration(rebuild.workedSeconds())
+                    + ", " + rate;
+            return "finished at " + rebuild.finishedAt() + (rebuild.doneBytes() == 0 ? "" : totals);
         }
         String progress = Text.bytes(rebuild.doneBytes()) + " of " + Text.bytes(rebuild.totalBytes());
         Long secondsLeft = rebuild.secondsLeft();

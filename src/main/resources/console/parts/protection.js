@@ -65,10 +65,9 @@ export function rebuildProgress(rebuild) {
   if (!rebuild) {
     return nothing;
   }
-  const description =
-    rebuild.state === 'finished'
-      ? `Finished ${date(rebuild.finishedAt)}: ${size(rebuild.doneBytes)} in ${duration(rebuild.workedSeconds)}`
-      : progressText(rebuild, 'waiting');
+  const totals = rebuild.doneBytes ? `: ${size(rebuild.doneBytes)} in ${duration(rebuild.workedSeconds)}` : '';
+  const finished = rebuild.state === 'finished';
+  const description = finished ? `Finished ${date(rebuild.finishedAt)}${totals}` : progressText(rebuild, 'waiting');
   return progress('Rebuild', rebuild, description);
 }
 
@@ -89,9 +88,10 @@ function progressText(work, withoutEstimate) {
 
 /** @param {string} title @param {any} work @param {string} description */
 function progress(title, work, description) {
+  const label = `${title} progress`;
   return html`<section class="card metric" aria-label=${title}>
     <h2>${title}</h2>
-    ${bar(work.doneBytes, work.totalBytes, `${title} progress`)}
+    ${work.state === 'finished' ? bar(1, 1, label) : bar(work.doneBytes, work.totalBytes, label)}
     <p>${description}</p>
   </section>`;
 }

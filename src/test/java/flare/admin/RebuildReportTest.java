@@ -37,6 +37,12 @@ class RebuildReportTest {
     }
 
     @Test
+    void rebuildThatHasCopiedNothingIsWaiting() {
+        assertThat(report(Optional.of(new RebuildProgress(0, 400, 0, 0)), "lost", 0, 5))
+                .contains(new RebuildStatus("waiting", 0, 400, 0, 0, null, null));
+    }
+
+    @Test
     void finishedRebuildIsShownForADay() {
         assertThat(report(FINISHED, "active", 0, 3_600))
                 .contains(new RebuildStatus("finished", 1_000, 1_000, 4_000, 1, null, "1970-01-01T00:00:00Z"));

@@ -64,6 +64,10 @@ class StatusCommandTest extends FlareCommandFixture {
         assertThat(run("status")).isZero();
 
         assertThat(out.toString()).contains("rebuild   finished at 2027-01-01T12:00:00Z: 4.0 KiB in 1 s, 8.0 KiB/s\n");
+
+        response = response.replace("4096", "0");
+        assertThat(run("status")).isZero();
+        assertThat(out.toString()).contains("rebuild   finished at 2027-01-01T12:00:00Z\n");
     }
 
     @Test

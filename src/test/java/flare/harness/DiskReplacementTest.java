@@ -47,7 +47,9 @@ class DiskReplacementTest {
             awaitNodes(server, "removed", 2);
             assertThat(nodes(server, "active", "url")).containsExactlyInAnyOrderElementsOf(urls);
             assertThat(nodes(server, "active", "directory")).contains(disk(2).toString(), disk(5).toString());
-            await().atMost(LIMIT).untilAsserted(() -> assertThat(server.command("status").output()).contains("rebuild   finished at "));
+            await().atMost(LIMIT)
+                    .untilAsserted(
+                            () -> assertThat(server.command("status").output()).contains("rebuild   finished at "));
             assertThat(server.command("fsck", "--disks").status()).isZero();
             read(server);
         }

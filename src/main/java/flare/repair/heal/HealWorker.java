@@ -22,6 +22,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -75,6 +76,7 @@ public final class HealWorker implements Worker {
     /** The time that evacuation has used beyond its fair share. Negative if it has used less. */
     private long aheadNanos;
 
+    private Consumer<List<Query.NodeUsage>> beforeStep = usages -> {};
     private BiConsumer<ChunkRecord, Map<NodeId, NodeInfo>> onCopied = (chunk, nodes) -> {};
     private long done;
     private long evacuatedCopies;
@@ -115,6 +117,7 @@ public final class HealWorker implements Worker {
             settled = false;
         }
         List<Query.NodeUsage> usages = metadata.read(new Query.ListNodes());
+        beforeStep.accept(usages);
         Map<NodeId, NodeInfo> nodes = nodes(usages);
         HealTargets targets = checks.of(nodes.keySet());
         unrecoverable.refresh(nodes);
@@ -316,6 +319,11 @@ public final class HealWorker implements Worker {
         Map<NodeId, NodeInfo> nodes = new HashMap<>();
         usages.forEach(usage -> nodes.put(usage.node().id(), usage.node()));
         return nodes;
+    }
+
+    /** Sets the listener that receives the nodes as each step sees them, before the step changes anything. */
+    void beforeStep(Consumer<List<Query.NodeUsage>> listener) {
+        beforeStep = listener;
     }
 
     /** Sets the listener for new copies. It receives the chunk's previous record and the node map. */

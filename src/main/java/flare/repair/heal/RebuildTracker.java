@@ -21,7 +21,7 @@ import java.util.function.Predicate;
 /** Runs the steps of {@link HealWorker}, and stores the {@link RebuildProgress} of the data that it rebuilds. */
 public final class RebuildTracker implements Worker {
 
-    /** Limits the number of log entries. The start and the end of a rebuild are saved immediately. */
+    /** Limits the number of log entries. The start, the first copies and the end are saved immediately. */
     private static final Duration SAVE_INTERVAL = Duration.ofSeconds(2);
 
     private final HealWorker heal;
@@ -56,6 +56,7 @@ public final class RebuildTracker implements Worker {
         this.clock = clock;
         this.term = term;
         this.savedAtNanos = nanoTime.getAsLong();
+        heal.beforeStep(this::saveStart);
         heal.onCopied(this::count);
     }
 
@@ -79,7 +80,7 @@ public final class RebuildTracker implements Worker {
         Step step = heal.step();
         wasBusy = step instanceof Step.Busy;
         if (unsavedBytes > 0 || running.isPresent()) {
-            save();
+            saveIfDue();
         }
         return step;
     }
@@ -95,15 +96,31 @@ public final class RebuildTracker implements Worker {
         }
     }
 
-    private void save() {
-        long left = leftBytes();
-        boolean due = unsavedBytes > 0
-                && (running.isEmpty() || nanoTime.getAsLong() - savedAtNanos >= SAVE_INTERVAL.toNanos());
-        if (left > 0 && !due) {
-            return;
+    /**
+     * Records a rebuild before its first copy. The replacement of a disk often changes the leader, and the next leader
+     * could otherwise not report the end of a short rebuild.
+     */
+    private void saveStart(List<Query.NodeUsage> usages) {
+        if (running.isEmpty()) {
+            long left = leftBytes(usages);
+            if (left > 0) {
+                save(left);
+            }
         }
+    }
+
+    private void saveIfDue() {
+        long left = leftBytes(metadata.read(new Query.ListNodes()));
+        boolean due = unsavedBytes > 0
+                && (savedBytes() == 0 || nanoTime.getAsLong() - savedAtNanos >= SAVE_INTERVAL.toNanos());
+        if (left == 0 || due) {
+            save(left);
+        }
+    }
+
+    private void save(long left) {
         RebuildProgress progress = new RebuildProgress(
-                running.map(RebuildProgress::doneBytes).orElse(0L) + unsavedBytes,
+                savedBytes() + unsavedBytes,
                 left,
                 running.map(RebuildProgress::workedMillis).orElse(0L)
                         + Duration.ofNanos(unsavedNanos).toMillis(),
@@ -119,8 +136,11 @@ public final class RebuildTracker implements Worker {
         savedAtNanos = nanoTime.getAsLong();
     }
 
-    private long leftBytes() {
-        List<Query.NodeUsage> usages = metadata.read(new Query.ListNodes());
+    private long savedBytes() {
+        return running.map(RebuildProgress::doneBytes).orElse(0L);
+    }
+
+    private long leftBytes(List<Query.NodeUsage> usages) {
         long onFailedNodes = usages.stream()
                 .filter(usage -> hasFailed(usage.node()))
                 .mapToLong(Query.NodeUsage::bytes)

@@ -1,10 +1,12 @@
 package flare.repair.heal;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import flare.metadata.Command;
 import flare.metadata.Query;
 import flare.metadata.RebuildProgress;
+import flare.model.FlareException;
 import flare.model.NodeId;
 import flare.model.NodeState;
 import flare.model.layout.Coding;
@@ -13,6 +15,7 @@ import flare.repair.World;
 import flare.worker.Worker;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -59,13 +62,31 @@ class RebuildTrackerTest {
     }
 
     @Test
+    void aNewLeaderFinishesARebuildWhoseProgressWasNeverSaved() {
+        stripes.put("key", CODING, 2, 1, 2, 3);
+        lose(3);
+        Worker deposed = tracker(() -> {
+            if (world.referencedOn(3).isEmpty()) {
+                world.metadata.elect();
+            }
+            return Instant.EPOCH;
+        });
+        assertThatThrownBy(() -> World.untilIdle(deposed)).isInstanceOf(FlareException.class);
+        world.nowNanos += Duration.ofSeconds(1).toNanos();
+
+        tracker().step();
+
+        assertThat(progress()).contains(new RebuildProgress(0, 0, 0, 1_000));
+    }
+
+    @Test
     void waitingForANodeIsNotWorkingTime() {
         stripes.put("key", CODING, 2, 1, 2, 3);
         lose(3);
         world.node(4).up = false;
         Worker tracker = tracker();
         World.untilIdle(tracker);
-        assertThat(progress()).isEmpty();
+        assertThat(progress()).contains(new RebuildProgress(0, SHARD_BYTES, 0, 0));
 
         world.nowNanos += Duration.ofHours(1).toNanos();
         world.node(4).up = true;
@@ -93,12 +114,16 @@ class RebuildTrackerTest {
     }
 
     private Worker tracker() {
+        return tracker(() -> Instant.EPOCH.plusNanos(world.nowNanos));
+    }
+
+    private Worker tracker(InstantSource clock) {
         return new RebuildTracker(
                 world.heal(world.metadata, world.placement()),
                 world.blockingMetadata,
                 node -> world.node(node.value()).up,
                 () -> world.nowNanos,
-                () -> Instant.EPOCH.plusNanos(world.nowNanos),
+                clock,
                 world.metadata.term());
     }
 
