@@ -3,18 +3,13 @@ package flare.node.disks;
 import flare.config.DataSettings;
 import flare.data.DataNode;
 import flare.data.DataNodeException;
-import flare.data.disk.Disk;
 import flare.data.store.FileChunkStore;
-import flare.data.store.StoreFiles;
-import flare.data.store.StoreIdentity;
-import flare.io.DurableFiles;
 import flare.io.IoReason;
 import flare.io.SpaceReserve;
 import flare.io.WriteObstacle;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Clock;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -29,7 +24,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Opens, checks and closes the store of one listed directory. All I/O runs on the monitor's own thread, because it may
+ * Checks one listed directory, and decides when it is in service. All I/O runs on the monitor's own thread, because it may
  * hang. A failed store serves reads for as long as it can, because it may hold the last copy. It is closed before it
  * is written again, and reopening it recovers it as a restart does (invariant I8).
  */
@@ -60,6 +55,7 @@ final class DiskMonitor {
     private final ScheduledExecutorService thread;
     private final AtomicBoolean checkRequested = new AtomicBoolean();
     private final ReopenBackoff backoff;
+    private final StoreOpener opener;
     private final SpaceReserve reserve;
     private final HangDetector hang = new HangDetector();
 
@@ -67,13 +63,11 @@ final class DiskMonitor {
     private volatile @Nullable OpenStore open;
     private volatile @Nullable OpenStore readOnly;
     private volatile boolean scheduled;
-    private volatile boolean locked;
     private volatile boolean opening;
     private volatile boolean stopping;
     private long generation;
 
     // Only the monitor's thread accesses the following fields.
-    private @Nullable FileChunkStore closing;
     private @Nullable DiskContent lastContent;
     private @Nullable DiskRecord written;
     private boolean recordErrorLogged;
@@ -85,6 +79,7 @@ final class DiskMonitor {
         this.reserve = new SpaceReserve(path);
         this.context = context;
         this.registry = context.registry();
+        this.opener = new StoreOpener(path, registry, context.settings());
         this.thread = ManagedDisks.newThread("disk-monitor-" + (index + 1));
         this.backoff = new ReopenBackoff(context.settings().diskCheckInterval(), System::nanoTime);
         this.state = new DiskState(
@@ -122,7 +117,7 @@ final class DiskMonitor {
 
     /** Returns true if another process held the directory's lock at the last attempt to open it. */
     boolean isLocked() {
-        return locked;
+        return opener.isLocked();
     }
 
     CompletableFuture<DiskContent> examineOnly() {
@@ -207,7 +202,6 @@ final class DiskMonitor {
     }
 
     private void open(DiskContent content) {
-        locked = false;
         context.beforeCheck().accept(path);
         if (content.node().isPresent()) {
             reserve.releaseIfNeeded();
@@ -219,79 +213,34 @@ final class DiskMonitor {
         opening = content.node().isPresent();
         FileChunkStore store;
         try {
-            if (content.node().isEmpty()) {
-                moveLeftovers(content);
-            }
-            store = FileChunkStore.open(
-                    path, content.node(), registry.record().cluster(), context.settings(), Clock.systemUTC());
+            store = opener.open(content);
         } catch (IOException e) {
             failOpen(content, IoReason.of(e));
             return;
         } catch (DataNodeException e) {
-            locked = e.getCause() instanceof Disk.LockedException;
             failOpen(content, String.valueOf(e.getMessage()));
             return;
         }
         DiskContent after = examine();
         if (!after.mount().volume().equals(content.mount().volume())) {
-            abandon(store, after);
+            opener.abandon(store, after);
+            setOffline("the disk was unmounted or has failed while it was being opened");
             return;
-        }
-        if (content.node().isEmpty()) {
-            registry.record()
-                    .find(path)
-                    .flatMap(DiskRecord.Entry::node)
-                    .ifPresent(old -> LOG.warn(
-                            "The disk {} is empty. It now holds the new data node {}, which replaces node {}.",
-                            path,
-                            store.uuid(),
-                            old));
         }
         if (context.settings().reserve() > 0) {
             reserve.create();
         }
-        registry.place(path, store.uuid(), content.mount());
+        opener.register(store, content);
         OpenStore opened = new OpenStore(path, store, after);
         written = null;
         open = opened;
         check(opened);
     }
 
-    /** Closes a store whose volume changed while it was opening, and deletes its identity file if it is new. */
-    private void abandon(FileChunkStore store, DiskContent content) {
-        closing = store;
-        finishClosing();
-        setOffline("the disk was unmounted or has failed while it was being opened");
-        // A node without a cluster has never stored a chunk.
-        boolean isNew = store.cluster().isEmpty()
-                && registry.record().findNode(store.uuid()).isEmpty();
-        if (isNew && content.node().equals(Optional.of(store.uuid()))) {
-            try {
-                Files.delete(StoreIdentity.file(path));
-            } catch (IOException e) {
-                LOG.warn("Cannot remove the unused data node from {}: {}", path, IoReason.of(e));
-            }
-        }
-    }
-
     private void failOpen(DiskContent content, String error) {
         backoff.addOpenFailure(content);
         setOffline("the directory cannot be opened (" + error + "). Check the disk, its mount and its permissions");
         openReadOnly(content, error);
-    }
-
-    /** Moves away the files that survived a wipe, typically because they were written during it. Deletes nothing. */
-    private void moveLeftovers(DiskContent content) throws IOException {
-        List<String> names = content.storeFiles().stream()
-                .filter(name -> !name.equals(StoreFiles.LOCK))
-                .toList();
-        if (!names.isEmpty()) {
-            Path target = Files.createTempDirectory(path, DiskRecord.FILE + ".leftovers-");
-            for (String name : names) {
-                DurableFiles.rename(path.resolve(name), target.resolve(name));
-            }
-            LOG.warn("Moved the remains of the previous data node to {}. Delete them after the rebuild.", target);
-        }
     }
 
     private void check(OpenStore current) {
@@ -314,28 +263,23 @@ final class DiskMonitor {
             return;
         }
         open = null;
-        closing = readOnly == null ? current.store() : null;
+        if (readOnly == null) {
+            opener.beginClosing(current.store());
+        }
         lastContent = null;
         registry.forgetContent(path);
         backoff.addFailure(current.content());
         setOffline(failure.get() + ". Check the disk and the kernel log. " + DiskContent.REPLACE);
-        finishClosing();
+        opener.finishClosing();
     }
 
     /** Serves reads from a disk that cannot be put into service. */
     private void openReadOnly(DiskContent content, String reason) {
-        if (readOnly != null || locked || content.node().isEmpty() || reason.contains(IoReason.PERMISSION_DENIED)) {
-            return;
-        }
-        try {
-            readOnly = new OpenStore(
-                    path,
-                    FileChunkStore.openReadOnly(path, registry.record().cluster(), context.settings(), reason),
-                    content);
-            context.onChange().run();
-        } catch (DataNodeException e) {
-            locked = e.getCause() instanceof Disk.LockedException;
-            LOG.debug("Cannot read the disk {} either", path, e);
+        if (readOnly == null) {
+            opener.openReadOnly(content, reason).ifPresent(store -> {
+                readOnly = new OpenStore(path, store, content);
+                context.onChange().run();
+            });
         }
     }
 
@@ -344,10 +288,10 @@ final class DiskMonitor {
         OpenStore failed = readOnly;
         if (failed != null) {
             readOnly = null;
-            closing = failed.store();
+            opener.beginClosing(failed.store());
             context.onChange().run();
         }
-        return finishClosing();
+        return opener.finishClosing();
     }
 
     private void maintainReserve(FileChunkStore store) {
@@ -379,23 +323,6 @@ final class DiskMonitor {
             }
             recordErrorLogged = true;
         }
-    }
-
-    /** Closes the failed store. Returns false if its operations still hang, so that it still holds its lock. */
-    private boolean finishClosing() {
-        FileChunkStore store = closing;
-        try {
-            if (store != null) {
-                store.close();
-            }
-        } catch (IllegalStateException e) {
-            LOG.warn("Cannot close the data node in {} yet: {}", path, e.getMessage());
-            return false;
-        } catch (RuntimeException e) {
-            LOG.warn("The data node in {} did not close cleanly: {}", path, e.getMessage());
-        }
-        closing = null;
-        return true;
     }
 
     /** Returns true if the disk is in service and its checks complete promptly. */
@@ -468,8 +395,10 @@ final class DiskMonitor {
                     OpenStore current = open == null ? readOnly : open;
                     open = null;
                     readOnly = null;
-                    closing = current == null ? closing : current.store();
-                    finishClosing();
+                    if (current != null) {
+                        opener.beginClosing(current.store());
+                    }
+                    opener.finishClosing();
                 },
                 thread);
         thread.shutdown();
