@@ -1,5 +1,6 @@
 package flare.io;
 
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
@@ -35,9 +36,10 @@ public interface DiskSet {
         return List.of();
     }
 
-    /** Returns true if the disk's file system is still at its path. Unlike {@link #healthy}, this is never stale. */
+    /** Returns true if the directory still exists on its file system. Unlike {@link #healthy}, this is never stale. */
     default boolean isMounted(Disk disk) {
-        return Volume.of(disk.directory()).equals(disk.volume());
+        return Files.isDirectory(disk.directory())
+                && Volume.of(disk.directory()).equals(disk.volume());
     }
 
     /** Registers a listener that runs after each change of {@link #healthy}. The listener must not block. */

@@ -101,7 +101,7 @@ public final class ManualDisks implements DiskSet {
 
     @Override
     public boolean isMounted(Disk disk) {
-        return !unmounted.contains(disk);
+        return Files.isDirectory(disk.directory()) && !unmounted.contains(disk);
     }
 
     @Override

@@ -1,7 +1,6 @@
 package flare.metadata.peer;
 
 import flare.config.RaftSettings;
-import flare.io.DiskSet.Disk;
 import flare.metadata.PeerIds;
 import flare.metadata.files.FoundPeer;
 import flare.metadata.files.MetaDirectory;
@@ -19,8 +18,6 @@ import flare.metadata.raft.RatisNode;
 import java.io.Closeable;
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Clock;
 import java.util.HashSet;
@@ -201,10 +198,6 @@ final class PeerLauncher implements Closeable {
 
     private RatisNode start(PeerSlot slot, Consumer<Throwable> onFailure, PeerStart.Enrollment enrollment)
             throws IOException {
-        Optional<Path> disk = slot.disk().map(Disk::directory);
-        if (disk.isPresent() && !Files.isDirectory(disk.get())) {
-            throw new IOException("The directory " + disk.get() + " is missing");
-        }
         List<Member> moved = ports.all().entrySet().stream()
                 .map(peer -> new Member(peer.getKey(), configured.own().host(), peer.getValue()))
                 .toList();
