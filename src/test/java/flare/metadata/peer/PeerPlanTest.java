@@ -153,6 +153,17 @@ class PeerPlanTest {
                 .isTrue();
     }
 
+    @Test
+    void aPeerWithAnUnreadableConfigurationMayHaveJoined() {
+        Optional<PeerRecord> peerRecord = Optional.of(new PeerRecord(0, Optional.of(ORIGIN)));
+        SlotState damaged = idle(
+                0, new FoundPeer(Path.of("meta"), Optional.of(id(0)), peerRecord, Map.of(), Optional.of("I/O error")));
+        PeerPlan plan = plan(List.of(id(1), "b"), damaged, running(1, id(1)));
+
+        assertThat(plan.isRedundant(damaged, false)).isFalse();
+        assertThat(plan.isRedundant(damaged, true)).isTrue();
+    }
+
     private static SlotState formerMember(Map<String, String> members) {
         Optional<PeerRecord> peerRecord = Optional.of(new PeerRecord(0, Optional.of(ORIGIN)));
         return idle(0, new FoundPeer(Path.of("meta"), Optional.of(id(0)), peerRecord, members, Optional.empty()));
