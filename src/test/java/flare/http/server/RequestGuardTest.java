@@ -5,7 +5,9 @@ import static org.awaitility.Awaitility.await;
 
 import flare.http.GuardHeaders;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
@@ -55,14 +57,19 @@ final class RequestGuardTest {
     void readsManyHeadsFromOneElementWithoutCopying() throws Exception {
         // Copying the remaining input for each head would allocate 600 MB here.
         String heads = GET.repeat(8_000);
-        long begin = allocated();
+        Map<Long, Long> before = allocatedByThread();
         assertThat(passed(heads).split("GET /k", -1)).hasSize(8_001);
-        assertThat(allocated() - begin).isLessThan(200_000_000);
+        long allocated = allocatedByThread().entrySet().stream()
+                .mapToLong(thread -> Math.max(0, thread.getValue() - before.getOrDefault(thread.getKey(), 0L)))
+                .sum();
+        assertThat(allocated).isBetween((long) heads.length(), 200_000_000L);
     }
 
-    private static long allocated() {
-        return ((com.sun.management.ThreadMXBean) java.lang.management.ManagementFactory.getThreadMXBean())
-                .getTotalThreadAllocatedBytes();
+    private static Map<Long, Long> allocatedByThread() {
+        var threads = (com.sun.management.ThreadMXBean) java.lang.management.ManagementFactory.getThreadMXBean();
+        return Arrays.stream(threads.getAllThreadIds())
+                .boxed()
+                .collect(Collectors.toMap(id -> id, id -> threads.getThreadAllocatedBytes(id)));
     }
 
     private String passed(String sent) throws Exception {
