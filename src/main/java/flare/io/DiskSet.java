@@ -36,7 +36,7 @@ public interface DiskSet {
         return List.of();
     }
 
-    /** Returns true if the directory still exists on its file system. Unlike {@link #healthy}, this is never stale. */
+    /** Returns true if the directory exists and is still on the same volume. The result is not cached. */
     default boolean isMounted(Disk disk) {
         return Files.isDirectory(disk.directory())
                 && Volume.of(disk.directory()).equals(disk.volume());

@@ -106,7 +106,7 @@ final class StoreOpener {
         closing = store;
     }
 
-    /** Closes the store. Returns false if its operations still hang, so that it still holds its lock. */
+    /** Closes the pending store, if any. Returns false if hung I/O keeps it from releasing the directory lock. */
     boolean finishClosing() {
         FileChunkStore store = closing;
         try {
@@ -123,7 +123,7 @@ final class StoreOpener {
         return true;
     }
 
-    /** Moves away the files that survived a wipe, typically because they were written during it. Deletes nothing. */
+    /** Moves store files that remain after a wipe, usually from concurrent writes, into a new subdirectory. */
     private void moveLeftovers(DiskContent content) throws IOException {
         List<String> names = content.storeFiles().stream()
                 .filter(name -> !name.equals(StoreFiles.LOCK))

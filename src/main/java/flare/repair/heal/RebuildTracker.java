@@ -21,7 +21,7 @@ import java.util.function.Predicate;
 /** Runs the steps of {@link HealWorker}, and stores the {@link RebuildProgress} of the data that it rebuilds. */
 public final class RebuildTracker implements Worker {
 
-    /** Limits the number of log entries. The start, the first copies and the end are saved immediately. */
+    /** Limits writes to the Raft log. The start, first progress and completion of a rebuild are saved immediately. */
     private static final Duration SAVE_INTERVAL = Duration.ofSeconds(2);
 
     private final HealWorker heal;
