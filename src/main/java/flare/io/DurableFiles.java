@@ -38,6 +38,21 @@ public final class DurableFiles {
     }
 
     /**
+     * Creates a directory unless it exists. Fails if the parent is missing, because its disk may have been unmounted.
+     * The caller must sync the parent if necessary.
+     */
+    public static Path ensureDirectory(Path directory) throws IOException {
+        try {
+            return Files.createDirectory(directory);
+        } catch (IOException e) {
+            if (Files.isDirectory(directory)) {
+                return directory;
+            }
+            throw e;
+        }
+    }
+
+    /**
      * Creates a directory that only its owner can access, if the file system has permissions. An existing directory is
      * not changed, and missing parents get the default permissions. The caller must sync the parent if necessary.
      */

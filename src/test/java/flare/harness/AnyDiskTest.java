@@ -173,7 +173,8 @@ class AnyDiskTest {
                 disk.remove();
             }
             for (SwappableDisk disk : pair) {
-                assertThat(disk.directory()).as("the mount point").isEmptyDirectory();
+                eventually(
+                        () -> assertThat(disk.directory()).as("the mount point").isEmptyDirectory());
                 disk.insertEmpty();
             }
             awaitFullRedundancy();

@@ -1,5 +1,6 @@
 package flare.data.pack;
 
+import flare.io.DurableFiles;
 import flare.memory.NativeBudget;
 import flare.rocksdb.RocksLibrary;
 import java.io.IOException;
@@ -118,7 +119,7 @@ public final class RocksRows implements IndexRows {
         return new Source() {
             @Override
             public IndexRows open() throws IOException {
-                Files.createDirectories(directory);
+                DurableFiles.ensureDirectory(directory);
                 return open(false);
             }
 

@@ -66,8 +66,8 @@ public final class MetaDirectory implements AutoCloseable {
         Path absolute = root.toAbsolutePath().normalize();
         // The metadata contains the secret keys of all users.
         DurableFiles.createPrivateDirectory(absolute);
-        Files.createDirectories(absolute.resolve("raft"));
-        Files.createDirectories(absolute.resolve("state"));
+        DurableFiles.ensureDirectory(absolute.resolve("raft"));
+        DurableFiles.ensureDirectory(absolute.resolve("state"));
         LockFile lock = LockFile.tryAcquire(absolute.resolve("lock"))
                 .orElseThrow(() -> new IOException("The metadata directory " + absolute
                         + " is in use by another process. Stop that process, or use a different flare.data-dir."));
@@ -322,7 +322,7 @@ public final class MetaDirectory implements AutoCloseable {
     }
 
     /** Returns the directory in which Ratis stores the group's log and vote. */
-    Path current(Identity identity) {
+    public Path current(Identity identity) {
         return current(root, identity);
     }
 

@@ -43,10 +43,10 @@ public final class Snapshots implements StateMachineStorage {
         /** Verifies all digests and then copies the files to the target. */
         public void copyTo(Path target) throws IOException {
             digests.verify(directory);
-            Files.createDirectories(target);
+            DurableFiles.ensureDirectory(target);
             for (String name : digests.names()) {
                 Path copy = target.resolve(name);
-                Files.createDirectories(Objects.requireNonNull(copy.getParent()));
+                DurableFiles.ensureDirectory(Objects.requireNonNull(copy.getParent()));
                 Files.copy(directory.resolve(name), copy);
             }
         }
@@ -79,7 +79,7 @@ public final class Snapshots implements StateMachineStorage {
     public void init(RaftStorage storage) throws IOException {
         root = storage.getStorageDir().getStateMachineDir().toPath().normalize();
         incoming = storage.getStorageDir().getTmpDir().toPath().normalize();
-        Files.createDirectories(root);
+        DurableFiles.ensureDirectory(root);
         removeUnfinished();
         // Delete partly received snapshots, because transfers are not resumed after a restart.
         DurableFiles.deleteTree(incoming);
@@ -124,7 +124,7 @@ public final class Snapshots implements StateMachineStorage {
         Position position = state.applied();
         String suffix = position.term() + "_" + position.index();
         Path temporary = directory().resolve(TEMPORARY + suffix);
-        Files.createDirectories(directory());
+        DurableFiles.ensureDirectory(directory());
         // Delete any unfinished snapshot, because its hard links keep obsolete RocksDB files on disk.
         removeUnfinished();
         state.checkpoint(temporary);

@@ -1,6 +1,7 @@
 package flare.metadata.group;
 
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.LongPredicate;
@@ -82,11 +83,12 @@ public final class RaftTransport {
     }
 
     /** @param isDurable tests whether the peer may acknowledge the log up to an index */
-    public Parameters parameters(RaftPeerId own, LongPredicate isDurable, Voter voter) {
+    public Parameters parameters(RaftPeerId own, Path logDirectory, LongPredicate isDurable, Voter voter) {
         Parameters parameters = parameters();
         GrpcConfigKeys.Server.setServicesCustomizer(
                 parameters,
                 (server, services) -> server.intercept(new PeerIdInterceptor(own))
+                        .intercept(new SnapshotInterceptor(logDirectory))
                         .intercept(new DurableReplies(isDurable, voter::sync))
                         .intercept(new VoteInterceptor(voter)));
         return parameters;

@@ -14,7 +14,6 @@ import flare.metadata.rows.RowReader;
 import flare.model.ChunkId;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
@@ -46,8 +45,8 @@ final class FullScans {
         Path scratch = directory.exported();
         DurableFiles.deleteTree(scratch);
         try {
-            Path state = scratch.resolve("state");
-            Path notes = Files.createDirectories(scratch.resolve("notes"));
+            Path state = DurableFiles.ensureDirectory(scratch).resolve("state");
+            Path notes = DurableFiles.ensureDirectory(scratch.resolve("notes"));
             checkpoint(state);
             return new BackupSource(
                     CheckpointHeader.read(state, notes, now), state, () -> DurableFiles.deleteTree(scratch));

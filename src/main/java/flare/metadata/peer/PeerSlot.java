@@ -9,6 +9,7 @@ import flare.metadata.files.PeerRecord;
 import flare.metadata.files.PeerRecord.Origin;
 import flare.metadata.files.RestoreRecord;
 import flare.metadata.files.RestoredGroup;
+import flare.metadata.files.SnapshotRemains;
 import flare.metadata.group.GroupExistsException;
 import flare.metadata.raft.RatisNode;
 import flare.metadata.raft.RemovedPeerException;
@@ -145,7 +146,7 @@ final class PeerSlot {
 
     private void run(Starter starter) {
         try {
-            if (!disk().map(disks::isMounted).orElse(true)) {
+            if (!isMounted()) {
                 throw new IOException("The disk " + parent() + " is missing or no longer mounted");
             }
             started(new OpenPeer(starter.start(cause -> reported = cause), true));
@@ -160,7 +161,7 @@ final class PeerSlot {
     private synchronized void started(OpenPeer opened) {
         if (dropped) {
             opened.node().fail(new IOException("The peer was stopped while it was starting"));
-            change(opened::close);
+            change(() -> close(opened));
         } else {
             peer = Optional.of(opened);
             enter(SlotState.Phase.RUNNING);
@@ -200,7 +201,22 @@ final class PeerSlot {
         OpenPeer closing = peer.orElseThrow();
         peer = Optional.empty();
         closing.abortCalls();
-        change(closing::close);
+        change(() -> close(closing));
+    }
+
+    private void close(OpenPeer closing) throws IOException {
+        try {
+            closing.close();
+        } finally {
+            if (!isMounted()) {
+                SnapshotRemains.delete(
+                        closing.node().directory(), closing.node().group());
+            }
+        }
+    }
+
+    private boolean isMounted() {
+        return disk().map(disks::isMounted).orElse(true);
     }
 
     /** Runs a task that changes the directory, if the slot is still idle and contains {@code expected}. */
@@ -284,7 +300,7 @@ final class PeerSlot {
         }
         spawn(() -> {
             try {
-                if (disk().map(disks::isMounted).orElse(true)) {
+                if (isMounted()) {
                     restore.write();
                 }
             } catch (IOException e) {

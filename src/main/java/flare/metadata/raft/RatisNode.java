@@ -113,7 +113,9 @@ public final class RatisNode implements CommandLog, AutoCloseable {
                                 .map(replicated.transport()::resolve)
                                 .toList()))
                 .setProperties(properties)
-                .setParameters(replicated.transport().parameters(own, this::isDurable, votes))
+                .setParameters(replicated
+                        .transport()
+                        .parameters(own, directory.current(membership.identity()), this::isDurable, votes))
                 // RECOVER formats the directory only if it looks new. The default option would always format it.
                 .setOption(RaftStorage.StartupOption.RECOVER)
                 .setStateMachine(stateMachine)

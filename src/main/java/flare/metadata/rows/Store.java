@@ -1,11 +1,11 @@
 package flare.metadata.rows;
 
+import flare.io.DurableFiles;
 import flare.memory.NativeBudget;
 import flare.model.ByteSize;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.EnumSet;
@@ -226,7 +226,7 @@ public final class Store implements AutoCloseable {
     }
 
     private static Store open(Path directory, Memory memory, boolean compacts) throws IOException {
-        Files.createDirectories(directory);
+        DurableFiles.ensureDirectory(directory);
         try {
             Set<String> existing = familiesIn(directory);
             Set<String> unknown = new HashSet<>(existing);

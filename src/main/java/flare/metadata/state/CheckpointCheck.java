@@ -10,7 +10,6 @@ import flare.metadata.state.ReplicatedState.Position;
 import flare.metadata.wire.PositionRow;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.EnumSet;
 import org.jspecify.annotations.Nullable;
@@ -24,7 +23,7 @@ final class CheckpointCheck {
     static void opensAt(Path directory, Position expected) throws IOException {
         // RocksDB writes a log file whenever it opens a database, and the checkpoint must not be modified.
         Path logDirectory = directory.resolveSibling(directory.getFileName() + ".notes");
-        Files.createDirectories(logDirectory);
+        DurableFiles.ensureDirectory(logDirectory);
         try (CheckpointRows rows = CheckpointRows.open(directory, logDirectory, EnumSet.of(Family.META))) {
             Position found = position(rows);
             if (!found.equals(expected)) {

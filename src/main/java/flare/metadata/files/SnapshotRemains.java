@@ -1,0 +1,34 @@
+package flare.metadata.files;
+
+import flare.io.DurableFiles;
+import java.io.IOException;
+import java.nio.file.DirectoryNotEmptyException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.UUID;
+
+/** The files that Ratis writes to a mount point if the disk is unmounted while it stores a part of a snapshot. */
+public final class SnapshotRemains {
+
+    private SnapshotRemains() {}
+
+    /**
+     * Deletes them from the directory of a closed peer. The disk may be mounted again at any moment, so this deletes only
+     * temporary files and empty directories.
+     */
+    public static void delete(MetaDirectory directory, UUID group) throws IOException {
+        Path storage = directory.raft().resolve(group.toString());
+        DurableFiles.deleteTree(storage.resolve("tmp"));
+        try {
+            for (Path parent : List.of(storage, directory.raft(), directory.root())) {
+                if (Files.isDirectory(parent, LinkOption.NOFOLLOW_LINKS)) {
+                    Files.delete(parent);
+                }
+            }
+        } catch (DirectoryNotEmptyException inUse) {
+            // The directory has other content, which must stay.
+        }
+    }
+}
