@@ -69,10 +69,13 @@ class DiskComparisonEndToEndTest {
             Files.copy(whole.get(2).get(0), spare);
 
             // Until the session is renewed, a surplus copy could belong to an upload in flight.
-            JsonNode found = await().atMost(Duration.ofSeconds(10))
+            // A node also reuses a slow listing for a while, and that one is older than the changes.
+            JsonNode found = await().atMost(Duration.ofSeconds(30))
                     .until(
                             () -> Admin.compareDisks(flare.admin()),
-                            reported -> reported.path("inFlight").asInt() == 0);
+                            reported -> reported.path("inFlight").asInt() == 0
+                                    && reported.path("missing").asInt() >= 3
+                                    && reported.path("unlocated").asInt() >= 1);
             assertThat(found.path("missing").asInt()).as("%s", found).isEqualTo(3);
             assertThat(found.path("lost").asInt()).isEqualTo(1);
             assertThat(found.path("unlocated").asInt()).isEqualTo(1);

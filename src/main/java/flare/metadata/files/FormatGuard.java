@@ -38,7 +38,10 @@ public final class FormatGuard {
         Files.deleteIfExists(link);
         DurableFiles.deleteTree(root.resolve(COPIES));
         Path current = MetaDirectory.current(root, identity);
-        Path copies = Files.createDirectories(MetaDirectory.current(root.resolve(COPIES), identity));
+        Path copies = root;
+        for (Path name : MetaDirectory.current(Path.of(COPIES), identity)) {
+            copies = DurableFiles.ensureDirectory(copies.resolve(name));
+        }
         Files.copy(current.resolve(VoteFile.NAME), copies.resolve(VoteFile.NAME));
         if (!Files.notExists(current.resolve(LogFiles.CONFIGURATION))) {
             Files.copy(current.resolve(LogFiles.CONFIGURATION), copies.resolve(LogFiles.CONFIGURATION));

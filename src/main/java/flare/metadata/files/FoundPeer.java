@@ -17,6 +17,7 @@ import java.util.stream.Stream;
  *
  * @param id the peer's id, or empty if the directory is unused or its identity is unreadable
  * @param members the address of each member of the last Raft configuration that the peer has applied
+ * @param joining true if the peer has not been confirmed as a member yet
  * @param damage the reason why the peer cannot be started
  */
 public record FoundPeer(
@@ -24,6 +25,7 @@ public record FoundPeer(
         Optional<String> id,
         Optional<PeerRecord> peerRecord,
         Map<String, String> members,
+        boolean joining,
         Optional<String> damage) {
 
     public FoundPeer {
@@ -51,7 +53,13 @@ public record FoundPeer(
         } catch (UncheckedIOException e) {
             damage = Optional.of(e.getMessage() == null ? e.toString() : e.getMessage());
         }
-        return new FoundPeer(directory, identity.map(Identity::peer), peerRecord, members, damage);
+        return new FoundPeer(
+                directory,
+                identity.map(Identity::peer),
+                peerRecord,
+                members,
+                Files.exists(directory.resolve(MetaDirectory.JOINING)),
+                damage);
     }
 
     /**
@@ -72,6 +80,14 @@ public record FoundPeer(
     /** Returns true if a new peer may be created in the directory. */
     public boolean isUnused() {
         return id.isEmpty() && damage.isEmpty();
+    }
+
+    /** Returns true if the peer never became a member. A missing configuration is no proof, because it may be lost. */
+    public boolean neverJoined() {
+        return damage.isEmpty()
+                && (members.isEmpty()
+                        ? joining
+                        : id.filter(members::containsKey).isEmpty());
     }
 
     public Optional<Origin> origin() {

@@ -47,6 +47,8 @@ public final class MetaDirectory implements AutoCloseable {
             "with flare.raft.join = true, a new name in flare.raft.peer, and flare.raft.peers listing live peers";
 
     public static final String IDENTITY = "identity";
+    static final String JOINING = "joining";
+    static final String LOCK = "lock";
     private static final String EXPECTED_INDEX = "expected-index";
     private static final String FORMAT = "flare-meta 1";
     private static final String ID = "(\\p{XDigit}{8}(?:-\\p{XDigit}{4}){3}-\\p{XDigit}{12})";
@@ -68,7 +70,7 @@ public final class MetaDirectory implements AutoCloseable {
         DurableFiles.createPrivateDirectory(absolute);
         DurableFiles.ensureDirectory(absolute.resolve("raft"));
         DurableFiles.ensureDirectory(absolute.resolve("state"));
-        LockFile lock = LockFile.tryAcquire(absolute.resolve("lock"))
+        LockFile lock = LockFile.tryAcquire(absolute.resolve(LOCK))
                 .orElseThrow(() -> new IOException("The metadata directory " + absolute
                         + " is in use by another process. Stop that process, or use a different flare.data-dir."));
         try {
@@ -188,7 +190,7 @@ public final class MetaDirectory implements AutoCloseable {
     }
 
     private Path joiningFile() {
-        return root.resolve("joining");
+        return root.resolve(JOINING);
     }
 
     /** Returns the bootstrap marker, or empty if there is no intact one for this peer. See {@code BootstrapRule}. */

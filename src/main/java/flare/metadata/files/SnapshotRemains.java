@@ -9,7 +9,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.UUID;
 
-/** The files that Ratis writes to a mount point if the disk is unmounted while it stores a part of a snapshot. */
+/** The files that Ratis leaves behind if a disk is unmounted or wiped while it stores a part of a snapshot. */
 public final class SnapshotRemains {
 
     private SnapshotRemains() {}
@@ -19,6 +19,10 @@ public final class SnapshotRemains {
      * temporary files and empty directories.
      */
     public static void delete(MetaDirectory directory, UUID group) throws IOException {
+        // Every directory that a peer has opened has a lock file. It may belong to the peer on a replacement disk.
+        if (!Files.notExists(directory.root().resolve(MetaDirectory.LOCK))) {
+            return;
+        }
         Path storage = directory.raft().resolve(group.toString());
         DurableFiles.deleteTree(storage.resolve("tmp"));
         try {

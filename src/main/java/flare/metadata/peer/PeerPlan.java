@@ -74,12 +74,10 @@ final class PeerPlan {
     boolean isRedundant(SlotState obsolete, boolean failedInSync) {
         FoundPeer found = obsolete.idle().orElseThrow();
         Set<String> formerMembers = found.members().keySet();
-        boolean neverJoined = found.damage().isEmpty()
-                && found.id().filter(formerMembers::contains).isEmpty();
         Set<String> running = ids(filter(slot -> slot.phase() == SlotState.Phase.RUNNING && isMember(slot.id())));
         return obsolete.disk().isPresent()
                 && found.origin().equals(Optional.of(origin))
-                && (failedInSync || neverJoined || running.stream().anyMatch(formerMembers::contains));
+                && (failedInSync || found.neverJoined() || running.stream().anyMatch(formerMembers::contains));
     }
 
     boolean hasDeadMembers() {

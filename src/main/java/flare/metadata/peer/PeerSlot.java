@@ -208,7 +208,7 @@ final class PeerSlot {
         try {
             closing.close();
         } finally {
-            if (!isMounted()) {
+            if (disk().isPresent()) {
                 SnapshotRemains.delete(
                         closing.node().directory(), closing.node().group());
             }

@@ -57,7 +57,7 @@ class LeaderlessTest {
     }
 
     private static SlotState slot(String id, Phase phase, Optional<String> damage) {
-        FoundPeer found = new FoundPeer(Path.of(id), Optional.of(id), Optional.empty(), Map.of(), damage);
+        FoundPeer found = new FoundPeer(Path.of(id), Optional.of(id), Optional.empty(), Map.of(), false, damage);
         Optional<String> active = Optional.of(id).filter(peer -> phase == Phase.STARTING || phase == Phase.RUNNING);
         return new SlotState(
                 Path.of(id), Optional.empty(), phase, Optional.of(found), active, false, false, 0, true, 1);

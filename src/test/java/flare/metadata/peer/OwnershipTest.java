@@ -35,6 +35,6 @@ class OwnershipTest {
 
     private static FoundPeer peer(int epoch, UUID group) {
         PeerRecord origin = new PeerRecord(0, Optional.of(new Origin(CLUSTER, epoch, group)));
-        return new FoundPeer(Path.of("meta"), Optional.of("a"), Optional.of(origin), Map.of(), Optional.empty());
+        return new FoundPeer(Path.of("meta"), Optional.of("a"), Optional.of(origin), Map.of(), false, Optional.empty());
     }
 }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import flare.io.DiskSet.Disk;
 import flare.metadata.PeerIds;
 import flare.metadata.files.FoundPeer;
+import flare.metadata.files.MetaDirectory;
 import flare.metadata.files.PeerRecord;
 import flare.metadata.files.PeerRecord.Origin;
 import flare.metadata.group.RaftMembers.Member;
@@ -18,6 +19,7 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 class PeerPlanTest {
 
@@ -157,16 +159,34 @@ class PeerPlanTest {
     void aPeerWithAnUnreadableConfigurationMayHaveJoined() {
         Optional<PeerRecord> peerRecord = Optional.of(new PeerRecord(0, Optional.of(ORIGIN)));
         SlotState damaged = idle(
-                0, new FoundPeer(Path.of("meta"), Optional.of(id(0)), peerRecord, Map.of(), Optional.of("I/O error")));
+                0,
+                new FoundPeer(
+                        Path.of("meta"), Optional.of(id(0)), peerRecord, Map.of(), false, Optional.of("I/O error")));
         PeerPlan plan = plan(List.of(id(1), "b"), damaged, running(1, id(1)));
 
         assertThat(plan.isRedundant(damaged, false)).isFalse();
         assertThat(plan.isRedundant(damaged, true)).isTrue();
     }
 
+    @Test
+    void aPeerWithoutAConfigurationIsRedundantOnlyIfItWasStillJoining(@TempDir Path meta) throws IOException {
+        try (MetaDirectory directory = MetaDirectory.open(meta)) {
+            directory.writeIdentity(new MetaDirectory.Identity(id(0), ORIGIN.group()));
+            new PeerRecord(0, Optional.of(ORIGIN)).write(meta);
+            for (boolean joining : List.of(true, false)) {
+                directory.setJoining(joining);
+                SlotState removed = idle(0, FoundPeer.in(meta));
+
+                assertThat(plan(List.of(id(1), "b"), removed, running(1, id(1))).isRedundant(removed, false))
+                        .isEqualTo(joining);
+            }
+        }
+    }
+
     private static SlotState formerMember(Map<String, String> members) {
         Optional<PeerRecord> peerRecord = Optional.of(new PeerRecord(0, Optional.of(ORIGIN)));
-        return idle(0, new FoundPeer(Path.of("meta"), Optional.of(id(0)), peerRecord, members, Optional.empty()));
+        return idle(
+                0, new FoundPeer(Path.of("meta"), Optional.of(id(0)), peerRecord, members, false, Optional.empty()));
     }
 
     private static PeerPlan plan(List<String> voters, SlotState... slots) {
@@ -185,11 +205,13 @@ class PeerPlanTest {
                 id,
                 Optional.of(new PeerRecord(0, origin)),
                 Map.of(),
+                false,
                 id.isPresent() ? Optional.empty() : Optional.of("the identity is missing"));
     }
 
     private static FoundPeer empty(int disk) {
-        return new FoundPeer(Path.of("meta-" + disk), Optional.empty(), Optional.empty(), Map.of(), Optional.empty());
+        return new FoundPeer(
+                Path.of("meta-" + disk), Optional.empty(), Optional.empty(), Map.of(), false, Optional.empty());
     }
 
     private static SlotState unused(int disk, double freeShare) {

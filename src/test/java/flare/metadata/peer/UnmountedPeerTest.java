@@ -5,6 +5,8 @@ import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import flare.metadata.files.MetaDirectory;
+import flare.metadata.files.SnapshotRemains;
 import flare.metadata.rows.Store;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -55,32 +57,36 @@ class UnmountedPeerTest {
     }
 
     @Test
-    void deletesTheSnapshotPartThatWasBeingWrittenAndNothingElse() throws Exception {
+    void deletesTheSnapshotPartThatWasBeingWritten() throws Exception {
         try (DiskProcess process = new DiskProcess(root, 3, "")) {
             process.start();
             process.awaitVoters(3);
             Path onMountPoint = groupIn(process.meta(1)).resolve("tmp/snapshot-1");
-            Path onRemountedDisk = groupIn(process.meta(2)).resolve("tmp/snapshot-1");
             Path prepared = root.resolve("prepared");
             Files.createFile(
                     Files.createDirectories(prepared.resolve(process.meta(1).relativize(onMountPoint)))
                             .resolve("CURRENT"));
-            Files.createDirectories(onRemountedDisk);
             process.disks.unmountUnnoticed(1);
-            process.disks.unmountUnnoticed(2);
             Files.move(process.meta(1), root.resolve("unmounted"));
             Files.move(prepared, process.meta(1));
 
             process.disks.fail(1);
-            process.disks.fail(2);
 
-            await().atMost(DiskProcess.LIMIT).untilAsserted(() -> {
-                assertThat(process.disks.directories().get(1)).isEmptyDirectory();
-                assertThat(onRemountedDisk).doesNotExist();
-            });
-            process.disks.restore(2);
-            await().atMost(DiskProcess.LIMIT).ignoreExceptions().untilAsserted(() -> process.put("key", 1));
-            assertThat(process.read("key")).isEqualTo(1);
+            await().atMost(DiskProcess.LIMIT)
+                    .untilAsserted(
+                            () -> assertThat(process.disks.directories().get(1)).isEmptyDirectory());
+        }
+    }
+
+    @Test
+    void aLateCloseLeavesTheTransferOfThePeerOnTheReplacementDisk() throws IOException {
+        UUID group = UUID.randomUUID();
+        try (MetaDirectory successor = MetaDirectory.open(root)) {
+            Path transfer = Files.createDirectories(successor.raft().resolve(group + "/tmp/snapshot-1"));
+
+            SnapshotRemains.delete(successor, group);
+
+            assertThat(transfer).exists();
         }
     }
 

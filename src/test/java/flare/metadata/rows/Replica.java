@@ -43,7 +43,7 @@ public final class Replica implements AutoCloseable {
 
     public Replica(Path root) throws IOException {
         this.root = root;
-        this.directory = root.resolve("0");
+        this.directory = Files.createDirectories(root).resolve("0");
         this.store = Store.open(directory, MEMORY);
         this.state = RocksState.open(store);
     }
