@@ -25,12 +25,12 @@ final class DiskFindings {
     /** The stripes on the current page that were reported as lost. */
     private final Set<ChunkId> lostStripes = new HashSet<>();
 
-    void countPage(Collection<SeenChunk> page) {
+    void countPage(Collection<SeenChunk> page, Set<NodeId> lostNodes) {
         lostStripes.clear();
-        page.forEach(this::count);
+        page.forEach(observed -> count(observed, lostNodes));
     }
 
-    private void count(SeenChunk observed) {
+    private void count(SeenChunk observed, Set<NodeId> lostNodes) {
         // The node list is empty if the chunk's blob is no longer referenced, or if the chunk is a missing shard.
         List<NodeId> recorded = observed.chunk.nodes();
         chunks++;
@@ -40,10 +40,13 @@ final class DiskFindings {
         }
         missing += observed.gone.size();
         boolean replicated = observed.chunk.shard().isEmpty();
-        if (replicated && observed.isGone()) {
+        if (replicated && observed.isUnavailable(lostNodes)) {
+            String why = observed.isGone()
+                    ? "missing on all of its nodes " + recorded
+                    : "all of its nodes " + recorded + " are lost or lack their copy";
             reportLost(
                     observed,
-                    "missing on all of its nodes " + recorded
+                    why
                             + (observed.spare.isEmpty()
                                     ? ""
                                     : ", but nodes " + observed.spare

@@ -168,7 +168,7 @@ public final class DiskFsck {
             stripes.add(new SeenStripe(stripe, shards, lostNodes));
         }
         repair.ifPresent(repairer -> recover(repairer, page, stripes));
-        findings.countPage(page.values());
+        findings.countPage(page.values(), lostNodes);
         stripes.forEach(this::count);
         repair.ifPresent(repairer -> repair(
                 repairer,
@@ -336,7 +336,7 @@ public final class DiskFsck {
                 findings.reportLost(
                         stripe, data.stream().map(ChunkRecord::id).toList(), "too few of its shards are good");
             });
-        } else if (!observed.isGone()) {
+        } else if (!observed.isUnavailable(lostNodes)) {
             findings.reportLost(observed, "no copy is good; missing on nodes " + observed.gone);
         }
     }

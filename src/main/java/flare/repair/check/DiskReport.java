@@ -13,7 +13,8 @@ import java.util.List;
  * @param inFlight copies on the disks whose upload has not finished yet
  * @param missing recorded copies that are missing or corrupt, and shards that have no location
  * @param repaired missing copies that were removed from their records, so that healing replaces them
- * @param lost chunks whose recorded copies are all missing or corrupt, and stripes with too few shards left
+ * @param lost chunks whose recorded copies are all missing, corrupt or on LOST nodes that do not respond, and stripes
+ *     with too few shards left
  * @param doubtful chunks without a copy that was found, and stripes with too few such shards, if
  *     at least one node could not be checked
  * @param orphans copies on the disks that nothing refers to

@@ -152,6 +152,25 @@ class DiskFsckTest {
     }
 
     @Test
+    void reportsAChunkAsLostIfItsLastCopiesAreOnLostNodes() {
+        ChunkId onLostNode = new ChunkId(world.put("a", 1, 1, 1), 0);
+        ChunkId alsoMissing = new ChunkId(world.put("b", 2, 2, 1, 2), 0);
+        world.node(2).copies.remove(alsoMissing);
+        world.blockingMetadata.submit(new Command.SetNodeState(new NodeId(1), NodeState.LOST));
+        assertThat(compare().lost()).as("while the node responds").isZero();
+        world.node(1).up = false;
+
+        DiskReport report = compare();
+
+        assertThat(report.lost()).isEqualTo(2);
+        assertThat(report.doubtful()).isZero();
+        assertThat(report.first())
+                .containsExactly(
+                        "chunk " + onLostNode + ": lost, all of its nodes [1] are lost or lack their copy",
+                        "chunk " + alsoMissing + ": lost, all of its nodes [1, 2] are lost or lack their copy");
+    }
+
+    @Test
     void reportsNodesThatItCouldNotCheck() {
         world.put("a", 4, 2, 1, 2);
         world.put("b", 2, 1, 2);
