@@ -169,7 +169,7 @@ public final class Replica implements AutoCloseable {
     }
 
     private void open(Path at) throws IOException {
-        directory = at;
+        directory = Files.createDirectories(at);
         store = Store.open(at, MEMORY);
         state = RocksState.open(store);
     }

@@ -2,6 +2,7 @@ package flare.metadata.state;
 
 import flare.metadata.rows.Store;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 
 /** Opens states and stores with memory sizes that suit tests. */
@@ -12,6 +13,6 @@ public final class States {
     private States() {}
 
     public static RocksState open(Path directory) throws IOException {
-        return RocksState.open(directory, MEMORY);
+        return RocksState.open(Files.createDirectories(directory), MEMORY);
     }
 }
