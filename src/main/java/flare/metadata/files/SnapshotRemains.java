@@ -15,7 +15,7 @@ public final class SnapshotRemains {
     private SnapshotRemains() {}
 
     /**
-     * Deletes them from the directory of a closed peer. The disk may be mounted again at any moment, so this deletes only
+     * Cleans up the directory of a closed peer. The disk may be mounted again at any moment, so this deletes only
      * temporary files and empty directories.
      */
     public static void delete(MetaDirectory directory, UUID group) throws IOException {

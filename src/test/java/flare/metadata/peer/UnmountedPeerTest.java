@@ -9,6 +9,7 @@ import flare.metadata.files.MetaDirectory;
 import flare.metadata.files.SnapshotRemains;
 import flare.metadata.rows.Store;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -116,7 +117,8 @@ class UnmountedPeerTest {
                         .setRequestId("1")
                         .setTermIndex(TermIndexProto.newBuilder().setTerm(term).setIndex(1_000_000)))
                 .build();
-        ManagedChannel channel = NettyChannelBuilder.forAddress(new InetSocketAddress("127.0.0.1", port))
+        ManagedChannel channel = NettyChannelBuilder.forAddress(
+                        new InetSocketAddress(InetAddress.getLoopbackAddress(), port))
                 .usePlaintext()
                 .build();
         try {
