@@ -221,6 +221,9 @@ public sealed interface Query<R> {
     /** Returns the user that was created for an account at an identity provider. */
     record FindExternalUser(String provider, String subject) implements Query<Optional<UserInfo>> {}
 
+    /** Returns the time in milliseconds at which the user of an account at a provider was removed, or 0. */
+    record GetRemovalTime(String provider, String subject) implements Query<Long> {}
+
     record GetUser(CanonicalId id) implements Query<Optional<UserInfo>> {}
 
     record FindUser(UserName name) implements Query<Optional<UserInfo>> {}

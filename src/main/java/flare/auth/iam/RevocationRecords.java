@@ -117,6 +117,13 @@ final class RevocationRecords {
                 }));
     }
 
+    CompletionStage<TokenCutoffs> findRemoval(String provider, String subject) {
+        return IdentityStore.converting(metadata.read(new Query.GetRemovalTime(provider, subject)))
+                .thenCombine(
+                        read(endedKey(account(provider, subject))), (row, ended) -> Math.max(row, ended.number(MILLIS)))
+                .thenApply(millis -> new TokenCutoffs(millis, millis, millis > 0));
+    }
+
     /** Older versions only counted the ends of sessions, and kept no trace of a removed user. */
     private static long unrecordedCutoff(UserInfo user, WorkerCursor ended, Upgrade upgrade) {
         long createdMillis = user.origin().isPresent() ? user.created().toEpochMilli() : 0;

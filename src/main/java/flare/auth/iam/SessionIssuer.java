@@ -76,9 +76,12 @@ public final class SessionIssuer {
         if (!user.enabled()) {
             return denied("User " + user.name() + " is disabled");
         }
-        return users.ensureSessionSecret(user)
-                .thenApply(
-                        info -> create(new ParentUser(info.id()), SessionKey.ofUser(info), Restrictions.NONE, request));
+        return users.ensureSessionSecret(user).thenApply(info -> {
+            if (info.sessionGeneration() != user.sessionGeneration()) {
+                throw new FlareException(Fault.ACCESS_DENIED, "The user's sessions were ended during the request");
+            }
+            return create(new ParentUser(info.id()), SessionKey.ofUser(info), Restrictions.NONE, request);
+        });
     }
 
     private TemporaryCredentials create(

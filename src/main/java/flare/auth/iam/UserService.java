@@ -250,6 +250,11 @@ public final class UserService {
                         recorded -> store.submit(new IdentityCommand.SetSessionSecret(user, newSessionSecret(), true)));
     }
 
+    /** Returns the cutoffs that result from the removal of the subject's user. They are 0 if it never had one. */
+    public CompletionStage<TokenCutoffs> findRemovalCutoffs(String provider, String subject) {
+        return revocations.findRemoval(provider, subject);
+    }
+
     /** Returns the cutoffs for a token that acts as {@code user}, which is empty before the subject's first login. */
     public CompletionStage<TokenCutoffs> findTokenCutoffs(String provider, String subject, Optional<UserInfo> user) {
         return revocations.findCutoffs(provider, subject, user);

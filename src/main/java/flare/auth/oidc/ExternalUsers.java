@@ -157,7 +157,7 @@ final class ExternalUsers {
         return CanonicalId.random(new SecureRandom());
     }
 
-    private static void requireEnabled(UserInfo user) {
+    static void requireEnabled(UserInfo user) {
         if (!user.enabled()) {
             throw denied("User " + user.name() + " is disabled");
         }

@@ -19,14 +19,28 @@ record TokenAge(long issuedMillis, boolean isEstimated, TokenCutoffs cutoffs) {
 
     /** @param user the user as whom the token acts, or empty before a person's first login */
     static CompletionStage<TokenAge> of(Providers.Verified token, Optional<UserInfo> user, UserService users) {
-        return findIssueTime(token, user.isPresent(), users)
-                .thenCombine(
-                        users.findTokenCutoffs(
-                                token.provider().name(), token.claims().subject(), user),
-                        (issued, cutoffs) -> new TokenAge(
-                                Math.max(1, issued.toEpochMilli()),
-                                token.claims().time(ExternalIdentity.ISSUED_AT).isEmpty(),
-                                cutoffs));
+        return of(
+                token,
+                findIssueTime(token, user.isPresent(), users),
+                users.findTokenCutoffs(token.provider().name(), token.claims().subject(), user));
+    }
+
+    /** Considers only the removal of the subject's user, for a subject that has no user and needs none. */
+    static CompletionStage<TokenAge> sinceRemoval(Providers.Verified token, UserService users) {
+        return of(
+                token,
+                findIssueTime(token, false, users),
+                users.findRemovalCutoffs(token.provider().name(), token.claims().subject()));
+    }
+
+    private static CompletionStage<TokenAge> of(
+            Providers.Verified token, CompletionStage<Instant> issueTime, CompletionStage<TokenCutoffs> revocations) {
+        return issueTime.thenCombine(
+                revocations,
+                (issued, cutoffs) -> new TokenAge(
+                        Math.max(1, issued.toEpochMilli()),
+                        token.claims().time(ExternalIdentity.ISSUED_AT).isEmpty(),
+                        cutoffs));
     }
 
     boolean mayAddGrants() {
@@ -38,8 +52,8 @@ record TokenAge(long issuedMillis, boolean isEstimated, TokenCutoffs cutoffs) {
         if (isUndatedAfterRevocation()) {
             throw new OidcException(
                     OidcException.Kind.DENIED,
-                    "The token has no claim iat, so it may have been issued before the user's sessions were ended"
-                            + " or the user was removed. Configure the provider to send iat");
+                    "The token has no valid claim iat, so it may have been issued before the user's sessions were ended"
+                            + " or the user was removed. Configure the provider to send iat, and check its clock");
         }
         if (issuedMillis <= cutoffs.sessionMillis()) {
             throw new OidcException(

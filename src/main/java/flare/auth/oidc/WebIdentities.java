@@ -61,8 +61,19 @@ public final class WebIdentities {
                                     + OidcException.quote(claims.subject())));
             return TokenAge.of(token, found, users)
                     .thenAccept(TokenAge::requireNotRevoked)
+                    .thenCompose(checked -> requireSubjectNotRevoked(token))
                     .thenApply(checked -> trusting);
         });
+    }
+
+    /** A person whose own access was revoked must not continue as another user. */
+    private CompletionStage<Void> requireSubjectNotRevoked(Providers.Verified token) {
+        return users.findByOrigin(token.provider().name(), token.claims().subject())
+                .thenCompose(own -> {
+                    own.ifPresent(ExternalUsers::requireEnabled);
+                    return own.isPresent() ? TokenAge.of(token, own, users) : TokenAge.sinceRemoval(token, users);
+                })
+                .thenAccept(TokenAge::requireNotRevoked);
     }
 
     private CompletionStage<UserInfo> ownUser(Providers.Verified token) {

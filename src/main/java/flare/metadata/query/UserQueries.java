@@ -53,6 +53,7 @@ final class UserQueries {
                     (queries, query) -> queries.byId(query.id())
                             .map(user -> queries.account(user, Optional.empty(), query.withPolicies())))
             .onQuery(Query.FindExternalUser.class, UserQueries::byOrigin)
+            .onQuery(Query.GetRemovalTime.class, UserQueries::removalTime)
             .onQuery(Query.GetPolicy.class, (queries, query) -> queries.policy(query.name()))
             .onQuery(Query.ListPolicies.class, UserQueries::policies)
             .onQuery(Query.GetPolicyHolders.class, (queries, query) -> queries.holders(query.name()))
@@ -121,6 +122,12 @@ final class UserQueries {
     Optional<UserInfo> byOrigin(Query.FindExternalUser find) {
         return lookUp(Family.IDENTITY, IdentityRows.origin(find.provider(), find.subject()))
                 .map(UserQueries::info);
+    }
+
+    private long removalTime(Query.GetRemovalTime get) {
+        OriginRow removal = rows.read(
+                Family.IDENTITY, IdentityRows.removedOrigin(get.provider(), get.subject()), OriginRow.parser());
+        return removal == null ? 0 : removal.getWithdrawnMillis();
     }
 
     Optional<NamedPolicy> policy(PolicyName name) {

@@ -65,6 +65,14 @@ class SessionTokenTest {
     }
 
     @Test
+    void aFirstSessionIsNotIssuedAfterAConcurrentRevocation() {
+        var checked = await(users.find(ANNA)).orElseThrow();
+        await(users.endSessions(ANNA));
+
+        assertThatThrownBy(() -> await(issuer.issueForUser(checked, REQUEST))).hasMessageContaining("were ended");
+    }
+
+    @Test
     void tokenDoesNotRevealTheSecretKey() {
         TemporaryCredentials issued = issue(KEY, REQUEST);
         String secretInTokenAlphabet = issued.secretKey().replace('+', '-').replace('/', '_');

@@ -89,6 +89,39 @@ class ExternalUsersTest extends ProviderFixture {
     }
 
     @ParameterizedTest
+    @CsvSource({"ended, false", "ended, true", "removed, false", "removed, true", "disabled, true"})
+    void aRevokedPersonCannotAssumeAnotherUser(String revocation, boolean isFinalized) {
+        if (isFinalized) {
+            finishUpgrade();
+        }
+        UserProfile role = new UserProfile(
+                new CanonicalId("a".repeat(CanonicalId.LENGTH)),
+                new UserName("role"),
+                Optional.empty(),
+                Optional.empty());
+        await(users.create(role, Optional.empty()));
+        await(users.changeTrustRules(
+                role.id(), Change.adding(List.of(new TrustRule("corp", Map.of("sub", "subject-1"))))));
+        CanonicalId anna = await(people.logIn(withGroups("dev"))).id();
+        long now = clock.instant().getEpochSecond();
+        Function<Long, CompletionStage<WebIdentities.Identity>> assume = issued -> new WebIdentities(providers, users)
+                .resolve(mock.token(Map.of("iat", issued)), Optional.of(role.name()), AuditEntry.NONE);
+        assertThat(await(assume.apply(now)).user().id()).isEqualTo(role.id());
+
+        await(
+                switch (revocation) {
+                    case "ended" -> users.endSessions(anna);
+                    case "removed" -> users.remove(anna);
+                    default -> users.enable(anna, false);
+                });
+
+        assertFails(assume.apply(now), DENIED, revocation);
+        if (!revocation.equals("disabled")) {
+            assertThat(await(assume.apply(now + 1)).user().id()).isEqualTo(role.id());
+        }
+    }
+
+    @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void tokenDoesNotRestoreWhatAnAdministratorRemovedLater(boolean isFinalized) {
         if (isFinalized) {

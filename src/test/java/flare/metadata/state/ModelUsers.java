@@ -309,6 +309,7 @@ final class ModelUsers {
         return query instanceof Query.FindAccessKey
                 || query instanceof Query.GetAccount
                 || query instanceof Query.FindExternalUser
+                || query instanceof Query.GetRemovalTime
                 || query instanceof Query.GetUser
                 || query instanceof Query.FindUser
                 || query instanceof Query.GetDisplayNames
@@ -330,6 +331,8 @@ final class ModelUsers {
         } else if (query instanceof Query.FindExternalUser find) {
             return findUser(user -> user.comesFrom(find.provider(), find.subject()))
                     .map(ModelUser::info);
+        } else if (query instanceof Query.GetRemovalTime get) {
+            return removalMillisByAccount.getOrDefault(List.of(get.provider(), get.subject()), 0L);
         } else if (query instanceof Query.GetUser get) {
             return find(user -> user.id().equals(get.id()));
         } else if (query instanceof Query.FindUser find) {
