@@ -1,5 +1,6 @@
 package flare.metadata.group;
 
+import flare.metadata.PeerIds;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,11 +21,14 @@ final class OwnMembership {
         this.client = client;
     }
 
-    /** Joins as a listener. Returns true once the join is committed, or false if the leader is busy with a change. */
+    /** Joins as a listener. Returns true once the join is committed, or false if the caller must try again. */
     boolean joinAsListener(RaftPeer own) throws IOException {
         GroupView view = client.fetchView();
         List<RaftPeer> listeners = new ArrayList<>(view.listeners());
-        if (!view.contains(own.getId().toString())) {
+        // Ratis would wait for a dead listener to catch up, so remove those of this process in a separate change.
+        boolean removes =
+                listeners.removeIf(peer -> isSibling(peer, own) && !view.infos().containsKey(peer));
+        if (!removes && !view.contains(own.getId().toString())) {
             listeners.add(own);
         }
         try {
@@ -32,7 +36,7 @@ final class OwnMembership {
             // uncommitted and the next leader may undo it. Ratis rejects the repeated request until the configuration
             // is committed.
             client.setMembers(view, view.voters(), listeners);
-            return true;
+            return !removes;
         } catch (IOException e) {
             if (!isBusy(e)) {
                 throw e;
@@ -87,6 +91,12 @@ final class OwnMembership {
                 view.listeners().stream()
                         .filter(peer -> !peer.getId().equals(own.getId()))
                         .toList());
+    }
+
+    private static boolean isSibling(RaftPeer peer, RaftPeer own) {
+        return !peer.equals(own)
+                && PeerIds.processOf(peer.getId().toString())
+                        .equals(PeerIds.processOf(own.getId().toString()));
     }
 
     private static boolean isBusy(IOException failure) {

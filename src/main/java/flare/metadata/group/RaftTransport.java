@@ -5,6 +5,7 @@ import java.nio.file.Path;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.LongPredicate;
+import java.util.function.Supplier;
 import javax.net.ssl.X509ExtendedKeyManager;
 import javax.net.ssl.X509ExtendedTrustManager;
 import org.apache.ratis.conf.Parameters;
@@ -14,6 +15,7 @@ import org.apache.ratis.grpc.GrpcUtil;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.thirdparty.io.grpc.netty.NettyServerBuilder;
 
 /** The transport between Raft peers: plain TCP or mutual TLS. */
@@ -83,12 +85,19 @@ public final class RaftTransport {
     }
 
     /** @param isDurable tests whether the peer may acknowledge the log up to an index */
-    public Parameters parameters(RaftPeerId own, Path logDirectory, LongPredicate isDurable, Voter voter) {
+    public Parameters parameters(
+            RaftPeerId own,
+            Path logDirectory,
+            LongPredicate isDurable,
+            Supplier<Optional<RaftServer.Division>> division,
+            Voter voter) {
         Parameters parameters = parameters();
         GrpcConfigKeys.Server.setServicesCustomizer(
                 parameters,
                 (server, services) -> server.intercept(new PeerIdInterceptor(own))
-                        .intercept(new SnapshotInterceptor(logDirectory))
+                        .intercept(new SnapshotInterceptor(logDirectory, division))
+                        // Replies pass the interceptors in this order, so DurableReplies sees the adjusted ones.
+                        .intercept(new RepeatedEntries(division))
                         .intercept(new DurableReplies(isDurable, voter::sync))
                         .intercept(new VoteInterceptor(voter)));
         return parameters;

@@ -115,7 +115,12 @@ public final class RatisNode implements CommandLog, AutoCloseable {
                 .setProperties(properties)
                 .setParameters(replicated
                         .transport()
-                        .parameters(own, directory.current(membership.identity()), this::isDurable, votes))
+                        .parameters(
+                                own,
+                                directory.current(membership.identity()),
+                                this::isDurable,
+                                () -> division().find(),
+                                votes))
                 // RECOVER formats the directory only if it looks new. The default option would always format it.
                 .setOption(RaftStorage.StartupOption.RECOVER)
                 .setStateMachine(stateMachine)

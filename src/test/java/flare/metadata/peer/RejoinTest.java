@@ -64,6 +64,41 @@ class RejoinTest {
 
     @Test
     @Tag("slow")
+    void aWipedProcessDoesNotWaitForItsFormerListener() throws Exception {
+        List<String> settings =
+                settingsOf(3).stream().map(own -> own + ", join-silence = 1h").toList();
+        try (DiskProcess a = new DiskProcess(root.resolve("a"), 2, settings.get(0));
+                DiskProcess b = new DiskProcess(root.resolve("b"), 2, settings.get(1));
+                DiskProcess c = new DiskProcess(root.resolve("c"), 1, settings.get(2))) {
+            startTogether(a, b, c);
+            awaitFiveVoters(a, b, c);
+            a.put("key", 1);
+            c.stop();
+            // Ratis waits only for a listener that has joined in the current term, like this one on a new disk.
+            try (DiskProcess grown = new DiskProcess(root.resolve("c"), 2, settings.get(2))) {
+                grown.start();
+                await().atMost(LIMIT)
+                        .until(() -> a.metadata().node().members().listeners().size() == 1);
+                List<String> former =
+                        List.of(grown.peerOn(0).orElseThrow(), grown.peerOn(1).orElseThrow());
+                grown.stop();
+                grown.wipe(0);
+                grown.wipe(1);
+
+                grown.start();
+
+                await().atMost(LIMIT)
+                        .untilAsserted(
+                                () -> assertThat(a.metadata().node().members().ids())
+                                        .hasSize(6)
+                                        .doesNotContainAnyElementsOf(former));
+                assertThat(grown.read("key")).isEqualTo(1);
+            }
+        }
+    }
+
+    @Test
+    @Tag("slow")
     void aProcessWithOneDiskRejoinsAfterItsPeerWasRemoved() throws Exception {
         List<String> settings = settingsOf(3);
         try (DiskProcess a = new DiskProcess(root.resolve("a"), 1, settings.get(0));
