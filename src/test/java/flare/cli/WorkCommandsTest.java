@@ -3,9 +3,11 @@ package flare.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests the commands for background work and consistency checks. */
+@Tag("slow")
 class WorkCommandsTest extends FlareCommandFixture {
 
     @Test

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -20,6 +21,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Runs every parser on its corpus, which includes earlier findings, and on a fixed number of seeded mutations. The property
  * {@code storm.seed} selects other mutations; bin/fuzz searches with fresh seeds.
  */
+@Tag("slow")
 class FuzzTest {
 
     private static final int MUTATIONS = Rounds.of(300, 1_000);

@@ -100,7 +100,7 @@ class ManualTest {
         assertThat(missing(page -> page.code()
                         .flatMap(line -> SETTING.matcher(line).results())
                         .map(MatchResult::group)
-                        .filter(setting -> !isSetting(setting))))
+                        .filter(name -> !isSetting(name) && !isJavaPackage(name))))
                 .isEmpty();
     }
 
@@ -116,8 +116,7 @@ class ManualTest {
 
     /** Operators choose the names of OpenID Connect providers, and reference.conf describes only one provider. */
     private static boolean isSetting(String key) {
-        return REFERENCE.hasPathOrNull(key.replaceFirst("^flare\\.oidc\\.[^.]+", "flare.oidc.sso"))
-                || isJavaPackage(key);
+        return REFERENCE.hasPathOrNull(key.replaceFirst("^flare\\.oidc\\.[^.]+", "flare.oidc.sso"));
     }
 
     private static boolean isJavaPackage(String name) {

@@ -14,11 +14,13 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Tests buckets that a policy or ACL makes public. Their objects are public, but their configuration is not. */
+@Tag("slow")
 class OpenBucketTest {
 
     private static final String EVERYBODY = "http://acs.amazonaws.com/groups/global/AllUsers";

@@ -19,10 +19,12 @@ import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests replica writes against a real server, including the permissions of invariant RP2. */
+@Tag("slow")
 class ReplicaRequestsTest {
 
     private static final String HEADER = ReplicaHeader.NAME;

@@ -52,6 +52,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the senders against mock servers. The compatibility job "targets" uses real brokers. */
 @Timeout(60)
+@Tag("slow")
 class SendersTest {
 
     private static final EventMessage EVENT =
