@@ -25,7 +25,7 @@ def signed(method, server, path, headers, payload, query="", pair=(KEY, SECRET),
     """The headers with a signature of version 4 over all of them. The path needs no encoding; the query is encoded and in order."""
     now = datetime.datetime.now(datetime.UTC)
     stamp, day = now.strftime("%Y%m%dT%H%M%SZ"), now.strftime("%Y%m%d")
-    every = {"host": server.url.removeprefix("http://"), "x-amz-date": stamp, "x-amz-content-sha256": payload, **headers}
+    every = {"host": server.url.partition("://")[2], "x-amz-date": stamp, "x-amz-content-sha256": payload, **headers}
     names = ";".join(sorted(every))
     canonical = "\n".join([method, path, query, *(f"{n}:{every[n]}" for n in sorted(every)), "", names, payload])
     scope = f"{day}/{REGION}/{service}/aws4_request"

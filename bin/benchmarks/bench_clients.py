@@ -6,6 +6,7 @@ import concurrent.futures
 import dataclasses
 import itertools
 import os
+import random
 import shutil
 import time
 from collections.abc import Callable
@@ -19,6 +20,7 @@ from bench_transfers import OBJECT_BYTES, TRANSFER_ERRORS, Transfers
 from bench_warp import Warp
 
 PLAIN, CHUNKED, WARP = "plain", "chunked", "warp"
+RANGES = 2000
 
 
 @dataclass(frozen=True)
@@ -40,6 +42,12 @@ def select_clients(options: Options) -> list[str]:
     return names
 
 
+def choose_ranges(row: Row) -> list[str]:
+    """Returns the same random values of the Range header for every server, or none if the row transfers whole objects."""
+    offsets = random.Random(0).sample(range(row.size - row.range_bytes), RANGES) if row.range_bytes else []
+    return [f"bytes={offset}-{offset + row.range_bytes - 1}" for offset in offsets]
+
+
 class Clients:
     def __init__(self, work: str, bench: Any, options: Options) -> None:
         self.bench, self.load, self.transfers = bench, Load(work, bench), Transfers()
@@ -49,7 +57,7 @@ class Clients:
 
     def workloads(self, row: Row) -> list[Workload]:
         """Returns one workload for each selected client that sends different requests for the row."""
-        if row.size == 0:
+        if row.size == 0 or row.range_bytes:
             names = [PLAIN]
         elif row.method == "GET" and row.size < OBJECT_BYTES:
             names = [PLAIN if name == CHUNKED else name for name in self.names]
@@ -72,10 +80,10 @@ class Clients:
         row = workload.keys
         if workload.client == WARP:
             return self.warp.run(service, row, seconds)
-        if row.size == OBJECT_BYTES:
+        if row.size == OBJECT_BYTES and not row.range_bytes:
             put = self.transfers.put_signed_parts if workload.client == CHUNKED else self.transfers.put
             return self.run_transfers(service, row, seconds, put if row.method == "PUT" else self.transfers.get)
-        sample = self.load.run(service, row, seconds, may_refuse=True, chunked=workload.client == CHUNKED)
+        sample = self.load.run(service, row, seconds, may_refuse=True, ranges=choose_ranges(row), chunked=workload.client == CHUNKED)
         return dataclasses.replace(sample, rate=max(0, sample.rate - sample.refused / seconds * row.unit[1]))
 
     def run_transfers(self, service: Service, row: Row, seconds: int, transfer: Callable[[Service, str], None]) -> Sample:

@@ -3,19 +3,20 @@
 from __future__ import annotations
 
 import concurrent.futures
-import http.client
 import os
 import random
 import re
 import statistics
 import subprocess
 import time
+import urllib.parse
 from collections.abc import Callable, Iterable, Sequence
 from dataclasses import dataclass, field
 from typing import Any
 
 import bench_s3
 from bench_chunks import CHUNK_BYTES, ChunkedBody, hash_chunks
+from bench_tls import UrlConnection
 
 KIB, MIB = 1 << 10, 1 << 20
 # Garage wants its key pairs to look so, and the others take them.
@@ -38,6 +39,7 @@ class Row:
     objects: int
     encrypted: bool = False
     prefix: str = ""
+    range_bytes: int = 0
 
     @property
     def headers(self) -> dict[str, str]:
@@ -47,6 +49,8 @@ class Row:
     def name(self) -> str:
         if self.size == 0:
             return f"LIST {LISTED:,} keys, {self.connections} connections"
+        if self.range_bytes:
+            return f"GET ranges of {self.range_bytes // KIB} KiB, {self.connections} connections"
         size = f"{self.size // MIB} MiB" if self.size >= MIB else f"{self.size // KIB} KiB"
         return f"{self.method} {size}, {self.connections} connection" + ("s" if self.connections > 1 else "")
 
@@ -55,7 +59,7 @@ class Row:
         """Its name, and how many of them a request is."""
         if self.size == 0:
             return "keys/s", PAGE
-        return ("MiB/s", self.size / MIB) if self.size >= MIB else ("/s", 1)
+        return ("MiB/s", self.size / MIB) if self.size >= MIB and not self.range_bytes else ("/s", 1)
 
 
 @dataclass(frozen=True)
@@ -101,12 +105,13 @@ local paths = {{ {paths} }}
 local ranges = {{ {ranges} }}
 local chunk_signatures = {{ {chunk_signatures} }}
 local offsets = {{ {offsets} }}
+local hosts = {{ {hosts} }}
 local ports = {{ {ports} }}
 local threads = 0
 local requests = {{}}
 function setup(thread)
   thread:set("place", threads)
-  thread.addr = wrk.lookup(wrk.host, ports[threads % #ports + 1])[1]
+  thread.addr = wrk.lookup(hosts[threads % #hosts + 1], ports[threads % #ports + 1])[1]
   threads = threads + 1
 end
 local function encode(body, signed)
@@ -154,7 +159,7 @@ class Load:
         return bytes(self.content[random.randrange(MAX_OFFSET) :][:size])
 
     def ask(self, server: Any, path: str, body: bytes, headers: dict[str, str]) -> int:
-        connection = http.client.HTTPConnection(server.url.removeprefix("http://"), timeout=60)
+        connection = UrlConnection(server.url)
         connection.request("PUT", path, body, sign(server, "PUT", (path, ""), headers))
         answer = connection.getresponse()
         answer.read()
@@ -210,6 +215,7 @@ class Load:
                     chunk_signatures=",\n".join(f'"{"".join(signatures)}"' for _, signatures in signed if signatures),
                     offsets=", ".join(map(str, offsets)),
                     chunk_bytes=CHUNK_BYTES,
+                    hosts=", ".join(f'"{urllib.parse.urlsplit(url).hostname}"' for url in server.urls),
                     ports=", ".join(f'"{url.rpartition(":")[2]}"' for url in server.urls),
                     threads=threads,
                     headers="; ".join(f'wrk.headers["{name}"] = "{value}"' for name, value in shared.items()),

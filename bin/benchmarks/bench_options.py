@@ -14,6 +14,7 @@ class Options:
 
     rounds: int
     rows: str | None
+    deployments: str | None
     peers: str | None
     clients: str | None
     flare: str
@@ -31,16 +32,23 @@ class Options:
 def add_arguments(parser: argparse.ArgumentParser, home: str) -> None:
     group = parser.add_argument_group("options of the groups that compare servers (docs/development/benchmarks.md)")
     group.add_argument("--rows", help="such as put-64m,get-16k; put selects all rows that start with put (default: all)")
+    group.add_argument("--deployments", help="of one-disk, six-disks, cluster-default, cluster-plain and cluster-https (default: all)")
     group.add_argument("--peers", help="such as minio,garage, or none (default: all)")
     group.add_argument("--clients", help="of plain, chunked and warp; not for erasure (default: all, but warp only if WARP is set)")
-    group.add_argument("--flare", metavar="DIR", type=find_launcher, default=home, help="measure this checkout or unpacked package")
+    group.add_argument(
+        "--flare", metavar="DIR", type=find_launcher, default=home, help="measure this checkout, unpacked package or launcher"
+    )
     group.add_argument("--baseline", metavar="DIR", type=find_launcher, help="also measure this checkout or unpacked package")
     group.add_argument("--seconds", type=int, help="the duration of one measurement")
-    group.add_argument("--warm-up", metavar="SECONDS", type=int, help="the total warm-up of each Flare in peers and cluster-peers")
+    group.add_argument(
+        "--warm-up", metavar="SECONDS", type=int, help="the total warm-up of each Flare in peers, cluster-peers and deployments"
+    )
     group.add_argument("--smoke", action="store_true", help="use few objects and short times, to test the benchmark itself")
 
 
 def find_launcher(directory: str) -> str:
+    if os.path.isfile(directory) and os.access(directory, os.X_OK):
+        return os.path.abspath(directory)
     for path in (os.path.join(directory, "flare"), os.path.join(directory, "bin", "flare")):
         if os.path.isfile(path):
             return os.path.abspath(path)

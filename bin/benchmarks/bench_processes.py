@@ -11,7 +11,7 @@ import subprocess
 import sys
 import time
 import urllib.request
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterator, Sequence
 from dataclasses import dataclass, field
 from typing import Any
 
@@ -41,6 +41,7 @@ class Service:
     processes: list[subprocess.Popen[bytes]]
     admins: list[str] = field(default_factory=list)
     launched_at: float = field(default_factory=time.monotonic)
+    admin_token: str = ""
 
     @property
     def url(self) -> str:
@@ -59,6 +60,8 @@ class Service:
 
     def admin(self, path: str, method: str = "GET", index: int = 0) -> Any:
         request = urllib.request.Request(self.admins[index] + path, method=method)
+        if self.admin_token:
+            request.add_header("Authorization", f"Bearer {self.admin_token}")
         with urllib.request.urlopen(request, timeout=TIMEOUT_SECONDS) as response:
             return json.loads(response.read() or "null")
 
@@ -157,18 +160,20 @@ def is_in_container() -> bool:
 
 
 @contextlib.contextmanager
-def network_namespace() -> Iterator[str]:
+def network_namespace(more_addresses: Sequence[str] = ()) -> Iterator[str]:
     """Moves this thread, and all that it starts, to a new network. Yields a further address of its loopback device."""
     libc = ctypes.CDLL(None, use_errno=True)
     with open("/proc/thread-self/ns/net") as original:
         if not shutil.which("ip") or libc.unshare(CLONE_NEWNET):
             raise SystemExit(
-                "bench: cannot create a network namespace, which a MinIO cluster needs inside a container."
-                " Install the ip command and run as root with CAP_SYS_ADMIN, or leave minio out of --peers."
+                "bench: cannot create a network namespace, which the selected clusters need."
+                " Install the ip command and run as root with CAP_SYS_ADMIN."
+                " Otherwise, run cluster-peers without minio in --peers, or deployments with --deployments one-disk,six-disks."
             )
         try:
             subprocess.run(["ip", "link", "set", "lo", "up"], check=True)
-            subprocess.run(["ip", "address", "add", f"{NAMESPACE_ADDRESS}/32", "dev", "lo"], check=True)
+            for address in (NAMESPACE_ADDRESS, *more_addresses):
+                subprocess.run(["ip", "address", "add", f"{address}/32", "dev", "lo"], check=True)
             yield NAMESPACE_ADDRESS
         finally:
             if libc.setns(original.fileno(), CLONE_NEWNET):

@@ -78,7 +78,11 @@ def add_detail(table: Any, client: str, name: str, row: Row, rounds: list[Sample
         median, spread = statistics.median(ratios), f" ({min(ratios):.2f} to {max(ratios):.2f})" if len(ratios) > 1 else ""
         ratio = (f"{median:.2f} of the best peer" if name == FLARE else f"Flare has {median:.2f} of this") + spread
     cpu_per_unit = statistics.median(divide((sample.cpu for sample in rounds), (sample.rate for sample in rounds)))
-    cpu = f"{cpu_per_unit * KIB:.2f} s/GiB" if row.size >= MIB else f"{cpu_per_unit * row.unit[1] * 1000:.2f} ms/request"
+    cpu = (
+        f"{cpu_per_unit * KIB:.2f} s/GiB"
+        if row.size >= MIB and not row.range_bytes
+        else f"{cpu_per_unit * row.unit[1] * 1000:.2f} ms/request"
+    )
     table.rows.append((f"  {client}: {name}" if name == FLARE else f"    {name}", figure, ratio, cpu, ""))
 
 

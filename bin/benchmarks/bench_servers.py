@@ -19,6 +19,7 @@ import bench_s3
 from bench_load import PAIR, ROOT
 from bench_options import Options
 from bench_processes import Processes, Service, wait_until
+from bench_tls import CLIENT_CONTEXT, Certificate
 
 FLARE, BASELINE = "Flare", "Baseline Flare"
 MINIO, SEAWEEDFS, GARAGE = "MinIO", "SeaweedFS", "Garage"
@@ -103,14 +104,17 @@ class Servers:
         disks = [f"http://{host}:{port}{self.make_directory(MINIO)}" for port in ports]
         return self.launch_minio(host, ports, disks, {"MINIO_STORAGE_CLASS_STANDARD": "EC:1"})
 
-    def launch_minio(self, host: str, ports: list[int], disks: list[str], environment: dict[str, str]) -> Service:
-        service = Service(MINIO, [f"http://{host}:{port}" for port in ports], [])
+    def launch_minio(
+        self, host: str, ports: list[int], disks: list[str], environment: dict[str, str], certificate: Certificate | None = None
+    ) -> Service:
+        scheme, tls = ("https", ["--certs-dir", certificate.directory]) if certificate else ("http", [])
+        service = Service(MINIO, [f"{scheme}://{host}:{port}" for port in ports], [])
         shared = {"MINIO_ROOT_USER": PAIR[0], "MINIO_ROOT_PASSWORD": PAIR[1], "MINIO_UPDATE": "off"}
         if len(disks) > 1:
             shared["MINIO_CI_CD"] = "on"  # Allows several directories on the root file system.
         for port in ports:
             addresses = ["--address", f"{host}:{port}", "--console-address", f"{host}:{port + 1}"]
-            self.launch(service, f"minio-{port}", [self.programs[MINIO], "server", *disks, *addresses], shared | environment)
+            self.launch(service, f"minio-{port}", [self.programs[MINIO], "server", *disks, *addresses, *tls], shared | environment)
         await_responses(service, [url + "/minio/health/cluster" for url in service.urls])
         return service
 
@@ -184,7 +188,7 @@ def await_responses(service: Service, urls: list[str], statuses: Sequence[int] =
             if process.poll() is not None:
                 raise SystemExit(f"bench: {service.name} exited with status {process.returncode} during its start. See its log above.")
         try:
-            with urllib.request.urlopen(url, timeout=2) as response:
+            with urllib.request.urlopen(url, timeout=2, context=CLIENT_CONTEXT) as response:
                 return response.status in statuses
         except urllib.error.HTTPError as error:
             return error.code in statuses

@@ -14,6 +14,7 @@ from typing import Any
 
 from bench_chunks import CHUNK_BYTES, ChunkedBody, hash_chunks
 from bench_load import MAX_OFFSET, MIB, PAIR, sign
+from bench_tls import UrlConnection
 
 CONNECTIONS = 4
 OBJECT_BYTES = 64 * MIB
@@ -91,9 +92,9 @@ class Transfers:
             raise RequestFailed(f"received {received} of {OBJECT_BYTES} bytes")
 
 
-class Connection(http.client.HTTPConnection):
+class Connection(UrlConnection):
     def __init__(self, server: Any) -> None:
-        super().__init__(server.url.removeprefix("http://"), timeout=60)
+        super().__init__(server.url)
         self.server = server
 
     def __enter__(self) -> Connection:

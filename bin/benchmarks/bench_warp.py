@@ -25,11 +25,12 @@ class Warp:
 
     def run(self, service: Service, row: Row, seconds: int) -> Sample:
         """Computes the result from warp's list of requests, because its own report omits runs of a few seconds."""
-        hosts = ",".join(url.removeprefix("http://") for url in service.urls)
+        hosts = ",".join(url.partition("://")[2] for url in service.urls)
         command = [self.program, row.method.lower(), f"--host={hosts}", f"--access-key={PAIR[0]}", f"--secret-key={PAIR[1]}"]
         command += [f"--region={bench_s3.REGION}", "--bucket=warp", f"--obj.size={row.size}", f"--concurrent={row.connections}"]
         command += [f"--duration={seconds}s", "--benchdata=warp", "--stdout"]
         command += [f"--objects={row.objects}"] if row.method == "GET" else []
+        command += ["--tls", "--insecure"] if service.url.startswith("https:") else []
         output = os.path.join(self.work, "warp.tsv")
         times, cpu_seconds = self.observe(service, command, output, seconds + OVERHEAD_SECONDS)
         with open(output, newline="") as lines:
