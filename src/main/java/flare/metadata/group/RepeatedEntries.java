@@ -6,6 +6,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.thirdparty.io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
@@ -48,6 +49,11 @@ final class RepeatedEntries implements ServerInterceptor {
                     // No other stream may append after the check. RatisProperties makes Ratis append on this thread.
                     synchronized (RepeatedEntries.this) {
                         super.onMessage((Q) adjust(request, lastIndexByCall));
+                    }
+                } else if (message instanceof InstallSnapshotRequestProto) {
+                    // The same applies to the check of SnapshotInterceptor.
+                    synchronized (RepeatedEntries.this) {
+                        super.onMessage(message);
                     }
                 } else {
                     super.onMessage(message);

@@ -33,11 +33,13 @@ final class SnapshotInterceptor extends RejectingInterceptor {
                 : division.get().filter(peer -> isOutdated(request, peer)).map(peer -> "The snapshot is outdated");
     }
 
-    /** Returns true if the sender is no longer the leader, or has since sent a later configuration. */
+    /** Returns true if the sender is no longer the leader, or if a later configuration is committed or came from it. */
     private static boolean isOutdated(InstallSnapshotRequestProto request, RaftServer.Division peer) {
         long configuration = peer.getRaftConf().getLogEntryIndex();
         return request.getLeaderTerm() < peer.getInfo().getCurrentTerm()
                 || (request.getLastRaftConfigurationLogEntryProto().getIndex() < configuration
-                        && peer.getRaftLog().contains(TermIndex.valueOf(request.getLeaderTerm(), configuration)));
+                        && (configuration <= peer.getRaftLog().getLastCommittedIndex()
+                                || peer.getRaftLog()
+                                        .contains(TermIndex.valueOf(request.getLeaderTerm(), configuration))));
     }
 }
