@@ -10,14 +10,11 @@ import java.util.concurrent.TimeoutException;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.actor.Cancellable;
-import org.apache.pekko.http.javadsl.ClientTransport;
-import org.apache.pekko.http.javadsl.OutgoingConnection;
 import org.apache.pekko.http.javadsl.model.HttpEntities;
 import org.apache.pekko.http.javadsl.model.HttpMethods;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.javadsl.model.RequestEntity;
-import org.apache.pekko.http.javadsl.settings.ClientConnectionSettings;
 import org.apache.pekko.stream.BoundedSourceQueue;
 import org.apache.pekko.stream.KillSwitches;
 import org.apache.pekko.stream.SharedKillSwitch;
@@ -49,7 +46,7 @@ final class NodeConnection {
 
     /** The protocol layers above TCP: HTTP, with or without TLS. */
     interface Transport {
-        Flow<HttpRequest, HttpResponse, CompletionStage<OutgoingConnection>> over(ClientTransport tcp);
+        Flow<HttpRequest, HttpResponse, ?> over(Flow<ByteString, ByteString, NotUsed> tcp);
     }
 
     /** Callbacks to the connection pool, which may be called from any thread. */
@@ -119,7 +116,10 @@ final class NodeConnection {
     private BoundedSourceQueue<HttpRequest> run(SocketConnection socket, Transport above) {
         try {
             var running = Source.<HttpRequest>queue(1)
-                    .via(above.over(new AbortableTransport(socket)))
+                    .via(above.over(Flow.of(ByteString.class)
+                            .via(transport.flow())
+                            .via(socket.flow())
+                            .via(transport.flow())))
                     .toMat(Sink.foreach(this::onResponse), Keep.both())
                     .run(system);
             running.second().whenComplete((done, failure) -> {
@@ -130,26 +130,6 @@ final class NodeConnection {
         } catch (RuntimeException e) {
             socket.abort();
             throw e;
-        }
-    }
-
-    private final class AbortableTransport extends ClientTransport {
-
-        private final SocketConnection socket;
-
-        AbortableTransport(SocketConnection socket) {
-            this.socket = socket;
-        }
-
-        @Override
-        public Flow<ByteString, ByteString, CompletionStage<OutgoingConnection>> connectTo(
-                String host, int port, ClientConnectionSettings settings, ActorSystem connectingSystem) {
-            // Nothing uses the materialized addresses.
-            return Flow.of(ByteString.class)
-                    .via(transport.flow())
-                    .via(socket.flow())
-                    .via(transport.flow())
-                    .mapMaterializedValue(none -> new CompletableFuture<>());
         }
     }
 

@@ -5,6 +5,7 @@ import flare.data.DataNodeException;
 import flare.http.socket.Connector;
 import flare.http.socket.SocketConnection;
 import flare.http.tls.NodeCertificate;
+import flare.http.tls.TlsStage;
 import flare.util.DaemonThreads;
 import java.net.InetSocketAddress;
 import java.net.URI;
@@ -17,13 +18,17 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import org.apache.pekko.NotUsed;
 import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.actor.Cancellable;
-import org.apache.pekko.http.javadsl.ConnectionContext;
+import org.apache.pekko.http.javadsl.ClientTransport;
 import org.apache.pekko.http.javadsl.Http;
+import org.apache.pekko.http.javadsl.OutgoingConnection;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.javadsl.settings.ClientConnectionSettings;
+import org.apache.pekko.stream.javadsl.Flow;
+import org.apache.pekko.util.ByteString;
 import org.jspecify.annotations.Nullable;
 import scala.jdk.javaapi.DurationConverters;
 
@@ -145,14 +150,31 @@ final class NodeConnections implements NodeConnection.Owner {
     }
 
     private NodeConnection.Transport flow() {
-        var to = Http.get(system).connectionTo(url.getHost()).toPort(url.getPort());
-        return tls.<NodeConnection.Transport>map(certificate ->
-                        tcp -> to.withClientConnectionSettings(settings.withTransport(tcp))
-                                .withCustomHttpsConnectionContext(ConnectionContext.httpsClient(
-                                        (host, port) -> certificate.clientEngine(host, port)))
-                                .https())
-                .orElse(tcp -> to.withClientConnectionSettings(settings.withTransport(tcp))
-                        .http());
+        return tcp -> Http.get(system)
+                .connectionTo(url.getHost())
+                .toPort(url.getPort())
+                .withClientConnectionSettings(settings.withTransport(new OpenTransport(tls.map(certificate ->
+                                TlsStage.client(certificate.clientEngine(url.getHost(), url.getPort()), stallTimeout)
+                                        .join(tcp))
+                        .orElse(tcp))))
+                .http();
+    }
+
+    /** Gives Pekko HTTP a connection that is already open. */
+    private static final class OpenTransport extends ClientTransport {
+
+        private final Flow<ByteString, ByteString, NotUsed> connection;
+
+        OpenTransport(Flow<ByteString, ByteString, NotUsed> connection) {
+            this.connection = connection;
+        }
+
+        @Override
+        public Flow<ByteString, ByteString, CompletionStage<OutgoingConnection>> connectTo(
+                String host, int port, ClientConnectionSettings settings, ActorSystem connectingSystem) {
+            // Nothing uses the materialized addresses.
+            return connection.mapMaterializedValue(none -> new CompletableFuture<>());
+        }
     }
 
     private String wrongSchemeMessage() {

@@ -5,9 +5,11 @@ import java.net.InetSocketAddress;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.X509ExtendedKeyManager;
@@ -24,6 +26,7 @@ public final class NodeCertificate implements PortTls {
 
     private static final Logger LOG = LoggerFactory.getLogger(NodeCertificate.class);
     private static final String[] PROTOCOLS = {"TLSv1.3"};
+    private static final String FASTEST_SUITE = "TLS_AES_128_GCM_SHA256";
     /** Rejected connections are logged at most this often, because a rejected peer keeps retrying. */
     private static final Duration LOG_INTERVAL = Duration.ofSeconds(10);
 
@@ -86,6 +89,9 @@ public final class NodeCertificate implements PortTls {
     private static SSLParameters tls13Only(SSLEngine engine) {
         SSLParameters parameters = engine.getSSLParameters();
         parameters.setProtocols(PROTOCOLS);
+        parameters.setCipherSuites(Stream.of(parameters.getCipherSuites())
+                .sorted(Comparator.comparing(suite -> !suite.equals(FASTEST_SUITE)))
+                .toArray(String[]::new));
         return parameters;
     }
 

@@ -1,20 +1,39 @@
 package flare.http.tls;
 
 import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.stream.StreamSupport;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLEngineResult;
 import javax.net.ssl.SSLEngineResult.HandshakeStatus;
 import javax.net.ssl.SSLException;
 import org.apache.pekko.util.ByteString;
 
-/** Wraps a connection's server-side {@link SSLEngine} with the handshake and close handling for {@link TlsStage}. */
+/** Wraps a connection's {@link SSLEngine} with the buffers, handshake and close handling for {@link TlsStage}. */
 final class TlsEngine {
 
-    static final ByteBuffer NOTHING = ByteBuffer.allocate(0);
+    private static final ByteBuffer NOTHING = ByteBuffer.allocate(0);
 
-    private static final int RECORD_BYTES = 16 * 1024;
+    /** The maximum size of a result. It has room for the records of one read from a socket or a disk. */
+    private static final int RESULT_BYTES = 320 * 1024;
+
+    private static final int HEADER_BYTES = 5;
+    /** The largest size that a record's header can declare. The engine rejects much smaller ones. */
+    private static final int MAX_RECORD_BYTES = HEADER_BYTES + 0xffff;
+
+    // These buffers belong to the thread, so idle connections hold none. Results are copied out of them.
+    private static final ThreadLocal<ByteBuffer> RECORD =
+            ThreadLocal.withInitial(() -> ByteBuffer.allocate(MAX_RECORD_BYTES));
+    private static final ThreadLocal<ByteBuffer> RESULT =
+            ThreadLocal.withInitial(() -> ByteBuffer.allocate(RESULT_BYTES));
 
     private final SSLEngine engine;
+    /** Outbound bytes that are waiting to be encrypted. */
+    private ByteString plain = ByteString.emptyByteString();
+    /** Inbound bytes that are waiting to be decrypted. */
+    private ByteString cipher = ByteString.emptyByteString();
+
+    private boolean needsInput = true;
     private boolean handshaken;
 
     TlsEngine(SSLEngine engine) {
@@ -41,20 +60,31 @@ final class TlsEngine {
         return engine.isOutboundDone();
     }
 
-    /** Returns the maximum size of an encrypted record. */
-    int recordBytes() {
-        return engine.getSession().getPacketBufferSize();
+    void send(ByteString bytes) {
+        plain = plain.concat(bytes);
     }
 
-    /** Allocates a buffer for the encrypted form of {@code length} bytes plus one more record. */
-    ByteBuffer allocateFor(int length) {
-        int overhead = recordBytes() - RECORD_BYTES;
-        return ByteBuffer.allocate(length + (length / RECORD_BYTES + 1) * overhead + recordBytes());
+    boolean hasOutput() {
+        return plain.nonEmpty();
     }
 
-    /** Returns the maximum size of a decrypted record. */
-    int plainBytes() {
-        return engine.getSession().getApplicationBufferSize();
+    void receive(ByteString bytes) {
+        cipher = cipher.concat(bytes);
+        needsInput = false;
+    }
+
+    /** Returns true if no complete record is waiting to be decrypted. */
+    boolean needsInput() {
+        return needsInput;
+    }
+
+    int inputBytes() {
+        return cipher.size();
+    }
+
+    void discardInput() {
+        cipher = ByteString.emptyByteString();
+        needsInput = true;
     }
 
     /** Runs a delegated task, and returns false if there was none. */
@@ -66,12 +96,74 @@ final class TlsEngine {
         return task != null;
     }
 
-    SSLEngineResult wrap(ByteBuffer plain, ByteBuffer out) throws SSLException {
-        return trackHandshake(engine.wrap(plain, out));
+    /** Returns the handshake records that the engine has to send. */
+    ByteString handshakeRecords() throws SSLException {
+        ByteBuffer out = RESULT.get().clear();
+        SSLEngineResult result;
+        do {
+            result = trackHandshake(engine.wrap(NOTHING, out));
+        } while (result.bytesProduced() > 0
+                && result.getHandshakeStatus() == HandshakeStatus.NEED_WRAP
+                && hasRoom(out));
+        return bytes(out);
     }
 
-    SSLEngineResult unwrap(ByteBuffer cipher, ByteBuffer out) throws SSLException {
-        return trackHandshake(engine.unwrap(cipher, out));
+    /** Encrypts the next outbound bytes. */
+    ByteString encrypt() throws SSLException {
+        ByteBuffer out = RESULT.get().clear();
+        ByteBuffer[] sources = StreamSupport.stream(plain.getByteBuffers().spliterator(), false)
+                .toArray(ByteBuffer[]::new);
+        int consumed = 0;
+        SSLEngineResult result;
+        do {
+            result = trackHandshake(engine.wrap(sources, out));
+            consumed += result.bytesConsumed();
+        } while (consumed < plain.size() && continues(result, out));
+        plain = consumed == plain.size() ? ByteString.emptyByteString() : plain.drop(consumed);
+        return bytes(out);
+    }
+
+    /** Decrypts the next complete records. The result is empty if they hold no application data. */
+    ByteString decrypt() throws SSLException {
+        ByteBuffer out = RESULT.get().clear();
+        SSLEngineResult result;
+        do {
+            result = unwrap(out);
+        } while (!needsInput && continues(result, out));
+        if (needsInput) {
+            // A slice would keep the whole input in memory.
+            cipher = ByteString.fromArrayUnsafe(cipher.toArray());
+        }
+        return bytes(out);
+    }
+
+    private boolean continues(SSLEngineResult result, ByteBuffer out) {
+        return result.getStatus() == SSLEngineResult.Status.OK
+                && result.bytesConsumed() > 0
+                && !isHandshaking(result.getHandshakeStatus(), false)
+                && hasRoom(out);
+    }
+
+    private boolean hasRoom(ByteBuffer out) {
+        return out.remaining() >= engine.getSession().getPacketBufferSize();
+    }
+
+    /** Decrypts one record. It is copied first, because it may span several buffers and is decrypted in place. */
+    private SSLEngineResult unwrap(ByteBuffer out) throws SSLException {
+        int length = cipher.size() < HEADER_BYTES
+                ? 0
+                : (Byte.toUnsignedInt(cipher.apply(3)) << Byte.SIZE) | Byte.toUnsignedInt(cipher.apply(4));
+        ByteBuffer record = RECORD.get().clear().limit(HEADER_BYTES + length);
+        cipher.copyToBuffer(record);
+        boolean isComplete = !record.hasRemaining();
+        SSLEngineResult result = trackHandshake(engine.unwrap(record.flip(), out));
+        boolean underflow = result.getStatus() == SSLEngineResult.Status.BUFFER_UNDERFLOW;
+        if (underflow && isComplete) {
+            throw new SSLException("The peer did not send a TLS record");
+        }
+        cipher = cipher.drop(result.bytesConsumed());
+        needsInput = underflow || cipher.isEmpty();
+        return result;
     }
 
     private SSLEngineResult trackHandshake(SSLEngineResult result) throws SSLException {
@@ -101,7 +193,7 @@ final class TlsEngine {
     /** Closes the outbound direction and returns the close_notify alert. */
     ByteString closeNotify() throws SSLException {
         engine.closeOutbound();
-        ByteBuffer out = ByteBuffer.allocate(4 * recordBytes());
+        ByteBuffer out = RESULT.get().clear();
         SSLEngineResult result = engine.wrap(NOTHING, out);
         while (!engine.isOutboundDone() && result.bytesProduced() > 0) {
             result = engine.wrap(NOTHING, out);
@@ -112,7 +204,7 @@ final class TlsEngine {
     /** Returns the alert that the engine sends after a failure, if there is one. */
     ByteString alert() {
         try {
-            ByteBuffer out = ByteBuffer.allocate(2 * recordBytes());
+            ByteBuffer out = RESULT.get().clear();
             engine.wrap(NOTHING, out);
             return bytes(out);
         } catch (SSLException e) {
@@ -120,9 +212,9 @@ final class TlsEngine {
         }
     }
 
-    /** Wraps the written part of a buffer without copying. The buffer must not be reused. */
-    static ByteString bytes(ByteBuffer out) {
-        return ByteString.fromArrayUnsafe(out.array(), out.arrayOffset(), out.position());
+    private static ByteString bytes(ByteBuffer out) {
+        return ByteString.fromArrayUnsafe(
+                Arrays.copyOfRange(out.array(), out.arrayOffset(), out.arrayOffset() + out.position()));
     }
 
     private boolean isTls13() {

@@ -1,18 +1,18 @@
 package flare.http.tls;
 
-import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Consumer;
 import javax.net.ssl.SSLEngine;
-import javax.net.ssl.SSLEngineResult;
 import javax.net.ssl.SSLEngineResult.HandshakeStatus;
 import javax.net.ssl.SSLException;
+import org.apache.pekko.NotUsed;
 import org.apache.pekko.stream.Attributes;
 import org.apache.pekko.stream.BidiShape;
 import org.apache.pekko.stream.Inlet;
 import org.apache.pekko.stream.Outlet;
+import org.apache.pekko.stream.javadsl.BidiFlow;
 import org.apache.pekko.stream.stage.AbstractInHandler;
 import org.apache.pekko.stream.stage.AbstractOutHandler;
 import org.apache.pekko.stream.stage.GraphStage;
@@ -21,24 +21,22 @@ import org.apache.pekko.stream.stage.TimerGraphStageLogic;
 import org.apache.pekko.util.ByteString;
 
 /**
- * Server-side TLS as a stream stage.
+ * TLS as a stream stage, for either end of a connection.
  *
  * <pre>
- *   server ──plainIn──► wrap ──cipherOut──► socket
- *   server ◄─plainOut── unwrap ◄─cipherIn── socket
+ *   HTTP ──plainIn──► wrap ──cipherOut──► socket
+ *   HTTP ◄─plainOut── unwrap ◄─cipherIn── socket
  * </pre>
  *
  * It replaces Pekko's TLS stage, which closes both directions when the client closes one, holds about 90 KiB per
- * connection, and has no handshake timeout. Here the directions close independently, like those of a socket.
+ * connection, passes each record through an actor, and has no handshake timeout.
+ * Here the directions close independently, like those of a socket.
  * A client that sends plain HTTP gets an HTTP error, or is served normally if TLS is optional on the port.
  */
 public final class TlsStage extends GraphStage<BidiShape<ByteString, ByteString, ByteString, ByteString>> {
 
     /** The record type that starts a handshake (RFC 8446 section 5.1). */
     private static final byte HANDSHAKE_RECORD = 0x16;
-
-    /** The maximum number of bytes to encrypt or decrypt into one stream element. */
-    private static final int PIECE_BYTES = 256 * 1024;
 
     private static final String NOT_TLS = "This port accepts only HTTPS: use https:// instead of http://\n";
     private static final ByteString NOT_TLS_RESPONSE = ByteString.fromString(
@@ -76,6 +74,12 @@ public final class TlsStage extends GraphStage<BidiShape<ByteString, ByteString,
         this.withoutTls = withoutTls;
     }
 
+    /** Returns the client's side of a connection. A TLS error fails its inbound stream. */
+    public static BidiFlow<ByteString, ByteString, ByteString, ByteString, NotUsed> client(
+            SSLEngine engine, Duration handshakeTimeout) {
+        return BidiFlow.fromGraph(new TlsStage(engine, handshakeTimeout, reason -> {}, Optional.empty()));
+    }
+
     @Override
     public BidiShape<ByteString, ByteString, ByteString, ByteString> shape() {
         return shape;
@@ -88,24 +92,19 @@ public final class TlsStage extends GraphStage<BidiShape<ByteString, ByteString,
 
     private final class Logic extends TimerGraphStageLogic {
         private final TlsEngine tls = new TlsEngine(engine);
-        /** Outbound bytes that are waiting to be encrypted. */
-        private ByteBuffer plain = TlsEngine.NOTHING;
-        /** Inbound bytes that are waiting to be decrypted. */
-        private ByteBuffer cipher = TlsEngine.NOTHING;
         /** Decrypted bytes that are waiting for demand. */
         private ByteString decrypted = ByteString.emptyByteString();
 
         private boolean begun;
-        private boolean needsInput = true;
         /** True once the session has ended. Nothing more is sent, and input is discarded. */
         private boolean finished;
 
         Logic() {
             super(shape);
-            setHandler(plainIn, new FromServer());
+            setHandler(plainIn, new FromHttp());
             setHandler(cipherOut, new ToSocket());
             setHandler(cipherIn, new FromSocket());
-            setHandler(plainOut, new ToServer());
+            setHandler(plainOut, new ToHttp());
         }
 
         @Override
@@ -133,7 +132,6 @@ public final class TlsStage extends GraphStage<BidiShape<ByteString, ByteString,
                 if (tls.isHandshaken()) {
                     cancelTimer(HANDSHAKE_TIMEOUT);
                 }
-                releaseBuffers();
                 endInput();
                 if (!finished && isClosed(plainOut) && isClosed(cipherOut)) {
                     linger();
@@ -143,14 +141,11 @@ public final class TlsStage extends GraphStage<BidiShape<ByteString, ByteString,
                 if (!tls.isHandshaken()) {
                     onHandshakeFailed.accept(String.valueOf(e.getMessage()));
                 }
+                if (engine.getUseClientMode() && !isClosed(plainOut)) {
+                    fail(plainOut, e);
+                }
                 end(tls.alert());
             }
-        }
-
-        /** Drops consumed buffers, so that idle connections do not retain their last request and response. */
-        private void releaseBuffers() {
-            plain = plain.hasRemaining() ? plain : TlsEngine.NOTHING;
-            cipher = cipher.hasRemaining() ? cipher : TlsEngine.NOTHING;
         }
 
         /** Processes both directions, and returns true if either made progress. */
@@ -172,43 +167,22 @@ public final class TlsStage extends GraphStage<BidiShape<ByteString, ByteString,
         private boolean wrap() throws SSLException {
             if (isClosed(cipherOut)) {
                 // The output is closed, so the handshake cannot continue. Discard incoming bytes until the input ends.
-                cipher = TlsEngine.NOTHING;
-                needsInput = true;
+                tls.discardInput();
             }
             if (isClosed(cipherOut) || !isAvailable(cipherOut)) {
                 return false;
             }
-            int record = tls.recordBytes();
-            ByteBuffer out = ByteBuffer.allocate(4 * record);
-            boolean more = true;
-            while (more) {
-                SSLEngineResult result = tls.wrap(TlsEngine.NOTHING, out);
-                more = result.bytesProduced() > 0
-                        && result.getHandshakeStatus() == HandshakeStatus.NEED_WRAP
-                        && out.remaining() >= record;
-            }
-            return pushEncrypted(out);
+            return pushEncrypted(tls.handshakeRecords());
         }
 
         private boolean encrypt() throws SSLException {
             if (isClosed(cipherOut) || !isAvailable(cipherOut)) {
                 return false;
             }
-            if (!plain.hasRemaining()) {
-                return isClosed(plainIn) && closeOutput();
-            }
-            int record = tls.recordBytes();
-            ByteBuffer out = tls.allocateFor(Math.min(plain.remaining(), PIECE_BYTES));
-            while (plain.hasRemaining() && out.remaining() >= record) {
-                SSLEngineResult result = tls.wrap(plain, out);
-                if (result.bytesConsumed() == 0 || isHandshaking(result)) {
-                    break;
-                }
-            }
-            return pushEncrypted(out);
+            return tls.hasOutput() ? pushEncrypted(tls.encrypt()) : isClosed(plainIn) && closeOutput();
         }
 
-        /** Sends close_notify after the last response, and ends only the outbound direction. */
+        /** Sends close_notify after the last outbound byte, and ends only the outbound direction. */
         private boolean closeOutput() throws SSLException {
             ByteString finalBytes = tls.closeNotify();
             if (!finalBytes.isEmpty()) {
@@ -218,51 +192,30 @@ public final class TlsStage extends GraphStage<BidiShape<ByteString, ByteString,
             return false;
         }
 
-        /** Decrypts one record during a handshake. */
+        /** Decrypts the next records, and returns true if that made progress. */
         private boolean unwrap() throws SSLException {
-            if (needsInput || tls.isInboundDone()) {
+            if (tls.needsInput() || tls.isInboundDone()) {
                 return false;
             }
-            ByteBuffer out = ByteBuffer.allocate(tls.plainBytes());
-            SSLEngineResult result = unwrap(out);
-            decrypted = decrypted.concat(TlsEngine.bytes(out));
-            return result.bytesConsumed() > 0 || tls.status() != HandshakeStatus.NEED_UNWRAP;
+            int waiting = tls.inputBytes();
+            HandshakeStatus status = tls.status();
+            decrypted = decrypted.concat(tls.decrypt());
+            return tls.inputBytes() < waiting || tls.status() != status;
         }
 
         private boolean decrypt() throws SSLException {
-            if (decrypted.isEmpty() && !needsInput && !tls.isInboundDone() && isAvailable(plainOut)) {
-                int room = tls.plainBytes();
-                ByteBuffer out = ByteBuffer.allocate(Math.min(cipher.remaining(), PIECE_BYTES) + room);
-                SSLEngineResult result = unwrap(out);
-                while (result.bytesConsumed() > 0
-                        && !isHandshaking(result)
-                        && !needsInput
-                        && !tls.isInboundDone()
-                        && out.remaining() >= room) {
-                    result = unwrap(out);
-                }
-                decrypted = TlsEngine.bytes(out);
-                if (decrypted.isEmpty()) {
-                    return result.bytesConsumed() > 0 || isHandshaking(result);
-                }
-            }
+            boolean progress = decrypted.isEmpty() && isAvailable(plainOut) && unwrap();
             if (decrypted.isEmpty() || !isAvailable(plainOut)) {
-                return false;
+                return progress;
             }
             push(plainOut, decrypted);
             decrypted = ByteString.emptyByteString();
             return true;
         }
 
-        private SSLEngineResult unwrap(ByteBuffer out) throws SSLException {
-            SSLEngineResult result = tls.unwrap(cipher, out);
-            needsInput = result.getStatus() == SSLEngineResult.Status.BUFFER_UNDERFLOW || !cipher.hasRemaining();
-            return result;
-        }
-
-        /** Ends the inbound direction after the client's close_notify or the end of the socket's input. */
+        /** Ends the inbound direction after the peer's close_notify or the end of the socket's input. */
         private void endInput() {
-            boolean ended = tls.isInboundDone() || (isClosed(cipherIn) && needsInput);
+            boolean ended = tls.isInboundDone() || (isClosed(cipherIn) && tls.needsInput());
             if (ended && !tls.isHandshaken()) {
                 // If the handshake failed and the alert has not been sent yet, wait until the socket can take it.
                 if (tls.status() != HandshakeStatus.NEED_WRAP || isClosed(cipherOut)) {
@@ -278,10 +231,10 @@ public final class TlsStage extends GraphStage<BidiShape<ByteString, ByteString,
                 return;
             }
             boolean handshaking = !tls.isHandshaken() || isHandshaking();
-            if (tls.isInboundDone() || (needsInput && (handshaking || isAvailable(plainOut)))) {
+            if (tls.isInboundDone() || (tls.needsInput() && (handshaking || isAvailable(plainOut)))) {
                 pullInput();
             }
-            boolean wanted = !isClosed(cipherOut) && isAvailable(cipherOut) && !plain.hasRemaining();
+            boolean wanted = !isClosed(cipherOut) && isAvailable(cipherOut) && !tls.hasOutput();
             if (wanted && !handshaking && !isClosed(plainIn) && !hasBeenPulled(plainIn)) {
                 pull(plainIn);
             }
@@ -291,20 +244,16 @@ public final class TlsStage extends GraphStage<BidiShape<ByteString, ByteString,
             return tls.isHandshaking(tls.status(), isClosed(cipherOut));
         }
 
-        private boolean isHandshaking(SSLEngineResult result) {
-            return tls.isHandshaking(result.getHandshakeStatus(), isClosed(cipherOut));
-        }
-
         private void pullInput() {
             if (!isClosed(cipherIn) && !hasBeenPulled(cipherIn)) {
                 pull(cipherIn);
             }
         }
 
-        private boolean pushEncrypted(ByteBuffer out) {
-            boolean progress = out.position() > 0;
+        private boolean pushEncrypted(ByteString records) {
+            boolean progress = records.nonEmpty();
             if (progress) {
-                push(cipherOut, TlsEngine.bytes(out));
+                push(cipherOut, records);
             }
             if (tls.isOutboundDone()) {
                 end(ByteString.emptyByteString());
@@ -359,17 +308,13 @@ public final class TlsStage extends GraphStage<BidiShape<ByteString, ByteString,
                 if (!begun && !bytes.isEmpty()) {
                     begun = true;
                     scheduleOnce(HANDSHAKE_TIMEOUT, handshakeTimeout);
-                    if (bytes.apply(0) != HANDSHAKE_RECORD) {
+                    if (bytes.apply(0) != HANDSHAKE_RECORD && !engine.getUseClientMode()) {
                         onPlainHttp(bytes);
                         return;
                     }
                 }
                 if (!finished && !tls.isInboundDone()) {
-                    ByteBuffer all = ByteBuffer.allocate(cipher.remaining() + bytes.size());
-                    all.put(cipher);
-                    bytes.copyToBuffer(all);
-                    cipher = all.flip();
-                    needsInput = false;
+                    tls.receive(bytes);
                 }
                 run();
             }
@@ -384,7 +329,7 @@ public final class TlsStage extends GraphStage<BidiShape<ByteString, ByteString,
             }
         }
 
-        private final class ToServer extends AbstractOutHandler {
+        private final class ToHttp extends AbstractOutHandler {
             @Override
             public void onPull() {
                 run();
@@ -399,10 +344,10 @@ public final class TlsStage extends GraphStage<BidiShape<ByteString, ByteString,
             }
         }
 
-        private final class FromServer extends AbstractInHandler {
+        private final class FromHttp extends AbstractInHandler {
             @Override
             public void onPush() {
-                plain = grab(plainIn).asByteBuffer();
+                tls.send(grab(plainIn));
                 run();
             }
 
