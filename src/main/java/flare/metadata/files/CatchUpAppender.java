@@ -1,5 +1,7 @@
 package flare.metadata.files;
 
+import java.io.IOException;
+import java.util.concurrent.atomic.AtomicLong;
 import org.apache.ratis.grpc.server.GrpcLogAppender;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.server.RaftServer;
@@ -12,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Replicates the log to one follower, and avoids two ways in which Ratis 3.3.0 keeps a follower from catching up.
  *
- * <p>Ratis discards the entries that it has collected for a request if a heartbeat becomes due meanwhile. Reads on other
+ * <p>Ratis discards the entries that it has collected for a request if a heartbeat becomes due meanwhile. Reads on
  * followers trigger heartbeats, so the longer the backlog is, the less likely it is to be sent. This class sends the
  * entries that were collected until then.
  *
@@ -31,8 +33,43 @@ final class CatchUpAppender extends GrpcLogAppender {
     /** Only the appender's thread uses this field. */
     private boolean collecting;
 
-    CatchUpAppender(RaftServer.Division server, LeaderState leader, FollowerInfo follower) {
+    private final LogAppenders appenders;
+    /** The index that a read on the follower waits for. */
+    private final AtomicLong awaitedCommit = new AtomicLong(RaftLog.INVALID_LOG_INDEX);
+
+    CatchUpAppender(RaftServer.Division server, LeaderState leader, FollowerInfo follower, LogAppenders appenders) {
         super(server, leader, follower);
+        this.appenders = appenders;
+    }
+
+    @Override
+    public void run() throws IOException {
+        appenders.add(this);
+        try {
+            super.run();
+        } finally {
+            appenders.remove(this);
+        }
+    }
+
+    /** Sends a heartbeat once the follower has acknowledged all entries. An earlier one would not commit any there. */
+    void announceCommit(long index) {
+        if (getFollower().getCommitIndex() < index) {
+            awaitedCommit.accumulateAndGet(index, Math::max);
+            notifyLogAppender();
+        }
+    }
+
+    @Override
+    public boolean shouldSendAppendEntries() {
+        long awaited = awaitedCommit.get();
+        if (getFollower().getCommitIndex() < awaited
+                && getFollower().getMatchIndex() >= awaited
+                && !hasPendingDataRequests()
+                && awaitedCommit.compareAndSet(awaited, RaftLog.INVALID_LOG_INDEX)) {
+            triggerHeartbeat();
+        }
+        return super.shouldSendAppendEntries();
     }
 
     @Override

@@ -44,8 +44,11 @@ public final class PromotionSafeGrpc implements RpcType {
         /** The peers that have had an appender, for each term as leader. */
         private final Map<LeaderState, Set<RaftPeerId>> followers = new WeakHashMap<>();
 
+        private final LogAppenders appenders;
+
         Factory(Parameters parameters) {
             super(parameters);
+            this.appenders = LogAppenders.of(parameters);
         }
 
         @Override
@@ -56,7 +59,7 @@ public final class PromotionSafeGrpc implements RpcType {
                     isFirstAppender(leader, id) && hasBothRoles(server.getRaftConf(), id) && !id.equals(server.getId());
             return isFirstOfTwo
                     ? new Placeholder(server, leader, follower)
-                    : new CatchUpAppender(server, leader, follower);
+                    : new CatchUpAppender(server, leader, follower, appenders);
         }
 
         private synchronized boolean isFirstAppender(LeaderState leader, RaftPeerId id) {

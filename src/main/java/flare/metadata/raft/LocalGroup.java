@@ -5,6 +5,9 @@ import flare.metadata.files.CommitRecord;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import org.apache.ratis.protocol.RaftPeerId;
@@ -28,6 +31,7 @@ public final class LocalGroup {
     private final Supplier<List<CommitRecord>> commitRecords;
     private final AtomicLong highestLeaderTerm = new AtomicLong();
     private final AtomicLong changedIndex = new AtomicLong(-1);
+    private final Map<String, RatisNode> running = new ConcurrentHashMap<>();
     private volatile @Nullable Checked last;
 
     /** @param commitRecords returns the records of the local peers without accessing a disk */
@@ -40,6 +44,18 @@ public final class LocalGroup {
 
     public String process() {
         return process;
+    }
+
+    void add(RatisNode started) {
+        running.put(started.peer(), started);
+    }
+
+    void remove(RatisNode closing) {
+        running.remove(closing.peer(), closing);
+    }
+
+    Optional<RatisNode> find(RaftPeerId peer) {
+        return Optional.ofNullable(running.get(peer.toString()));
     }
 
     Path dataDir() {

@@ -1,5 +1,6 @@
 package flare.metadata.raft;
 
+import flare.metadata.files.LogAppenders;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
@@ -18,14 +19,20 @@ final class RatisGroup implements ReadIndex.Group {
     private final RaftPeerId own;
     private final Supplier<RaftServer.Division> division;
     private final BiFunction<RaftPeer, Message, CompletionStage<Message>> sender;
+    private final Optional<LocalGroup> local;
+    private final LogAppenders appenders;
 
     RatisGroup(
             RaftPeerId own,
             Supplier<RaftServer.Division> division,
-            BiFunction<RaftPeer, Message, CompletionStage<Message>> sender) {
+            BiFunction<RaftPeer, Message, CompletionStage<Message>> sender,
+            Optional<LocalGroup> local,
+            LogAppenders appenders) {
         this.own = own;
         this.division = division;
         this.sender = sender;
+        this.local = local;
+        this.appenders = appenders;
     }
 
     @Override
@@ -65,6 +72,24 @@ final class RatisGroup implements ReadIndex.Group {
 
     @Override
     public CompletionStage<Message> query(RaftPeer peer, Message request) {
-        return sender.apply(peer, request);
+        return findLocal(peer)
+                .<CompletionStage<Message>>map(node -> node.handleReadIndex(request))
+                .orElseGet(() -> sender.apply(peer, request));
+    }
+
+    @Override
+    public boolean isLocal(RaftPeer peer) {
+        return findLocal(peer).isPresent();
+    }
+
+    private Optional<RatisNode> findLocal(RaftPeer peer) {
+        return local.flatMap(peers -> peers.find(peer.getId()))
+                .filter(node -> node.group()
+                        .equals(division.get().getMemberId().getGroupId().getUuid()));
+    }
+
+    @Override
+    public void announceCommit(String follower, long index) {
+        appenders.announceCommit(follower, index);
     }
 }

@@ -4,6 +4,7 @@ import flare.config.RaftSettings;
 import flare.metadata.ChangeSignal;
 import flare.metadata.RaftStatus;
 import flare.metadata.codec.EncodedEnvelope;
+import flare.metadata.files.LogAppenders;
 import flare.metadata.files.MetaDirectory;
 import flare.metadata.group.GroupAdmin;
 import flare.metadata.group.Membership;
@@ -17,11 +18,13 @@ import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.protocol.ClientId;
+import org.apache.ratis.protocol.Message;
 import org.apache.ratis.protocol.RaftGroup;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeer;
@@ -104,6 +107,7 @@ public final class RatisNode implements CommandLog, AutoCloseable {
         this.threads = new ThreadGroup("raft-" + membership.id());
         this.votes = new Votes(directory, membership.identity(), this::division, this::allowsVote, failure);
         host.guardStorage(properties);
+        LogAppenders appenders = new LogAppenders();
         this.server = RaftServer.newBuilder()
                 .setThreadGroup(threads)
                 .setServerId(membership.peer().getId())
@@ -113,14 +117,14 @@ public final class RatisNode implements CommandLog, AutoCloseable {
                                 .map(replicated.transport()::resolve)
                                 .toList()))
                 .setProperties(properties)
-                .setParameters(replicated
+                .setParameters(appenders.attachTo(replicated
                         .transport()
                         .parameters(
                                 own,
                                 directory.current(membership.identity()),
                                 this::isDurable,
                                 () -> division().find(),
-                                votes))
+                                votes)))
                 // RECOVER formats the directory only if it looks new. The default option would always format it.
                 .setOption(RaftStorage.StartupOption.RECOVER)
                 .setStateMachine(stateMachine)
@@ -130,7 +134,10 @@ public final class RatisNode implements CommandLog, AutoCloseable {
         this.rollbackWatch = new RollbackWatch(host.rollback(), commits, division, failure);
         this.leaderClient = new LeaderClient(clientId, properties, replicated.transport());
         this.calls = new GroupCalls(server, groupId, clientId, leaderClient, division::conf);
-        this.readIndex = new ReadIndex(new RatisGroup(own, division::get, calls::query), ReadIndex.TIMEOUT);
+        this.readIndex = new ReadIndex(
+                new RatisGroup(own, division::get, calls::query, local, appenders),
+                ReadIndex.TIMEOUT,
+                ReadIndex.HEDGE_DELAY);
         this.confirmation = new ReadConfirmation(division, stateMachine, failure, local, readIndex, calls, this);
         this.peers = new GroupAdmin(groupId, own.toString(), division::conf, replicated.transport());
         this.watches = new PeerWatches(membership, directory, division, stateMachine, failure, peers, calls);
@@ -155,6 +162,7 @@ public final class RatisNode implements CommandLog, AutoCloseable {
         watches.start();
         commits.start();
         rollbackWatch.start();
+        local.ifPresent(group -> group.add(this));
         if (local.isEmpty()) {
             StartupNotes.log(division, members);
         }
@@ -177,6 +185,7 @@ public final class RatisNode implements CommandLog, AutoCloseable {
     /** Stops the peer without closing the directory, which the caller still owns after a failed start. */
     void abandon() throws IOException {
         closing = true;
+        local.ifPresent(group -> group.remove(this));
         commits.stop();
         rollbackWatch.stop();
         division.find().ifPresent(FailedApplier::watch);
@@ -358,8 +367,8 @@ public final class RatisNode implements CommandLog, AutoCloseable {
         return leaderClient;
     }
 
-    ReadIndex readIndex() {
-        return readIndex;
+    CompletableFuture<Message> handleReadIndex(Message request) {
+        return failed() || closing ? CompletableFuture.completedFuture(Message.EMPTY) : readIndex.handle(request);
     }
 
     GroupCalls calls() {

@@ -1,9 +1,11 @@
 package flare.metadata.raft;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
 import org.apache.ratis.server.DivisionInfo;
 
 /** Confirms that one peer's state includes every committed entry, so that a read on it is linearizable. */
@@ -50,16 +52,28 @@ record ReadConfirmation(
         if (local.isPresent() && confirmsAlone()) {
             return stateMachine.applied(division.committed());
         }
-        CompletionStage<Long> index = readIndex
+        return readIndex
                 .find()
-                .exceptionallyComposeAsync(
-                        unconfirmed -> log.propose(List.of()).thenApply(CommandLog.Committed::index));
-        return index.thenCompose(needed -> {
-            CompletableFuture<Void> applied = stateMachine.applied(needed);
-            if (!applied.isDone() && !division.info().isLeader()) {
-                calls.learnCommit();
-            }
-            return applied;
-        });
+                // The leader announces the commit by itself, unless it runs an older version or the message is lost.
+                .<CompletionStage<Void>>thenApply(index -> awaitApplied(index, ReadIndex.HEDGE_DELAY))
+                .exceptionallyAsync(unconfirmed ->
+                        log.propose(List.of()).thenCompose(entry -> awaitApplied(entry.index(), Duration.ZERO)))
+                .thenCompose(applied -> applied);
+    }
+
+    /** Waits for a committed entry. A follower requests a heartbeat if it has not learned of the commit after the delay. */
+    private CompletableFuture<Void> awaitApplied(long index, Duration delay) {
+        CompletableFuture<Void> applied = stateMachine.applied(index);
+        if (!applied.isDone() && !division.info().isLeader()) {
+            var unused = applied.copy()
+                    .orTimeout(delay.toMillis(), TimeUnit.MILLISECONDS)
+                    .exceptionallyAsync(late -> {
+                        if (division.committed() < index) {
+                            calls.learnCommit();
+                        }
+                        return null;
+                    });
+        }
+        return applied;
     }
 }

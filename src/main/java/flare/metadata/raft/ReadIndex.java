@@ -3,13 +3,14 @@ package flare.metadata.raft;
 import flare.metadata.Unavailable;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.ratis.protocol.Message;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
@@ -22,12 +23,15 @@ import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
  * the read began.
  *
  * <p>A follower includes its own term in its request, and the leader counts that as the follower's confirmation. With
- * three voters, a read on a follower therefore takes a single round trip.
+ * three voters, or with five of which two run in the leader's process, a read therefore takes a single round trip.
  */
 final class ReadIndex {
 
     /** After this timeout, the caller commits an empty entry instead, so that one silent peer cannot block reads. */
     static final Duration TIMEOUT = Duration.ofMillis(500);
+
+    /** A read waits this long for the expected message before it asks all peers. */
+    static final Duration HEDGE_DELAY = Duration.ofMillis(50);
 
     private static final Message TERM = Message.valueOf("term");
     /** The start of a follower's request. The term and id are appended, except in older versions. */
@@ -47,6 +51,12 @@ final class ReadIndex {
         /** Returns the leader, if it is known and is another peer. */
         Optional<RaftPeer> leader();
 
+        /** Returns true if the peer runs in this process, so that a query needs no message. */
+        boolean isLocal(RaftPeer peer);
+
+        /** Tells a follower soon that the entry is committed. */
+        void announceCommit(String follower, long index);
+
         /** Sends a request, which the peer handles in {@link ReadIndex#handle}. */
         CompletionStage<Message> query(RaftPeer peer, Message request);
     }
@@ -59,8 +69,12 @@ final class ReadIndex {
 
     private final Group group;
     private final Duration timeout;
+    private final Duration hedgeDelay;
+    /** These voters are asked first, so that a silent voter does not delay every read. */
+    private volatile Set<RaftPeer> lastConfirmed = Set.of();
 
-    ReadIndex(Group group, Duration timeout) {
+    ReadIndex(Group group, Duration timeout, Duration hedgeDelay) {
+        this.hedgeDelay = hedgeDelay;
         this.group = group;
         this.timeout = timeout;
     }
@@ -100,6 +114,9 @@ final class ReadIndex {
 
     /** @param callerTerm the encoded term and id of the requesting follower, or empty if there is none */
     private CompletionStage<Long> confirmed(Leading leading, ByteString callerTerm) {
+        if (callerTerm.size() > Long.BYTES) {
+            group.announceCommit(callerTerm.substring(Long.BYTES).toStringUtf8(), leading.committedIndex());
+        }
         List<RaftPeer> unconfirmed = leading.others().stream()
                 .filter(peer -> decode(callerTerm, peer.getId()).orElse(Long.MAX_VALUE) > leading.term())
                 .toList();
@@ -118,22 +135,20 @@ final class ReadIndex {
         if (needed == 0) {
             return CompletableFuture.completedFuture(null);
         }
-        AtomicInteger missing = new AtomicInteger(needed);
-        AtomicInteger spare = new AtomicInteger(unconfirmed.size() - needed);
-        CompletableFuture<Void> reached = new CompletableFuture<>();
-        for (RaftPeer peer : unconfirmed) {
-            var unused = query(peer, TERM).whenComplete((known, failure) -> {
-                if (failure == null && known <= leading.term()) {
-                    if (missing.decrementAndGet() == 0) {
-                        reached.complete(null);
+        Set<RaftPeer> preferred = lastConfirmed;
+        List<RaftPeer> order = unconfirmed.stream()
+                .sorted(Comparator.comparing((RaftPeer peer) -> !group.isLocal(peer))
+                        .thenComparing(peer -> !preferred.contains(peer)))
+                .toList();
+        return new ConfirmationRound(
+                        order, needed, peer -> query(peer, TERM).thenApply(known -> known <= leading.term()))
+                .run(hedgeDelay)
+                .orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS)
+                .thenAccept(voters -> {
+                    if (!voters.stream().allMatch(group::isLocal)) {
+                        lastConfirmed = voters;
                     }
-                } else if (spare.getAndDecrement() == 0) {
-                    reached.completeExceptionally(new IllegalStateException(
-                            "Too few voters confirmed that this peer is the leader", failure));
-                }
-            });
-        }
-        return reached.orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS);
+                });
     }
 
     private CompletionStage<Long> query(RaftPeer peer, Message request) {

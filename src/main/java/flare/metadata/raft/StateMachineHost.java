@@ -162,7 +162,7 @@ final class StateMachineHost implements MetadataStateMachine.Host {
         }
         return request.getContent().startsWith(QueryResponder.PREFIX)
                 ? queries.respond(request)
-                : node.readIndex().handle(request);
+                : node.handleReadIndex(request);
     }
 
     @Override

@@ -1,6 +1,7 @@
 package flare.metadata.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import flare.metadata.raft.ReadIndex.Leading;
 import java.time.Duration;
@@ -11,6 +12,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.IntStream;
 import org.apache.ratis.protocol.Message;
 import org.apache.ratis.protocol.RaftPeer;
@@ -25,11 +27,13 @@ class ReadIndexTest {
     private final class Peer implements ReadIndex.Group {
 
         private final String name;
-        private final ReadIndex index = new ReadIndex(this, Duration.ofDays(1));
+        private ReadIndex index = new ReadIndex(this, Duration.ofDays(1), Duration.ofDays(1));
+        private String local = "";
+        private final Map<String, Long> announced = new HashMap<>();
         private long term;
         private Optional<Leading> leading = Optional.empty();
         private Optional<RaftPeer> leader = Optional.empty();
-        private final Map<String, CompletableFuture<Void>> sent = new HashMap<>();
+        private final Map<String, CompletableFuture<Void>> sent = new ConcurrentHashMap<>();
 
         private Peer(String name) {
             this.name = name;
@@ -62,6 +66,16 @@ class ReadIndexTest {
             sent.put(to, arrives);
             return arrives.thenCompose(
                     now -> Objects.requireNonNull(peers.get(to)).index.handle(request));
+        }
+
+        @Override
+        public boolean isLocal(RaftPeer peer) {
+            return peer.equals(named(local));
+        }
+
+        @Override
+        public void announceCommit(String follower, long committed) {
+            announced.put(follower, committed);
         }
 
         void arrives(String at) {
@@ -111,6 +125,41 @@ class ReadIndexTest {
     }
 
     @Test
+    void aReadOnAFollowerInvolvesNoThirdProcess() {
+        Peer leader = group(5);
+        leader.local = "e";
+        Peer follower = Objects.requireNonNull(peers.get("b"));
+        CompletableFuture<Long> read = read(follower);
+        follower.arrives("a");
+        leader.arrives("e");
+        assertThat(read).isCompletedWithValue(70L);
+        assertThat(leader.sent).containsOnlyKeys("e");
+        assertThat(leader.announced).isEqualTo(Map.of("b", 70L));
+    }
+
+    @Test
+    void asksTheOthersIfAVoterIsSilent() {
+        Peer leader = group(3);
+        leader.index = new ReadIndex(leader, Duration.ofDays(1), Duration.ofMillis(1));
+        CompletableFuture<Long> read = read(leader);
+        await().until(() -> leader.sent.containsKey("c"));
+        leader.arrives("c");
+        assertThat(read).succeedsWithin(Duration.ofSeconds(30)).isEqualTo(70L);
+    }
+
+    @Test
+    void firstAsksTheVoterThatConfirmedLast() {
+        Peer leader = group(3);
+        CompletableFuture<Long> first = read(leader);
+        leader.isLost("b");
+        leader.arrives("c");
+        assertThat(first).isCompleted();
+        leader.sent.clear();
+        assertThat(read(leader)).isNotDone();
+        assertThat(leader.sent).containsOnlyKeys("c");
+    }
+
+    @Test
     void eachReadNeedsANewConfirmation() {
         Peer leader = group(3);
         CompletableFuture<Long> first = read(leader);
@@ -156,7 +205,7 @@ class ReadIndexTest {
         Peer follower = Objects.requireNonNull(peers.get("b"));
         CompletableFuture<Long> read = read(follower);
         follower.arrives("a");
-        assertThat(leader.sent).containsOnlyKeys("c", "d", "e");
+        assertThat(leader.sent).containsOnlyKeys("c");
         leader.isLost("c");
         leader.isLost("d");
         assertThat(read).isNotDone();
@@ -185,7 +234,7 @@ class ReadIndexTest {
         CompletableFuture<Long> read = read(listener);
         listener.arrives("a");
         assertThat(read).isNotDone();
-        leader.arrives("c");
+        leader.arrives("b");
         assertThat(read).isCompletedWithValue(70L);
     }
 
@@ -194,7 +243,7 @@ class ReadIndexTest {
         Peer leader = group(3);
         CompletableFuture<Message> response = leader.index.handle(Message.valueOf("read index"));
         assertThat(response).isNotDone();
-        leader.arrives("c");
+        leader.arrives("b");
         assertThat(response.join().getContent().asReadOnlyByteBuffer().getLong())
                 .isEqualTo(70);
     }
