@@ -70,8 +70,9 @@ public final class GaloisField {
     /** Adds {@code low} to each byte whose source has the given bit set, and {@code high} for the next higher bit. */
     private static void addTwoBits(int[] words, int[] sums, int count, int bit, int low, int high) {
         for (int i = 0; i < count; i++) {
-            int word = words[i] >>> bit;
-            sums[i] ^= ((word & (int) LOW_BITS) * low) ^ (((word >>> 1) & (int) LOW_BITS) * high);
+            // Both shifts start from the original word, because JDK 25 compiles a chain of shifts to slower code.
+            int word = words[i];
+            sums[i] ^= (((word >>> bit) & (int) LOW_BITS) * low) ^ (((word >>> (bit + 1)) & (int) LOW_BITS) * high);
         }
     }
 
