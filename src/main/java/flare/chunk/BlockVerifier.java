@@ -27,11 +27,13 @@ public final class BlockVerifier extends GraphStage<FlowShape<ByteString, ByteSt
     private final BlockCrcs table;
     private final long chunkLength;
     private final ByteRange wanted;
+    private final boolean checksBlocks;
 
-    private BlockVerifier(BlockCrcs table, long chunkLength, ByteRange wanted) {
+    private BlockVerifier(BlockCrcs table, long chunkLength, ByteRange wanted, boolean checksBlocks) {
         this.table = table;
         this.chunkLength = chunkLength;
         this.wanted = wanted;
+        this.checksBlocks = checksBlocks;
     }
 
     /**
@@ -51,7 +53,12 @@ public final class BlockVerifier extends GraphStage<FlowShape<ByteString, ByteSt
                     "the " + table.size() + " block checksums do not match the chunk's recorded length (" + chunkLength
                             + " bytes) and CRC32C (" + Integer.toHexString(crc32c) + ")");
         }
-        return new BlockVerifier(table, chunkLength, wanted);
+        return new BlockVerifier(table, chunkLength, wanted, true);
+    }
+
+    /** Returns a verifier for blocks that this process has checked against the same table. It still detects truncation. */
+    public BlockVerifier forVerifiedBlocks() {
+        return new BlockVerifier(table, chunkLength, wanted, false);
     }
 
     /** Returns the index of the block that contains the first byte of the range. */
@@ -95,7 +102,7 @@ public final class BlockVerifier extends GraphStage<FlowShape<ByteString, ByteSt
 
         /** Consumes a buffer. Returns the newly verified bytes that lie within the requested range. */
         ByteString next(ByteString bytes) {
-            int checked = verifyBlocks(bytes);
+            int checked = checksBlocks ? verifyBlocks(bytes) : bytes.size();
             if (checked == 0) {
                 unchecked = unchecked.concat(bytes);
                 return ByteString.emptyByteString();

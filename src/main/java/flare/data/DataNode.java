@@ -124,9 +124,19 @@ public interface DataNode extends CopyProvider {
      * @param crcs the stored checksums of all blocks; the caller must verify them against the chunk's record
      * @param bytes the requested blocks; the caller must run or cancel this source
      * @param buffered the same bytes if they are already in memory, in which case {@code bytes} need not be run
+     * @param isVerified true if this process has already checked each emitted block against {@code crcs}
      */
     record CopyContent(
-            long chunkLength, BlockCrcs crcs, Source<ByteString, NotUsed> bytes, Optional<ByteString> buffered) {
+            long chunkLength,
+            BlockCrcs crcs,
+            Source<ByteString, NotUsed> bytes,
+            Optional<ByteString> buffered,
+            boolean isVerified) {
+
+        public CopyContent(
+                long chunkLength, BlockCrcs crcs, Source<ByteString, NotUsed> bytes, Optional<ByteString> buffered) {
+            this(chunkLength, crcs, bytes, buffered, false);
+        }
 
         public CopyContent(long chunkLength, BlockCrcs crcs, Source<ByteString, NotUsed> bytes) {
             this(chunkLength, crcs, bytes, Optional.empty());
@@ -135,6 +145,10 @@ public interface DataNode extends CopyProvider {
         public static CopyContent buffered(long chunkLength, BlockCrcs crcs, ByteString bytes) {
             return new CopyContent(
                     chunkLength, crcs, bytes.isEmpty() ? Source.empty() : Source.single(bytes), Optional.of(bytes));
+        }
+
+        public CopyContent asVerified() {
+            return new CopyContent(chunkLength, crcs, bytes, buffered, true);
         }
     }
 

@@ -1,8 +1,10 @@
 package flare.data.store;
 
+import flare.chunk.BlockCrcs;
 import flare.data.CorruptChunkException;
 import flare.data.DataNode.CopyContent;
 import flare.data.DataNode.CopyReceipt;
+import flare.data.DataNodeException;
 import flare.data.disk.DiskThreads;
 import flare.data.pack.PackedCopy;
 import flare.model.ChunkId;
@@ -38,10 +40,11 @@ final class ChunkReads {
                     new IllegalArgumentException("Invalid block range: first " + firstBlock + ", count " + blocks));
         }
         return threads.call(() -> copies.read(chunk, copy -> content(copy, firstBlock, blocks), () -> {
-            try (ChunkReader reader = files.open(chunk)) {
-                return content(chunk, reader, firstBlock, blocks);
-            }
-        }));
+                    try (ChunkReader reader = files.open(chunk)) {
+                        return content(chunk, reader, firstBlock, blocks);
+                    }
+                })
+                .asVerified());
     }
 
     private static CopyContent content(PackedCopy copy, int firstBlock, int blocks) {
@@ -67,8 +70,11 @@ final class ChunkReads {
             byte[] bytes = from == to ? new byte[0] : reader.read(from, to - from);
             return CopyContent.buffered(length, reader.crcs(), ByteString.fromArrayUnsafe(bytes));
         }
+        BlockCrcs crcs = reader.crcs();
         return new CopyContent(
-                length, reader.crcs(), Source.fromGraph(new ChunkSource(() -> new OpenFile(chunk), from, to, threads)));
+                length,
+                crcs,
+                Source.fromGraph(new ChunkSource(() -> new OpenFile(chunk, length, crcs), from, to, threads)));
     }
 
     CompletionStage<CopyReceipt> verify(ChunkId chunk) {
@@ -86,9 +92,14 @@ final class ChunkReads {
         private final ChunkId chunk;
         private final ChunkReader reader;
 
-        OpenFile(ChunkId chunk) {
+        OpenFile(ChunkId chunk, long length, BlockCrcs crcs) {
             this.chunk = chunk;
             this.reader = copies.readFile(chunk, () -> files.open(chunk));
+            if (reader.receipt().length() != length || !reader.crcs().equals(crcs)) {
+                close();
+                throw new DataNodeException(
+                        DataNodeException.Kind.CORRUPT, "The copy of chunk " + chunk + " has changed during the read");
+            }
         }
 
         @Override

@@ -129,7 +129,8 @@ final class CopyReader {
                 throw new CorruptBlockException(
                         "expected " + chunk.length() + " bytes, found " + content.chunkLength());
             }
-            BlockVerifier verifier = BlockVerifier.of(content.crcs(), chunk.length(), chunk.crc32c(), wanted);
+            BlockVerifier complete = BlockVerifier.of(content.crcs(), chunk.length(), chunk.crc32c(), wanted);
+            BlockVerifier verifier = content.isVerified() ? complete.forVerifiedBlocks() : complete;
             Optional<ByteString> checked = content.buffered().map(verifier::verify);
             return new OpenCopy(
                     id,

@@ -86,6 +86,17 @@ class FileChunkStoreTest {
     }
 
     @Test
+    void aReadFailsIfAnotherCopyReplacesTheOneWhoseChecksumsItReturned() {
+        fixture.put(store, CHUNK, bytes(new Random(1), 1 << 20));
+        var opened = await(store.read(CHUNK, 0, Integer.MAX_VALUE));
+        assertThat(opened.isVerified()).isTrue();
+        await(store.delete(CHUNK, 1));
+        fixture.put(store, CHUNK, bytes(new Random(2), 1 << 20));
+
+        assertThat(kind(() -> await(opened.bytes().run(fixture.system)))).isEqualTo(Kind.CORRUPT);
+    }
+
+    @Test
     void readsAnyRangeOfBlocks() {
         byte[] content = bytes(new Random(3), 9 * BlockCrcs.BLOCK_BYTES + 77);
         fixture.put(store, CHUNK, content);
