@@ -1,7 +1,6 @@
 package flare;
 
 import flare.cli.FlareCommand;
-import flare.cli.migrate.ImportCommand;
 import flare.config.Settings;
 import flare.node.Await;
 import flare.node.Node;
@@ -38,21 +37,13 @@ public final class Flare implements AutoCloseable {
 
     /** Runs the command line. */
     public static void main(String[] arguments) {
-        boolean isImport = arguments.length > 0 && arguments[0].equals("import");
-        System.exit(
-                isImport
-                        ? runImport(arguments)
-                        : FlareCommand.create(new ServerCommand()).execute(arguments));
-    }
-
-    private static int runImport(String[] arguments) {
-        int status = FlareCommand.create(new ImportCommand()).execute(arguments);
+        int status = FlareCommand.create(new ServerCommand()).execute(arguments);
         // Stop the threads of all HTTP clients, because the JVM delays its exit by 300 ms while a thread waits in
         // native code. Java 17 has no method that closes an HttpClient.
         Thread.getAllStackTraces().keySet().stream()
                 .filter(thread -> thread.getName().startsWith("HttpClient-"))
                 .forEach(Thread::interrupt);
-        return status;
+        System.exit(status);
     }
 
     /**

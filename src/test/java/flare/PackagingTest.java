@@ -81,6 +81,21 @@ class PackagingTest {
                 .isEqualTo(limited);
     }
 
+    @ParameterizedTest
+    @CsvSource({"status, true", "version, true", "server, false", "cluster, false", "import, false", "fsck, false"})
+    void onlyShortCommandsPreferAQuickStartToPeakSpeed(String command, boolean isShort) throws Exception {
+        write("flare.aot", "");
+        write("commands.aot", "");
+        write("runtime/release", "JAVA_VERSION=\"25.0.3\"\n");
+        write("runtime/bin/java", "#!/bin/sh\necho \"$@\"\n");
+
+        String arguments = run(
+                "bash", write("bin/flare", Files.readString(Path.of("flare"))).toString(), command);
+
+        assertThat(arguments).contains(isShort ? "/commands.aot" : "/flare.aot");
+        assertThat(arguments.contains("-XX:TieredStopAtLevel=1")).isEqualTo(isShort);
+    }
+
     /** A chart cannot read files outside its directory, so it has copies. */
     @Test
     void theHelmChartHasTheCurrentAlertsAndVersion() throws IOException {
@@ -176,7 +191,7 @@ class PackagingTest {
     private String javaArguments(String variable) throws IOException, InterruptedException {
         write("runtime/bin/java", "#!/bin/sh\necho \"$@\"\n");
         Path launcher = write("bin/flare", Files.readString(Path.of("flare")));
-        return run("env", "FLARE_JAVA_OPTS=", variable, "bash", launcher.toString(), "status");
+        return run("env", "FLARE_JAVA_OPTS=", variable, "bash", launcher.toString(), "server");
     }
 
     private Path write(String name, String text) throws IOException {

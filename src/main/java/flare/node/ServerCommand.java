@@ -44,8 +44,6 @@ import picocli.CommandLine.Spec;
         })
 public final class ServerCommand implements Callable<Integer> {
 
-    private static final Logger LOG = LoggerFactory.getLogger(ServerCommand.class);
-
     @Spec
     @SuppressWarnings("NullAway.Init") // set by picocli
     private CommandSpec spec;
@@ -87,6 +85,11 @@ public final class ServerCommand implements Callable<Integer> {
         }
     }
 
+    /** A constant would initialize the logging library for every command. */
+    private static Logger log() {
+        return LoggerFactory.getLogger(ServerCommand.class);
+    }
+
     @Override
     public Integer call() throws InterruptedException {
         PrintWriter out = spec.commandLine().getOut();
@@ -105,7 +108,7 @@ public final class ServerCommand implements Callable<Integer> {
             List<DeclaredTarget> targets = minio.targets();
             rejectConflictWithDisks(directories, settings);
             Logging.configure(settings.log(), !settings.node().disks().isEmpty());
-            warnings.forEach(LOG::warn);
+            warnings.forEach(log()::warn);
             minio.beforeStart();
             minio.publishAdminPort();
             ShutdownStack shutdown = new ShutdownStack();
@@ -139,14 +142,14 @@ public final class ServerCommand implements Callable<Integer> {
             return e.isMisconfiguration() ? ExitCode.MISCONFIGURED : ExitCode.FAILURE;
         } catch (Error e) {
             // Return an exit code. Rethrowing would end only this thread, and other threads would keep the JVM alive.
-            LOG.error("Flare cannot start", e);
+            log().error("Flare cannot start", e);
             return ExitCode.FAILURE;
         }
     }
 
     /** Halts the JVM at once, because its state cannot be trusted. A restart recovers from the Raft log. */
     private static void halt(Throwable failure) {
-        LOG.error("Fatal error; Flare is exiting", failure);
+        log().error("Fatal error; Flare is exiting", failure);
         Runtime.getRuntime().halt(ExitCode.HALTED);
     }
 
