@@ -55,6 +55,8 @@ class CatchUpAppenderTest {
     private final RaftPeer behind = peer("behind");
     private final RaftGroup group = RaftGroup.valueOf(RaftGroupId.randomId(), current, behind);
 
+    private long matchIndex = RaftLog.INVALID_LOG_INDEX;
+
     @TempDir
     Path root;
 
@@ -69,6 +71,23 @@ class CatchUpAppenderTest {
             assertThat(log.get(COMMON_ENTRIES))
                     .isEqualTo(
                             leader.getDivision(group.getGroupId()).getRaftLog().get(COMMON_ENTRIES));
+        }
+    }
+
+    @Test
+    void announcesACommitOnceTheFollowerHasTheEntry() throws IOException {
+        try (RaftServer server = start(current, LAST_TERM, 1)) {
+            CatchUpAppender appender = new CatchUpAppender(
+                    server.getDivision(group.getGroupId()), fakeLeader(), emptyFollower(() -> {}), new LogAppenders());
+
+            appender.announceCommit(2);
+
+            for (matchIndex = 1; matchIndex <= 2; matchIndex++) {
+                assertThat(appender.shouldSendAppendEntries()).isTrue();
+                assertThat(appender.getHeartbeatWaitTimeMs() == 0)
+                        .as("a heartbeat is due")
+                        .isEqualTo(matchIndex == 2);
+            }
         }
     }
 
@@ -165,7 +184,8 @@ class CatchUpAppenderTest {
             case "getId" -> behind.getId();
             case "getName" -> behind.toString();
             case "getNextIndex", "getSnapshotIndex" -> 0L;
-            case "getMatchIndex" -> RaftLog.INVALID_LOG_INDEX;
+            case "getMatchIndex" -> matchIndex;
+            case "getCommitIndex" -> RaftLog.INVALID_LOG_INDEX;
             case "getLastHeartbeatSendTime" -> Timestamp.currentTime();
             case "getLastRpcResponseTime" -> {
                 onHeartbeatCheck.run();
