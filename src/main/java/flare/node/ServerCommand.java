@@ -85,7 +85,7 @@ public final class ServerCommand implements Callable<Integer> {
         }
     }
 
-    /** A constant would initialize the logging library for every command. */
+    /** Looks up the logger lazily, because every command loads this class and logging is slow to initialize. */
     private static Logger log() {
         return LoggerFactory.getLogger(ServerCommand.class);
     }

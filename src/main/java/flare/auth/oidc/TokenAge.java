@@ -25,7 +25,7 @@ record TokenAge(long issuedMillis, boolean isEstimated, TokenCutoffs cutoffs) {
                 users.findTokenCutoffs(token.provider().name(), token.claims().subject(), user));
     }
 
-    /** Considers only the removal of the subject's user, for a subject that has no user and needs none. */
+    /** Compares the token with the removal of the subject's former user, if there was one. */
     static CompletionStage<TokenAge> sinceRemoval(Providers.Verified token, UserService users) {
         return of(
                 token,

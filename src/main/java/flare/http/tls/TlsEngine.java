@@ -14,7 +14,7 @@ final class TlsEngine {
 
     private static final ByteBuffer NOTHING = ByteBuffer.allocate(0);
 
-    /** The maximum size of a result. It has room for the records of one read from a socket or a disk. */
+    /** The size of the output buffer. It fits the data of one socket or disk read, plus the TLS overhead. */
     private static final int RESULT_BYTES = 320 * 1024;
 
     private static final int HEADER_BYTES = 5;

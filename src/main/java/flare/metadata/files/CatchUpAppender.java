@@ -52,7 +52,10 @@ final class CatchUpAppender extends GrpcLogAppender {
         }
     }
 
-    /** Sends a heartbeat once the follower has acknowledged all entries. An earlier one would not commit any there. */
+    /**
+     * Schedules a heartbeat with the commit index. It is deferred while appends are pending, because the follower would
+     * not advance its commit index then.
+     */
     void announceCommit(long index) {
         if (getFollower().getCommitIndex() < index) {
             awaitedCommit.accumulateAndGet(index, Math::max);

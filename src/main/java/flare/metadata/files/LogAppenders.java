@@ -13,7 +13,7 @@ public final class LogAppenders {
 
     private final Map<String, CatchUpAppender> running = new ConcurrentHashMap<>();
 
-    /** Makes the Ratis server with these parameters register its appenders here. */
+    /** Adds this registry to a Ratis server's parameters, so that its log appenders can register themselves. */
     public Parameters attachTo(Parameters parameters) {
         parameters.put(KEY, this, LogAppenders.class);
         return parameters;

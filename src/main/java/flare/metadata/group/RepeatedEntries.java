@@ -51,7 +51,7 @@ final class RepeatedEntries implements ServerInterceptor {
                         super.onMessage((Q) adjust(request, lastIndexByCall));
                     }
                 } else if (message instanceof InstallSnapshotRequestProto) {
-                    // The same applies to the check of SnapshotInterceptor.
+                    // Prevent appends between SnapshotInterceptor's check and the installation of the chunk.
                     synchronized (RepeatedEntries.this) {
                         super.onMessage(message);
                     }

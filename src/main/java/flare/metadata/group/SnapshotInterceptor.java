@@ -33,7 +33,10 @@ final class SnapshotInterceptor extends RejectingInterceptor {
                 : division.get().filter(peer -> isOutdated(request, peer)).map(peer -> "The snapshot is outdated");
     }
 
-    /** Returns true if the sender is no longer the leader, or if a later configuration is committed or came from it. */
+    /**
+     * Returns true if the request has a stale term or a superseded configuration. A newer local configuration supersedes
+     * the request's only if it is committed or was appended by the same leader.
+     */
     private static boolean isOutdated(InstallSnapshotRequestProto request, RaftServer.Division peer) {
         long configuration = peer.getRaftConf().getLogEntryIndex();
         return request.getLeaderTerm() < peer.getInfo().getCurrentTerm()

@@ -30,7 +30,7 @@ final class ReadIndex {
     /** After this timeout, the caller commits an empty entry instead, so that one silent peer cannot block reads. */
     static final Duration TIMEOUT = Duration.ofMillis(500);
 
-    /** A read waits this long for the expected message before it asks all peers. */
+    /** How long a read waits for a confirmation or a commit notification before it contacts all peers. */
     static final Duration HEDGE_DELAY = Duration.ofMillis(50);
 
     private static final Message TERM = Message.valueOf("term");
@@ -54,7 +54,7 @@ final class ReadIndex {
         /** Returns true if the peer runs in this process, so that a query needs no message. */
         boolean isLocal(RaftPeer peer);
 
-        /** Tells a follower soon that the entry is committed. */
+        /** Schedules a heartbeat that tells the follower that {@code index} is committed. */
         void announceCommit(String follower, long index);
 
         /** Sends a request, which the peer handles in {@link ReadIndex#handle}. */
