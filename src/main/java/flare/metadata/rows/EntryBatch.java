@@ -32,6 +32,9 @@ import org.rocksdb.WriteBatchWithIndex;
  */
 public final class EntryBatch implements RowReader, AutoCloseable {
 
+    /** Up to this many saved outcomes are deleted by key, which is cheaper than a scan for those that exist. */
+    private static final int MAX_BLIND_DELETES = 256;
+
     private final Store store;
     private final WriteBatchWithIndex batch = new WriteBatchWithIndex(true);
     private final CountersRow.Builder counters;
@@ -43,6 +46,8 @@ public final class EntryBatch implements RowReader, AutoCloseable {
     private final Map<NodeId, UsageRow.Builder> usages = new TreeMap<>();
     private final Set<Family> listedDeleted = EnumSet.noneOf(Family.class);
     private final Set<Family> changed = EnumSet.noneOf(Family.class);
+
+    private boolean written;
 
     public EntryBatch(Store store) {
         this.store = store;
@@ -57,12 +62,18 @@ public final class EntryBatch implements RowReader, AutoCloseable {
     }
 
     @Override
+    public <T> @Nullable T read(Family family, byte[] key, Parser<T> parser) {
+        return store.rowCache.get(family, key, () -> RowReader.super.read(family, key, parser));
+    }
+
+    @Override
     public RowScan scan(Family family, byte[] from, byte[] to) {
         return store.scan(batch, family, from, to);
     }
 
     public void put(Family family, byte[] key, byte[] value) {
         changed.add(family);
+        store.rowCache.invalidate(family, key);
         try {
             batch.put(store.writeHandle(family), key, value);
         } catch (RocksDBException e) {
@@ -72,10 +83,12 @@ public final class EntryBatch implements RowReader, AutoCloseable {
 
     public void put(Family family, byte[] key, MessageLite row) {
         put(family, key, row.toByteArray());
+        store.rowCache.put(family, key, row);
     }
 
     public void delete(Family family, byte[] key) {
         changed.add(family);
+        store.rowCache.invalidate(family, key);
         if (family.isListed()) {
             listedDeleted.add(family);
         }
@@ -192,7 +205,7 @@ public final class EntryBatch implements RowReader, AutoCloseable {
             long from = firstSavedResults.getOrDefault(id, 0L);
             long to = session.getClosed() ? Long.MAX_VALUE : session.getLowestUnanswered();
             if (from < to) {
-                deleteAll(Family.RESULT, Keys.result(id, from), Keys.result(id, to));
+                deleteResults(id, from, to);
             }
             if (session.getClosed()) {
                 delete(Family.SESSION, Keys.number(id));
@@ -204,6 +217,16 @@ public final class EntryBatch implements RowReader, AutoCloseable {
         buckets.forEach((id, bucket) -> put(Family.BUCKET, Keys.number(id), bucket.build()));
         usages.forEach((node, usage) -> put(Family.USAGE, Keys.node(node), usage.build()));
         put(Family.META, Keys.COUNTERS, counters.build());
+    }
+
+    private void deleteResults(long session, long from, long to) {
+        if (to - from > MAX_BLIND_DELETES) {
+            deleteAll(Family.RESULT, Keys.result(session, from), Keys.result(session, to));
+            return;
+        }
+        for (long sequence = from; sequence < to; sequence++) {
+            delete(Family.RESULT, Keys.result(session, sequence));
+        }
     }
 
     /** Deletes a range row by row. Use this only for ranges with a bounded number of rows. */
@@ -229,6 +252,7 @@ public final class EntryBatch implements RowReader, AutoCloseable {
         put(Family.META, Keys.POSITION, position);
         try {
             store.write(batch, listedDeleted);
+            written = true;
         } catch (RocksDBException e) {
             throw Store.failure("Cannot write entry " + position.getIndex() + " to the metadata store", e);
         }
@@ -236,6 +260,9 @@ public final class EntryBatch implements RowReader, AutoCloseable {
 
     @Override
     public void close() {
+        if (!written) {
+            store.rowCache.clear();
+        }
         batch.close();
     }
 }

@@ -128,6 +128,8 @@ public final class Store implements AutoCloseable {
      */
     final Object familyCreation = new Object();
 
+    final RowCache rowCache = new RowCache();
+
     private final ColumnFamilyOptions queueOptions;
     private final ReadOptions latest = new ReadOptions();
     private final WriteOptions unlogged = new WriteOptions().setDisableWAL(true);

@@ -73,8 +73,8 @@ final class ClusterCommands {
 
     @Nullable
     ClusterState cluster() {
-        byte[] row = batch.get(Family.META, Keys.CLUSTER);
-        return row == null ? null : ValueCodec.decode(EntryBatch.parse(Family.META, row, ClusterValue.parser()));
+        ClusterValue row = batch.read(Family.META, Keys.CLUSTER, ClusterValue.parser());
+        return row == null ? null : ValueCodec.decode(row);
     }
 
     ClusterState set(Command.SetClusterSettings set) {

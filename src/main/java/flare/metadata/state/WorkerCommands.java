@@ -75,14 +75,12 @@ public final class WorkerCommands {
 
     /** Returns true if the {@code copies} setting was ever changed. If so, a process may still use the old value. */
     boolean haveCopiesChanged() {
-        return batch.get(Family.META, Keys.worker(WorkerCursor.POLICY)) != null;
+        return batch.read(Family.META, Keys.worker(WorkerCursor.POLICY), WorkerRow.parser()) != null;
     }
 
     private WorkerRow.Builder row(String worker) {
-        byte[] row = batch.get(Family.META, Keys.worker(worker));
-        return row == null
-                ? WorkerRow.newBuilder()
-                : EntryBatch.parse(Family.META, row, WorkerRow.parser()).toBuilder();
+        WorkerRow row = batch.read(Family.META, Keys.worker(worker), WorkerRow.parser());
+        return row == null ? WorkerRow.newBuilder() : row.toBuilder();
     }
 
     private void put(String worker, WorkerRow.Builder row) {
