@@ -163,9 +163,16 @@ class ArchitectureTest {
                             + "ReclaimReport|Rebalance|RebalanceReport"
                             + "|Scrub|ScrubReport|ScrubPass|DiskFsck|DiskReport|NodeMapFeed)(\\$.*)?"))));
 
+    /** The exception uses only the TLS library that Ratis ships. */
     @ArchTest
-    static final ArchRule RATIS_IS_USED_ONLY_FOR_THE_LOG =
-            onlyIn("org.apache.ratis..", "flare.metadata.raft", "flare.metadata.group", "flare.metadata.files");
+    static final ArchRule RATIS_IS_USED_ONLY_FOR_THE_LOG = noClasses()
+            .that()
+            .resideOutsideOfPackages("flare.metadata.raft", "flare.metadata.group", "flare.metadata.files")
+            .and()
+            .doNotHaveSimpleName("NativeTls")
+            .should()
+            .dependOnClassesThat()
+            .resideInAPackage("org.apache.ratis..");
 
     /** A server that derives neither certificates nor MinIO's keys must not pay for loading this large, signed library. */
     @ArchTest

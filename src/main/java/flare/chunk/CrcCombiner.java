@@ -66,10 +66,9 @@ public final class CrcCombiner {
         long product = 0;
         long shifted = b;
         for (int bit = bits - 1; bit >= 0; bit--) {
-            if ((a >>> bit & 1) != 0) {
-                product ^= shifted;
-            }
-            shifted = (shifted & 1) != 0 ? (shifted >>> 1) ^ polynomial : shifted >>> 1;
+            // Masks replace branches, which the processor could not predict.
+            product ^= shifted & -(a >>> bit & 1);
+            shifted = (shifted >>> 1) ^ (polynomial & -(shifted & 1));
         }
         return product;
     }

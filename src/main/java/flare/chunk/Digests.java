@@ -96,7 +96,7 @@ public final class Digests
 
         private void hash(ByteString bytes, MessageDigest digest) {
             if (bytes.isCompact()) {
-                digest.update(bytes.toArrayUnsafe());
+                digest.update(bytes.compact().toArrayUnsafe());
             } else {
                 for (ByteBuffer buffer : bytes.getByteBuffers()) {
                     digest.update(buffer);

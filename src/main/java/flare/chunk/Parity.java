@@ -20,7 +20,7 @@ public final class Parity {
 
     private int offset;
 
-    /** Allocates {@code count} parity shards for data shards of at most {@code maxShardBytes}. */
+    /** Creates an encoder with {@code count} parity shards for data shards of at most {@code maxShardBytes}. */
     public Parity(int count, int maxShardBytes) {
         sums = new ShardBuffer[count];
         Arrays.setAll(sums, parity -> new ShardBuffer(maxShardBytes));

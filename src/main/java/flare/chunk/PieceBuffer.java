@@ -1,5 +1,6 @@
 package flare.chunk;
 
+import flare.util.memory.BufferPool;
 import org.apache.pekko.util.ByteString;
 
 /**
@@ -22,7 +23,7 @@ final class PieceBuffer {
     void add(ByteString bytes) {
         if (bytes.size() >= CHAINED_FROM_BYTES) {
             chainGathered();
-            chained = chained.concat(bytes);
+            chained = BufferPool.concat(chained, bytes);
         } else {
             gather(bytes);
         }

@@ -16,7 +16,7 @@ public final class RunningCrc {
 
     public void update(ByteString bytes, int from, int count) {
         if (bytes.isCompact()) {
-            crc.update(bytes.toArrayUnsafe(), from, count);
+            crc.update(bytes.compact().toArrayUnsafe(), from, count);
         } else {
             for (ByteBuffer buffer : bytes.slice(from, from + count).getByteBuffers()) {
                 crc.update(buffer);

@@ -1,5 +1,6 @@
 package flare.chunk;
 
+import flare.util.memory.BufferPool;
 import java.util.Objects;
 import org.apache.pekko.util.ByteString;
 
@@ -10,7 +11,8 @@ import org.apache.pekko.util.ByteString;
  */
 public final class ShardBuffer {
 
-    static final int SEGMENT_BYTES = 256 * 1024;
+    /** The length of the arrays. {@link BufferPool} can reuse one only if it is passed on as a single element. */
+    public static final int SEGMENT_BYTES = 256 * 1024;
 
     private final byte[][] segments;
     private final int capacity;
@@ -18,9 +20,6 @@ public final class ShardBuffer {
     public ShardBuffer(int capacity) {
         this.capacity = capacity;
         this.segments = new byte[(capacity + SEGMENT_BYTES - 1) / SEGMENT_BYTES][];
-        for (int i = 0; i < segments.length; i++) {
-            segments[i] = new byte[Math.min(SEGMENT_BYTES, capacity - i * SEGMENT_BYTES)];
-        }
     }
 
     public int capacity() {
@@ -34,7 +33,7 @@ public final class ShardBuffer {
             int at = offset + done;
             int count = Math.min(source.size() - done, SEGMENT_BYTES - at % SEGMENT_BYTES);
             GaloisField.multiplyAdd(
-                    factor, source.slice(done, done + count), segments[at / SEGMENT_BYTES], at % SEGMENT_BYTES);
+                    factor, source.slice(done, done + count), segment(at / SEGMENT_BYTES), at % SEGMENT_BYTES);
             done += count;
         }
     }
@@ -44,17 +43,25 @@ public final class ShardBuffer {
         Objects.checkFromIndexSize(offset, length, capacity);
         for (int at = offset; at < offset + length; ) {
             int count = Math.min(offset + length - at, SEGMENT_BYTES - at % SEGMENT_BYTES);
-            GaloisField.timesTwo(segments[at / SEGMENT_BYTES], at % SEGMENT_BYTES, count);
+            GaloisField.timesTwo(segment(at / SEGMENT_BYTES), at % SEGMENT_BYTES, count);
             at += count;
         }
     }
 
-    /** Returns the bytes without copying them. The buffer must not be changed afterward. */
+    /** Returns the bytes without copying them. The buffer must not be used afterward. */
     public ByteString toByteString() {
         ByteString all = ByteString.emptyByteString();
-        for (byte[] segment : segments) {
-            all = all.concat(ByteString.fromArrayUnsafe(segment));
+        for (int index = 0; index < segments.length; index++) {
+            all = all.concat(BufferPool.track(segment(index)));
         }
         return all;
+    }
+
+    /** Allocates a segment just before its first use, so that it is still in the CPU cache then. */
+    private byte[] segment(int index) {
+        if (segments[index] == null) {
+            segments[index] = BufferPool.takeZeroed(Math.min(SEGMENT_BYTES, capacity - index * SEGMENT_BYTES));
+        }
+        return segments[index];
     }
 }

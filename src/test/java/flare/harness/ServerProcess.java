@@ -30,8 +30,12 @@ final class ServerProcess implements AutoCloseable {
     private final Path directory;
     private final Map<String, String> settings = new LinkedHashMap<>();
     /** The processes live for only seconds, so the optimizing JIT compiler would cost more than it saves. */
-    private final List<String> jvmOptions = new ArrayList<>(
-            List.of("-Xmx256m", "-XX:MetaspaceSize=128m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"));
+    private final List<String> jvmOptions = new ArrayList<>(List.of(
+            "-Xmx256m",
+            "-ea:flare.util.memory.BufferPool",
+            "-XX:MetaspaceSize=128m",
+            "-XX:+UseSerialGC",
+            "-XX:TieredStopAtLevel=1"));
 
     private final Map<String, String> environment = new LinkedHashMap<>();
     private final List<String> arguments = new ArrayList<>();

@@ -40,28 +40,8 @@ class DegradedReadTest extends StripeFixture {
 
     private static final Optional<ByteRange> FIRST_SHARD = Optional.of(new ByteRange(0, CHUNK_BYTES));
 
-    private static void assertRange(ObjectFixture flare, byte[] content, int from, int length) {
-        byte[] read = flare.get(Optional.of(new ByteRange(from, length)));
-        assertThat(Arrays.mismatch(read, Arrays.copyOfRange(content, from, from + length)))
-                .as("first wrong byte of %s bytes from %s, seed %s", length, from, Seed.VALUE)
-                .isEqualTo(-1);
-    }
-
-    private static void assertRanges(ObjectFixture flare, byte[] content, Random random) {
-        assertRange(flare, content, 0, content.length);
-        assertRange(flare, content, content.length - 1, 1);
-        for (int start = 0; start < content.length; start += CHUNK_BYTES) {
-            int from = start + random.nextInt(Math.min(CHUNK_BYTES, content.length - start));
-            assertRange(flare, content, from, 1 + random.nextInt(Math.min(100_000, content.length - from)));
-        }
-    }
-
     private static Fault faultOfGet(ObjectFixture flare, Optional<ByteRange> range) {
         return fault(flare.service.get(BUCKET, KEY, info -> range));
-    }
-
-    private static long blocksRead(ObjectFixture flare) {
-        return flare.nodes.stream().mapToLong(node -> node.readBlocks.get()).sum();
     }
 
     @Test
@@ -329,13 +309,14 @@ class DegradedReadTest extends StripeFixture {
     @Test
     void downloadsTakeTurnsWhenMemoryIsShort() {
         ObjectFixture flare = storedInStripes();
-        for (int node : new int[] {2, 3}) {
-            flare.node(node).down = true;
-            flare.unresponsive.add(new NodeId(node));
-        }
+        flare.node(2).down = true;
+        flare.node(3).down = true;
         Optional<ByteRange> range = Optional.of(new ByteRange(CHUNK_BYTES - 1, 2 * CHUNK_BYTES));
+        // The nodes count as unresponsive only after the downloads have begun, so that each shard is reconstructed
+        // separately.
         List<ObjectRead> reads =
                 IntStream.range(0, 20).mapToObj(read -> flare.open(range)).toList();
+        flare.unresponsive.addAll(List.of(new NodeId(2), new NodeId(3)));
         MemoryBudget heap = flare.environment.heap();
         Reservation others = heap.reserve(heap.available());
         flare.node(6).opensAfter = new CompletableFuture<>();

@@ -12,6 +12,7 @@ import flare.config.ObjectSettings.Etag;
 import flare.metadata.Command;
 import flare.metadata.Command.NewContent;
 import flare.metadata.Query;
+import flare.model.ByteRange;
 import flare.model.ByteSize;
 import flare.model.ChunkId;
 import flare.model.NodeId;
@@ -19,11 +20,14 @@ import flare.model.layout.ChunkRecord;
 import flare.model.layout.Coding;
 import flare.model.layout.Shard;
 import flare.model.layout.Stripe;
+import flare.testing.Seed;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Random;
 import java.util.function.UnaryOperator;
 import org.apache.pekko.util.ByteString;
 import org.junit.jupiter.api.AfterEach;
@@ -176,6 +180,26 @@ abstract class StripeFixture extends ReadFixture {
                 .filter(shard -> shard.nodes().isEmpty())
                 .map(shard -> shard.id().ordinal())
                 .toList();
+    }
+
+    static void assertRange(ObjectFixture flare, byte[] content, int from, int length) {
+        byte[] read = flare.get(Optional.of(new ByteRange(from, length)));
+        assertThat(Arrays.mismatch(read, Arrays.copyOfRange(content, from, from + length)))
+                .as("first wrong byte of %s bytes from %s, seed %s", length, from, Seed.VALUE)
+                .isEqualTo(-1);
+    }
+
+    static void assertRanges(ObjectFixture flare, byte[] content, Random random) {
+        assertRange(flare, content, 0, content.length);
+        assertRange(flare, content, content.length - 1, 1);
+        for (int start = 0; start < content.length; start += CHUNK_BYTES) {
+            int from = start + random.nextInt(Math.min(CHUNK_BYTES, content.length - start));
+            assertRange(flare, content, from, 1 + random.nextInt(Math.min(100_000, content.length - from)));
+        }
+    }
+
+    static long blocksRead(ObjectFixture flare) {
+        return flare.nodes.stream().mapToLong(node -> node.readBlocks.get()).sum();
     }
 
     static double reconstructions(ObjectFixture flare, String outcome) {

@@ -124,6 +124,12 @@ public final class LocalDisk implements Disk {
 
     @Override
     public Space space(Path directory) throws IOException {
+        Space space =
+                new Space(directory.toFile().getTotalSpace(), directory.toFile().getUsableSpace());
+        if (space.total() > 0 && space.usable() > 0) {
+            return space;
+        }
+        // A zero may mean an error. A FileStore reports the cause, but finding it requires parsing the mount table.
         FileStore store = Files.getFileStore(directory);
         return new Space(store.getTotalSpace(), store.getUsableSpace());
     }
@@ -159,6 +165,9 @@ public final class LocalDisk implements Disk {
 
     private final class LocalFile implements DiskFile {
 
+        /** Shorter reads use the JDK's temporary buffers, which then stay small. */
+        private static final int MIN_POOLED_READ_BYTES = 64 * 1024;
+
         private final Path path;
         private final FileChannel channel;
 
@@ -182,7 +191,17 @@ public final class LocalDisk implements Disk {
 
         @Override
         public int read(ByteBuffer into, long position) throws IOException {
-            return channel.read(into, position);
+            if (into.isDirect() || into.remaining() < MIN_POOLED_READ_BYTES) {
+                return channel.read(into, position);
+            }
+            ByteBuffer buffer = DirectBuffers.take();
+            try {
+                int count = channel.read(buffer.limit(Math.min(buffer.capacity(), into.remaining())), position);
+                into.put(buffer.flip());
+                return count;
+            } finally {
+                DirectBuffers.release(buffer);
+            }
         }
 
         @Override

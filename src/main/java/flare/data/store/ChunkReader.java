@@ -9,6 +9,7 @@ import flare.data.disk.SystemErrors;
 import flare.data.store.ChunkFile.Footer;
 import flare.data.store.ChunkFile.Header;
 import flare.model.ChunkId;
+import flare.util.memory.BufferPool;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -107,7 +108,7 @@ final class ChunkReader implements Closeable {
 
     private static ByteBuffer read(Disk.DiskFile file, long position, int length)
             throws IOException, CorruptChunkException {
-        ByteBuffer bytes = ByteBuffer.allocate(length);
+        ByteBuffer bytes = ByteBuffer.wrap(BufferPool.take(length));
         try {
             while (bytes.hasRemaining()) {
                 if (file.read(bytes, position + bytes.position()) < 0) {
@@ -189,7 +190,7 @@ final class ChunkReader implements Closeable {
     /** Verifies the blocks from {@code from} (inclusive) to {@code to} (exclusive). */
     void verify(int from, int to) throws IOException, CorruptChunkException {
         for (int block = from; block < to; block += PIECE_BLOCKS) {
-            read(block, Math.min(PIECE_BLOCKS, to - block));
+            BufferPool.release(BufferPool.track(read(block, Math.min(PIECE_BLOCKS, to - block))));
         }
     }
 

@@ -66,7 +66,8 @@ final class ChunkReads {
                 suspects.remove(chunk);
             }
         }
-        if (to - from <= ChunkReader.PIECE_BLOCKS) {
+        // An unaligned range with the length of one piece spans one more block.
+        if (to - from <= ChunkReader.PIECE_BLOCKS + 1) {
             byte[] bytes = from == to ? new byte[0] : reader.read(from, to - from);
             return CopyContent.buffered(length, reader.crcs(), ByteString.fromArrayUnsafe(bytes));
         }

@@ -1,6 +1,7 @@
 package flare.data.store;
 
 import flare.data.DataNodeException;
+import flare.util.memory.BufferPool;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -59,7 +60,7 @@ final class ChunkSource extends GraphStage<SourceShape<ByteString>> {
         OpenCopy open();
     }
 
-    /** An open copy. Its methods report failures as {@link DataNodeException}. */
+    /** An open copy. Its methods report failures as {@link DataNodeException}, and keep no array that they return. */
     interface OpenCopy {
         byte[] read(int firstBlock, int blocks);
 
@@ -140,7 +141,7 @@ final class ChunkSource extends GraphStage<SourceShape<ByteString>> {
             if (cached.isPresent()) {
                 nextBlock = first + pieceBlocks;
                 // Deliver the piece asynchronously, so that a long download does not monopolize the thread.
-                onPieces.invoke(List.of(ByteString.fromArrayUnsafe(cached.get())));
+                onPieces.invoke(List.of(BufferPool.track(cached.get())));
                 return;
             }
             int blocks = Math.min(PIECES_AT_ONCE * ChunkReader.PIECE_BLOCKS, toBlock - first);
@@ -196,7 +197,7 @@ final class ChunkSource extends GraphStage<SourceShape<ByteString>> {
             }
             for (int done = 0; done < blocks; done += ChunkReader.PIECE_BLOCKS) {
                 int some = Math.min(ChunkReader.PIECE_BLOCKS, blocks - done);
-                pieces.add(ByteString.fromArrayUnsafe(copy.read(firstBlock + done, some)));
+                pieces.add(BufferPool.track(copy.read(firstBlock + done, some)));
             }
             return pieces;
         }

@@ -8,22 +8,22 @@ import flare.chunk.BlockCrcs;
 import flare.data.DataNode.CopyReceipt;
 import flare.data.DataNodeException;
 import flare.data.DataNodeException.Kind;
+import flare.data.disk.DirectBuffers;
 import flare.data.disk.Disk;
 import flare.data.disk.FailStopDisk;
 import flare.data.pack.PackedChunk;
 import flare.data.store.ChunkFile.Footer;
 import flare.data.store.ChunkFile.Header;
 import flare.data.store.ChunkStore.WriteSpec;
+import flare.util.memory.BufferPool;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.Arrays;
-import java.util.Deque;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.function.Supplier;
 import java.util.zip.CRC32C;
 import org.apache.pekko.util.ByteString;
@@ -38,15 +38,6 @@ final class ChunkWriter {
 
     /** The minimum size of a write system call. Incoming pieces are buffered until they exceed this size. */
     static final int WRITE_BYTES = 256 * 1024;
-
-    /** The buffer size, a multiple of the disk block size as direct I/O requires. */
-    private static final int BUFFER_BYTES = 2 * WRITE_BYTES + 64 * 1024;
-
-    /**
-     * A pool of idle buffers, at most one per disk thread. It is LIFO so that the next buffer is likely to be in the
-     * CPU cache. Thread-local buffers would often miss the cache, because successive writes run on different threads.
-     */
-    private static final Deque<ByteBuffer> IDLE_BUFFERS = new ConcurrentLinkedDeque<>();
 
     private final FailStopDisk disk;
     private final Supplier<Path> temporaries;
@@ -105,7 +96,7 @@ final class ChunkWriter {
         if (ended) {
             throw new DataNodeException(Kind.REFUSED, "The write of chunk " + header.chunk() + " was aborted");
         }
-        ByteBuffer buffer = takeBuffer();
+        ByteBuffer buffer = DirectBuffers.take();
         try {
             Disk.DiskFile out = openFile(buffer);
             appendTo(out, buffer, pieces);
@@ -114,7 +105,7 @@ final class ChunkWriter {
             abort();
             throw asUnchecked(e);
         } finally {
-            IDLE_BUFFERS.addFirst(buffer);
+            DirectBuffers.release(buffer);
         }
     }
 
@@ -149,7 +140,7 @@ final class ChunkWriter {
     }
 
     private CompletionStage<CopyReceipt> write(List<ByteString> pieces) throws IOException {
-        ByteBuffer buffer = takeBuffer();
+        ByteBuffer buffer = DirectBuffers.take();
         try {
             Disk.DiskFile out = openFile(buffer);
             appendTo(out, buffer, pieces);
@@ -160,7 +151,7 @@ final class ChunkWriter {
                     .install(Objects.requireNonNull(temporary), new IncomingCopy(header, receipt, table()))
                     .thenApply(durable -> receipt);
         } finally {
-            IDLE_BUFFERS.addFirst(buffer);
+            DirectBuffers.release(buffer);
         }
     }
 
@@ -171,13 +162,6 @@ final class ChunkWriter {
         } else {
             end();
         }
-    }
-
-    private static ByteBuffer takeBuffer() {
-        ByteBuffer idle = IDLE_BUFFERS.pollFirst();
-        return idle == null
-                ? ByteBuffer.allocateDirect(BUFFER_BYTES + Disk.BLOCK_BYTES).alignedSlice(Disk.BLOCK_BYTES)
-                : idle.clear();
     }
 
     /** Deletes the temporary file. Does nothing if the copy has been committed. */
@@ -231,6 +215,7 @@ final class ChunkWriter {
                     checksum(buffer, buffer.position() - taken);
                 }
             }
+            BufferPool.consumed(piece);
         }
     }
 

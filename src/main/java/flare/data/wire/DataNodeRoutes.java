@@ -14,6 +14,7 @@ import flare.data.DataNodeException;
 import flare.data.wire.NodeTarget.BlockRange;
 import flare.http.GuardHeaders;
 import flare.model.ChunkId;
+import flare.util.memory.BufferPool;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
@@ -229,6 +230,7 @@ final class DataNodeRoutes extends AllDirectives {
                         settings.stallTimeout().multipliedBy(BODY_STALLS),
                         ending -> bodyEnded.complete(ending == WatchedBody.Ending.COMPLETE)));
         return (declared.isPresent() ? body.via(verifyCrc32c(chunk, declared.get())) : body)
+                .map(BufferPool::markLastUse)
                 .runWith(node.put(chunk, length), system)
                 .exceptionallyCompose(failure -> bodyEnded
                         .completeOnTimeout(false, REJECTED_BODY_WAIT.toMillis(), TimeUnit.MILLISECONDS)
@@ -295,7 +297,9 @@ final class DataNodeRoutes extends AllDirectives {
         return response.withEntity(content.buffered()
                 .<ResponseEntity>map(bytes -> HttpEntities.create(ContentTypes.APPLICATION_OCTET_STREAM, bytes))
                 .orElseGet(() -> HttpEntities.create(
-                        ContentTypes.APPLICATION_OCTET_STREAM, to - from, cancelIfUnused(content.bytes()))));
+                        ContentTypes.APPLICATION_OCTET_STREAM,
+                        to - from,
+                        cancelIfUnused(content.bytes()).map(BufferPool::markLastUse))));
     }
 
     /** Cancels the source if it is not run within the stall timeout, which happens when the client disconnects. */

@@ -16,6 +16,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.ActorSystem;
+import org.apache.pekko.http.javadsl.model.HttpEntity;
 import org.apache.pekko.http.javadsl.model.HttpMethods;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
@@ -185,6 +186,9 @@ final class NodeCaller {
     }
 
     CompletionStage<String> text(HttpResponse response) {
+        if (response.entity() instanceof HttpEntity.Strict strict) {
+            return CompletableFuture.completedFuture(strict.getData().utf8String());
+        }
         return response.entity()
                 .withSizeLimit(MAX_JSON_BYTES)
                 .getDataBytes()

@@ -13,6 +13,7 @@ import flare.model.BlobId;
 import flare.model.ChunkId;
 import flare.telemetry.SyncTimes;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -52,7 +53,7 @@ final class NodeWire {
     static List<HttpHeader> receipt(CopyReceipt receipt) {
         return List.of(
                 RawHeader.create(CHUNK_LENGTH, Long.toString(receipt.length())),
-                RawHeader.create(CRC32C, String.format("%08x", receipt.crc32c())));
+                RawHeader.create(CRC32C, HexFormat.of().toHexDigits(receipt.crc32c())));
     }
 
     static CopyReceipt receipt(HttpMessage message) {

@@ -1,5 +1,6 @@
 package flare.http.socket;
 
+import flare.util.memory.BufferPool;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.StandardSocketOptions;
@@ -188,10 +189,8 @@ public final class SocketConnection {
             if (count <= 0) {
                 return count < 0 ? Signal.ENDED : null;
             }
-            byte[] bytes = new byte[count];
-            buffer.get(0, bytes);
             hold(count);
-            return new Received(ByteString.fromArrayUnsafe(bytes));
+            return new Received(BufferPool.copyOf(buffer.flip()));
         } catch (IOException e) {
             return new Failed(e);
         }

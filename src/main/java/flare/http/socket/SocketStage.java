@@ -2,6 +2,7 @@ package flare.http.socket;
 
 import flare.http.socket.SocketConnection.Event;
 import flare.http.socket.SocketConnection.Signal;
+import flare.util.memory.BufferPool;
 import java.io.IOException;
 import java.time.Duration;
 import org.apache.pekko.stream.Attributes;
@@ -62,7 +63,10 @@ final class SocketStage extends GraphStage<FlowShape<ByteString, ByteString>> {
     private final class Logic extends TimerGraphStageLogic {
 
         private final AsyncCallback<Event> events = createAsyncCallback(this::on);
+        private ByteString element = ByteString.emptyByteString();
+        /** The rest of {@link #element}. */
         private ByteString unwritten = ByteString.emptyByteString();
+
         private boolean readPending;
 
         /** The time of the last write progress: when new bytes arrived or the socket accepted some pending bytes. */
@@ -76,7 +80,8 @@ final class SocketStage extends GraphStage<FlowShape<ByteString, ByteString>> {
             setHandler(in, new AbstractInHandler() {
                 @Override
                 public void onPush() {
-                    unwritten = grab(in);
+                    element = grab(in);
+                    unwritten = element;
                     lastProgressNanos = System.nanoTime();
                     write();
                 }
@@ -154,7 +159,10 @@ final class SocketStage extends GraphStage<FlowShape<ByteString, ByteString>> {
             try {
                 int pending = unwritten.size();
                 unwritten = socket.write(unwritten);
-                if (!unwritten.isEmpty() && unwritten.size() < pending) {
+                if (unwritten.isEmpty()) {
+                    BufferPool.consumed(element);
+                    element = ByteString.emptyByteString();
+                } else if (unwritten.size() < pending) {
                     lastProgressNanos = System.nanoTime();
                 }
                 if (!unwritten.isEmpty()) {
@@ -199,6 +207,7 @@ final class SocketStage extends GraphStage<FlowShape<ByteString, ByteString>> {
         public void postStop() {
             // Release the data now, because a pending timer can keep a finished stage in memory for a long time.
             unwritten = ByteString.emptyByteString();
+            element = unwritten;
             if (!closed) {
                 socket.abort();
             }

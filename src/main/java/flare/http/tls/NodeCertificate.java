@@ -70,7 +70,11 @@ public final class NodeCertificate implements PortTls {
 
     @Override
     public SSLEngine engine() {
-        SSLEngine engine = certificate.current().context().createSSLEngine();
+        NodeKeys keys = certificate.current();
+        if (keys.nativeTls().isPresent()) {
+            return keys.nativeTls().get().serverEngine();
+        }
+        SSLEngine engine = keys.context().createSSLEngine();
         engine.setUseClientMode(false);
         SSLParameters parameters = tls13Only(engine);
         parameters.setNeedClientAuth(true);
@@ -80,7 +84,11 @@ public final class NodeCertificate implements PortTls {
 
     /** Creates a client-side engine for a connection to another node. */
     public SSLEngine clientEngine(String host, int port) {
-        SSLEngine engine = certificate.current().context().createSSLEngine(host, port);
+        NodeKeys keys = certificate.current();
+        if (keys.nativeTls().isPresent()) {
+            return keys.nativeTls().get().clientEngine();
+        }
+        SSLEngine engine = keys.context().createSSLEngine(host, port);
         engine.setUseClientMode(true);
         engine.setSSLParameters(tls13Only(engine));
         return engine;

@@ -9,6 +9,7 @@ import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
@@ -21,13 +22,15 @@ import javax.net.ssl.X509ExtendedTrustManager;
  * A snapshot of a node's certificate, its private key, and the certificate authorities that it trusts.
  *
  * @param notAfter the earliest expiry time in the certificate chain
+ * @param nativeTls empty for certificates from files, because BoringSSL supports fewer algorithms than the JDK
  */
 record NodeKeys(
         X509Certificate leaf,
         Instant notAfter,
         X509ExtendedKeyManager keys,
         X509ExtendedTrustManager trust,
-        SSLContext context)
+        SSLContext context,
+        Optional<NativeTls> nativeTls)
         implements ReloadingCertificate.Loaded {
 
     private static final char[] NONE = {};
@@ -70,7 +73,7 @@ record NodeKeys(
         try {
             X509ExtendedTrustManager trust = trust(authorities);
             checkIssued(files, chain, trust);
-            return of(trust, chain, ServerCertificate.keyManager(files.chain(), chain, key));
+            return of(trust, chain, ServerCertificate.keyManager(files.chain(), chain, key), Optional.empty());
         } catch (GeneralSecurityException | IOException e) {
             throw new InvalidCertificateException(files.chain(), "cannot use the certificate: " + e.getMessage(), e);
         }
@@ -79,15 +82,24 @@ record NodeKeys(
     /** Combines certificates that this process has created itself. */
     static NodeKeys of(List<X509Certificate> authorities, List<X509Certificate> chain, PrivateKey key)
             throws GeneralSecurityException, IOException {
-        return of(trust(authorities), chain, ServerCertificate.keyManager(chain, key));
+        X509ExtendedTrustManager trust = trust(authorities);
+        return of(
+                trust,
+                chain,
+                ServerCertificate.keyManager(chain, key),
+                NativeTls.of(key, chain, new CaOnlyTrustManager(() -> trust, reason -> {})));
     }
 
-    private static NodeKeys of(X509ExtendedTrustManager trust, List<X509Certificate> chain, X509ExtendedKeyManager keys)
+    private static NodeKeys of(
+            X509ExtendedTrustManager trust,
+            List<X509Certificate> chain,
+            X509ExtendedKeyManager keys,
+            Optional<NativeTls> nativeTls)
             throws GeneralSecurityException {
         SSLContext context = SSLContext.getInstance("TLS");
         context.init(
                 new KeyManager[] {keys}, new TrustManager[] {new CaOnlyTrustManager(() -> trust, reason -> {})}, null);
-        return new NodeKeys(chain.get(0), ServerCertificate.notAfter(chain), keys, trust, context);
+        return new NodeKeys(chain.get(0), ServerCertificate.notAfter(chain), keys, trust, context, nativeTls);
     }
 
     @Override

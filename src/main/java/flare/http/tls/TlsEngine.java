@@ -1,8 +1,8 @@
 package flare.http.tls;
 
+import flare.util.memory.BufferPool;
 import java.nio.ByteBuffer;
-import java.util.Arrays;
-import java.util.stream.StreamSupport;
+import java.util.function.IntFunction;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLEngineResult;
 import javax.net.ssl.SSLEngineResult.HandshakeStatus;
@@ -21,20 +21,37 @@ final class TlsEngine {
     /** The largest size that a record's header can declare. The engine rejects much smaller ones. */
     private static final int MAX_RECORD_BYTES = HEADER_BYTES + 0xffff;
 
-    // These buffers belong to the thread, so idle connections hold none. Results are copied out of them.
-    private static final ThreadLocal<ByteBuffer> RECORD =
-            ThreadLocal.withInitial(() -> ByteBuffer.allocate(MAX_RECORD_BYTES));
-    private static final ThreadLocal<ByteBuffer> RESULT =
-            ThreadLocal.withInitial(() -> ByteBuffer.allocate(RESULT_BYTES));
+    private static final int MAX_PLAINTEXT_BYTES = 16 * 1024;
+
+    /** These buffers belong to the thread, so idle connections hold none. Results are copied out of them. */
+    private record Buffers(ByteBuffer record, ByteBuffer result) {
+        Buffers(IntFunction<ByteBuffer> allocate) {
+            this(allocate.apply(MAX_RECORD_BYTES), allocate.apply(RESULT_BYTES));
+        }
+    }
+
+    // The JDK's engine is faster with heap buffers, and the native one with direct buffers.
+    private static final ThreadLocal<Buffers> HEAP = ThreadLocal.withInitial(() -> new Buffers(ByteBuffer::allocate));
+    private static final ThreadLocal<Buffers> DIRECT =
+            ThreadLocal.withInitial(() -> new Buffers(ByteBuffer::allocateDirect));
 
     private final SSLEngine engine;
-    /** Outbound bytes that are waiting to be encrypted. */
+    /** Outbound bytes, of which the first {@link #encryptedBytes} are already encrypted. */
     private ByteString plain = ByteString.emptyByteString();
+
+    private int encryptedBytes;
     /** Inbound bytes that are waiting to be decrypted. */
     private ByteString cipher = ByteString.emptyByteString();
 
+    /** The last input, which is released once it is decrypted. */
+    private ByteString received = ByteString.emptyByteString();
+    /** An alert that the native engine produced just before it reported the failure. */
+    private ByteString unsentAlert = ByteString.emptyByteString();
+
     private boolean needsInput = true;
     private boolean handshaken;
+    /** The native engine reports a corrupt record only by asking once for a wrap, which then fails after the alert. */
+    private boolean needsWrap;
 
     TlsEngine(SSLEngine engine) {
         this.engine = engine;
@@ -49,7 +66,7 @@ final class TlsEngine {
     }
 
     HandshakeStatus status() {
-        return engine.getHandshakeStatus();
+        return needsWrap ? HandshakeStatus.NEED_WRAP : engine.getHandshakeStatus();
     }
 
     boolean isInboundDone() {
@@ -69,6 +86,7 @@ final class TlsEngine {
     }
 
     void receive(ByteString bytes) {
+        received = bytes;
         cipher = cipher.concat(bytes);
         needsInput = false;
     }
@@ -83,6 +101,7 @@ final class TlsEngine {
     }
 
     void discardInput() {
+        received = ByteString.emptyByteString();
         cipher = ByteString.emptyByteString();
         needsInput = true;
     }
@@ -98,34 +117,43 @@ final class TlsEngine {
 
     /** Returns the handshake records that the engine has to send. */
     ByteString handshakeRecords() throws SSLException {
-        ByteBuffer out = RESULT.get().clear();
+        ByteBuffer out = buffers().result().clear();
         SSLEngineResult result;
         do {
-            result = trackHandshake(engine.wrap(NOTHING, out));
+            try {
+                result = trackHandshake(engine.wrap(NOTHING, out));
+            } catch (SSLException e) {
+                unsentAlert = records(out);
+                throw e;
+            }
+            needsWrap &= result.bytesProduced() > 0;
         } while (result.bytesProduced() > 0
                 && result.getHandshakeStatus() == HandshakeStatus.NEED_WRAP
                 && hasRoom(out));
-        return bytes(out);
+        return records(out);
     }
 
     /** Encrypts the next outbound bytes. */
     ByteString encrypt() throws SSLException {
-        ByteBuffer out = RESULT.get().clear();
-        ByteBuffer[] sources = StreamSupport.stream(plain.getByteBuffers().spliterator(), false)
-                .toArray(ByteBuffer[]::new);
-        int consumed = 0;
+        ByteBuffer out = buffers().result().clear();
         SSLEngineResult result;
         do {
-            result = trackHandshake(engine.wrap(sources, out));
-            consumed += result.bytesConsumed();
-        } while (consumed < plain.size() && continues(result, out));
-        plain = consumed == plain.size() ? ByteString.emptyByteString() : plain.drop(consumed);
-        return bytes(out);
+            ByteBuffer record = buffers().record().clear().limit(MAX_PLAINTEXT_BYTES);
+            plain.drop(encryptedBytes).copyToBuffer(record);
+            result = trackHandshake(engine.wrap(record.flip(), out));
+            encryptedBytes += result.bytesConsumed();
+        } while (encryptedBytes < plain.size() && continues(result, out));
+        if (encryptedBytes == plain.size()) {
+            BufferPool.consumed(plain);
+            plain = ByteString.emptyByteString();
+            encryptedBytes = 0;
+        }
+        return records(out);
     }
 
     /** Decrypts the next complete records. The result is empty if they hold no application data. */
     ByteString decrypt() throws SSLException {
-        ByteBuffer out = RESULT.get().clear();
+        ByteBuffer out = buffers().result().clear();
         SSLEngineResult result;
         do {
             result = unwrap(out);
@@ -133,8 +161,10 @@ final class TlsEngine {
         if (needsInput) {
             // A slice would keep the whole input in memory.
             cipher = ByteString.fromArrayUnsafe(cipher.toArray());
+            BufferPool.release(received);
+            received = ByteString.emptyByteString();
         }
-        return bytes(out);
+        return BufferPool.copyOf(out.flip());
     }
 
     private boolean continues(SSLEngineResult result, ByteBuffer out) {
@@ -153,10 +183,13 @@ final class TlsEngine {
         int length = cipher.size() < HEADER_BYTES
                 ? 0
                 : (Byte.toUnsignedInt(cipher.apply(3)) << Byte.SIZE) | Byte.toUnsignedInt(cipher.apply(4));
-        ByteBuffer record = RECORD.get().clear().limit(HEADER_BYTES + length);
+        ByteBuffer record = buffers().record().clear().limit(HEADER_BYTES + length);
         cipher.copyToBuffer(record);
         boolean isComplete = !record.hasRemaining();
         SSLEngineResult result = trackHandshake(engine.unwrap(record.flip(), out));
+        needsWrap |= engine.getHandshakeStatus() == HandshakeStatus.NOT_HANDSHAKING
+                && result.getStatus() == SSLEngineResult.Status.OK
+                && result.getHandshakeStatus() == HandshakeStatus.NEED_WRAP;
         boolean underflow = result.getStatus() == SSLEngineResult.Status.BUFFER_UNDERFLOW;
         if (underflow && isComplete) {
             throw new SSLException("The peer did not send a TLS record");
@@ -193,28 +226,36 @@ final class TlsEngine {
     /** Closes the outbound direction and returns the close_notify alert. */
     ByteString closeNotify() throws SSLException {
         engine.closeOutbound();
-        ByteBuffer out = RESULT.get().clear();
+        ByteBuffer out = buffers().result().clear();
         SSLEngineResult result = engine.wrap(NOTHING, out);
         while (!engine.isOutboundDone() && result.bytesProduced() > 0) {
             result = engine.wrap(NOTHING, out);
         }
-        return bytes(out);
+        return records(out);
     }
 
     /** Returns the alert that the engine sends after a failure, if there is one. */
     ByteString alert() {
         try {
-            ByteBuffer out = RESULT.get().clear();
+            ByteBuffer out = buffers().result().clear();
             engine.wrap(NOTHING, out);
-            return bytes(out);
+            return unsentAlert.concat(records(out));
         } catch (SSLException e) {
-            return ByteString.emptyByteString();
+            return unsentAlert;
         }
     }
 
-    private static ByteString bytes(ByteBuffer out) {
-        return ByteString.fromArrayUnsafe(
-                Arrays.copyOfRange(out.array(), out.arrayOffset(), out.arrayOffset() + out.position()));
+    /** Frees the engine's native memory. */
+    void release() {
+        NativeTls.release(engine);
+    }
+
+    private Buffers buffers() {
+        return (NativeTls.isNative(engine) ? DIRECT : HEAP).get();
+    }
+
+    private static ByteString records(ByteBuffer out) {
+        return BufferPool.markLastUse(BufferPool.paddedCopyOf(out.flip()));
     }
 
     private boolean isTls13() {

@@ -1,6 +1,7 @@
 package flare.http.tls;
 
 import java.nio.charset.StandardCharsets;
+import java.security.cert.CertificateException;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -114,6 +115,11 @@ public final class TlsStage extends GraphStage<BidiShape<ByteString, ByteString,
         }
 
         @Override
+        public void postStop() {
+            tls.release();
+        }
+
+        @Override
         public void onTimer(Object key) {
             completeStage();
         }
@@ -139,7 +145,9 @@ public final class TlsStage extends GraphStage<BidiShape<ByteString, ByteString,
                 pullAsNeeded();
             } catch (SSLException e) {
                 if (!tls.isHandshaken()) {
-                    onHandshakeFailed.accept(String.valueOf(e.getMessage()));
+                    // The native engine has only a generic message for a rejected certificate.
+                    Throwable reason = e.getCause() instanceof CertificateException rejected ? rejected : e;
+                    onHandshakeFailed.accept(String.valueOf(reason.getMessage()));
                 }
                 if (engine.getUseClientMode() && !isClosed(plainOut)) {
                     fail(plainOut, e);
@@ -172,7 +180,7 @@ public final class TlsStage extends GraphStage<BidiShape<ByteString, ByteString,
             if (isClosed(cipherOut) || !isAvailable(cipherOut)) {
                 return false;
             }
-            return pushEncrypted(tls.handshakeRecords());
+            return pushEncrypted(tls.handshakeRecords()) || !isHandshaking();
         }
 
         private boolean encrypt() throws SSLException {

@@ -52,6 +52,19 @@ public final class CodingMemory {
             return this == parity ? tryReserveParity(bytes) : tryReserveReconstruction(bytes);
         }
 
+        /** Reserves memory only if enough remains for the largest reconstruction of a single shard. */
+        Optional<Reservation> tryReserveSpare(long bytes) {
+            synchronized (CodingMemory.this) {
+                long needed = bytes + MAX_RECONSTRUCTION_BYTES;
+                // Beyond half of the share, a waiting upload would block all other reconstructions.
+                boolean isSpare = budget.reserved() + needed <= share.limit() / 2
+                        && !parity.waiting
+                        && needed <= Math.min(share.available(), budget.available())
+                        && fitsHeap(needed);
+                return isSpare ? tryReserve(bytes) : Optional.empty();
+            }
+        }
+
         void setWaiting(boolean waiting) {
             this.waiting = waiting;
         }

@@ -69,6 +69,11 @@ public final class CodingQueue {
         return granted;
     }
 
+    /** Reserves memory for optional work, provided that no transfer has to wait for it. */
+    public synchronized Optional<Reservation> tryReserveSpare(long bytes) {
+        return hasWaiters() ? Optional.empty() : account.tryReserveSpare(bytes);
+    }
+
     public synchronized boolean hasWaiters() {
         return !waiters.isEmpty();
     }

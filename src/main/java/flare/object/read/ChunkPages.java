@@ -25,6 +25,8 @@ import org.apache.pekko.japi.Pair;
 public final class ChunkPages {
 
     private static final int PAGE_CHUNKS = 256;
+    /** Enough for a typical part of a multipart upload, which then needs only one query. */
+    private static final int FIRST_CHUNKS = 24;
 
     private final Metadata metadata;
     private final List<Slice> slices;
@@ -58,32 +60,27 @@ public final class ChunkPages {
     public CompletionStage<Page> page(Position at) {
         Slice slice = slices.get(at.slice());
         long offset = slice.offset() + at.doneBytes();
-        if (isKnown(slice.blob(), offset)) {
-            return CompletableFuture.completedFuture(
-                    page(at, known, known.get(0).length()));
-        }
-        return firstChunk(slice.blob())
-                .thenCompose(first -> metadata.read(
-                                new Query.ListChunks(slice.blob(), ordinalAt(offset, first), PAGE_CHUNKS))
-                        .thenApply(chunks -> page(at, chunks, first.length())));
+        return firstChunks(slice.blob()).thenCompose(first -> {
+            long chunkBytes = first.get(0).length();
+            int ordinal = ordinalAt(offset, first.get(0));
+            return ordinal < first.size()
+                    ? CompletableFuture.completedFuture(page(at, first, chunkBytes))
+                    : metadata.read(new Query.ListChunks(slice.blob(), ordinal, PAGE_CHUNKS))
+                            .thenApply(chunks -> page(at, chunks, chunkBytes));
+        });
     }
 
-    private boolean isKnown(BlobId blob, long offset) {
-        return !known.isEmpty()
+    private CompletionStage<List<ChunkRecord>> firstChunks(BlobId blob) {
+        if (!known.isEmpty()
                 && known.get(0).id().blob().equals(blob)
-                && known.get(0).id().ordinal() == 0
-                && ordinalAt(offset, known.get(0)) < known.size();
-    }
-
-    private CompletionStage<ChunkRecord> firstChunk(BlobId blob) {
-        if (isKnown(blob, 0)) {
-            return CompletableFuture.completedFuture(known.get(0));
+                && known.get(0).id().ordinal() == 0) {
+            return CompletableFuture.completedFuture(known);
         }
-        return metadata.read(new Query.ListChunks(blob, 0, 1)).thenApply(first -> {
+        return metadata.read(new Query.ListChunks(blob, 0, FIRST_CHUNKS)).thenApply(first -> {
             if (first.isEmpty()) {
                 throw inconsistent("Blob " + blob + " has no chunk 0");
             }
-            return first.get(0);
+            return first;
         });
     }
 

@@ -40,6 +40,7 @@ final class ChunkRangeRead {
     private final ReadContext context;
     private final CopyReader reader;
     private final ChunkRange range;
+    private final Optional<StripeRead> shared;
     private final ArrayDeque<Origin> untried = new ArrayDeque<>();
     private final Set<Origin> retried = new HashSet<>();
     private final Set<Origin> recordSlow = new HashSet<>();
@@ -58,7 +59,8 @@ final class ChunkRangeRead {
     /** Completes when the download has reached this range. */
     private final CompletableFuture<Void> reached = new CompletableFuture<>();
 
-    ChunkRangeRead(ReadContext context, ChunkRange range) {
+    ChunkRangeRead(ReadContext context, ChunkRange range, Optional<StripeRead> shared) {
+        this.shared = shared;
         this.context = context;
         this.reader = context.reader();
         this.range = range;
@@ -88,10 +90,19 @@ final class ChunkRangeRead {
     synchronized CompletionStage<OpenRange> openAhead() {
         CompletionStage<OpenRange> started = opening;
         if (started == null) {
-            started = openNext(range.wanted().offset());
+            started = shared.isPresent()
+                    ? openShared(shared.get())
+                    : openNext(range.wanted().offset());
             opening = started;
         }
         return started;
+    }
+
+    private CompletionStage<OpenRange> openShared(StripeRead stripe) {
+        return stripe.open(range, reached)
+                .thenCompose(decoded -> decoded.isPresent()
+                        ? CompletableFuture.completedFuture(decoded.get())
+                        : openNext(range.wanted().offset()));
     }
 
     /** Returns the first copy for a download whose response has begun. */
@@ -129,6 +140,7 @@ final class ChunkRangeRead {
         if (last != null) {
             last.close();
         }
+        shared.ifPresent(stripe -> stripe.onClosed(range));
     }
 
     /** Closes a copy that is not needed now. It can be opened again later. */
@@ -158,7 +170,8 @@ final class ChunkRangeRead {
 
     /** Creates a reconstruction that starts as soon as the download has reached this range. */
     Reconstruction reconstruct(Origin origin, long offset) {
-        Reconstruction next = new Reconstruction(context, origin, range.from(offset));
+        ChunkRange rest = range.from(offset);
+        Reconstruction next = new Reconstruction(context, origin, rest, List.of(rest));
         Reconstruction obsolete;
         synchronized (this) {
             obsolete = closed ? next : reconstruction;

@@ -37,6 +37,7 @@ final class Hedging {
     static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
     private static final long MIN_SILENCE_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final int UNRESPONSIVE = 2;
     private static final int SILENCES_PER_STALL = 10;
 
     private static final int TOKENS_PER_HEDGE = 100;
@@ -105,6 +106,15 @@ final class Hedging {
         return better >= stripe.dataShards() && shard.nodes().stream().noneMatch(node -> rank(node) == Rank.TRIAL);
     }
 
+    /** Returns true if the shard is missing or its node is unresponsive, and enough other shards are available. */
+    boolean needsReconstruction(ChunkRecord shard, Stripe stripe) {
+        return penalty(shard) >= UNRESPONSIVE
+                && stripe.shards().stream()
+                                .filter(other -> penalty(other) < UNRESPONSIVE)
+                                .count()
+                        >= stripe.dataShards();
+    }
+
     private int penalty(ChunkRecord shard) {
         return shard.nodes().stream().mapToInt(this::penalty).min().orElse(Integer.MAX_VALUE);
     }
@@ -112,7 +122,7 @@ final class Hedging {
     /** Returns 0 for a healthy node, 1 for a node that lags and 2 for an unresponsive node. Starts no trial read. */
     int penalty(NodeId node) {
         if (environment.unresponsive().test(node)) {
-            return 2;
+            return UNRESPONSIVE;
         }
         return slowNodes.lags(node) ? 1 : 0;
     }

@@ -24,6 +24,8 @@ final class ReadLease {
     private volatile Cancellable expiry = Cancellable.alreadyCancelled();
     private volatile @Nullable Reservation memory;
 
+    private final AtomicReference<@Nullable Reconstruction> reconstruction = new AtomicReference<>();
+
     private enum State {
         WAITING,
         RUNNING,
@@ -43,6 +45,21 @@ final class ReadLease {
     /** Takes ownership of the download's memory reservation. Must be called before the lease can be closed. */
     void hold(Reservation reservation) {
         memory = reservation;
+    }
+
+    /** Takes ownership of the current stripe's reconstruction, and closes that of the previous stripe. */
+    void hold(Reconstruction current) {
+        replaceReconstruction(current);
+        if (state.get() == State.CLOSED) {
+            current.close();
+        }
+    }
+
+    private void replaceReconstruction(@Nullable Reconstruction next) {
+        Reconstruction previous = reconstruction.getAndSet(next);
+        if (previous != null) {
+            previous.close();
+        }
     }
 
     /** Marks the stream as started. Returns false if the lease has expired or the stream was started before. */
@@ -98,5 +115,6 @@ final class ReadLease {
                 read.discard();
             }
         }
+        replaceReconstruction(null);
     }
 }

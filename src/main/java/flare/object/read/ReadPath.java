@@ -109,7 +109,7 @@ public final class ReadPath {
         return CompletableFuture.completedFuture(whole)
                 .thenCompose(segment -> {
                     lease.hold(admission.admitDownload(size, 0));
-                    SegmentReader reader = new SegmentReader(environment, keys, this::newRead, lease, Optional.empty());
+                    SegmentReader reader = new SegmentReader(context, keys, lease, Optional.empty());
                     return consumer.apply(Source.lazyCompletionStageSource(
                                     () -> reader.open(segment, List.of(), true).thenApply(SegmentReader.Opened::bytes))
                             .mapError(CompletionException.class, FlareException::unwrap)
@@ -148,7 +148,7 @@ public final class ReadPath {
         long extraMemory = info.extras().encryption().isPresent() ? SegmentReader.decryptionMemory(wanted.length()) : 0;
         lease.hold(admission.admitDownload(wanted.length(), extraMemory));
         List<Segment> segments = Segment.of(content.extents(), wanted);
-        SegmentReader segmentReader = new SegmentReader(environment, keys, this::newRead, lease, customerKey);
+        SegmentReader segmentReader = new SegmentReader(context, keys, lease, customerKey);
         return segmentReader.open(segments.get(0), content.firstChunks(), true).thenApply(first -> {
             if (segments.size() == 1 && first.buffered().isPresent()) {
                 lease.close();
@@ -185,9 +185,5 @@ public final class ReadPath {
                 .orElse(all);
         Source<ByteString, NotUsed> bytes = wanted.isEmpty() ? Source.empty() : Source.single(wanted);
         return new ObjectRead(info, range, bytes, Optional.of(wanted));
-    }
-
-    private ChunkRangeRead newRead(ChunkRange range) {
-        return new ChunkRangeRead(context, range);
     }
 }

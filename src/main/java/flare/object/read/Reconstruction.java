@@ -1,10 +1,12 @@
 package flare.object.read;
 
 import flare.chunk.CorruptBlockException;
+import flare.chunk.ShardBuffer;
 import flare.data.DataNodeException;
 import flare.data.DataNodeException.Kind;
 import flare.metadata.Query;
 import flare.model.FlareException;
+import flare.model.layout.ChunkRecord;
 import flare.model.layout.Stripe;
 import flare.object.read.CopyReader.OpenCopy;
 import flare.object.read.StripeSources.ShardCopy;
@@ -28,12 +30,12 @@ import org.slf4j.LoggerFactory;
 
 /**
  * A degraded read: computes a range of a data shard from other shards of its stripe. The sources are read in parallel
- * and added into one buffer, and no byte is emitted before the sum is verified (E5). If a source fails or is
+ * and added up in memory, and no byte is emitted before the sum is verified (E5). If a source fails or is
  * silent, the reconstruction starts again with another set of sources.
  *
  * <pre>
  *   shard a ──verified──┐
- *   shard b ──verified──┼──► ShardDecoder ──verified──► bytes
+ *   shard b ──verified──┼──► Decoder ──verified──► bytes
  *   parity  ──verified──┘
  * </pre>
  *
@@ -43,13 +45,14 @@ final class Reconstruction {
 
     private static final Logger LOG = LoggerFactory.getLogger(Reconstruction.class);
 
-    private static final int PIECE_BYTES = 256 * 1024;
+    private static final int PIECE_BYTES = ShardBuffer.SEGMENT_BYTES;
     /** Estimated peak memory for reading one source. */
     private static final long SOURCE_BYTES = 2 * PIECE_BYTES;
 
     private final ReadContext context;
     private final Origin origin;
     private final ChunkRange range;
+    private final List<ChunkRange> ranges;
     private final Stripe stripe;
     private final StripeSources sources;
     private final CompletableFuture<OpenRange> result = new CompletableFuture<>();
@@ -57,13 +60,18 @@ final class Reconstruction {
 
     private boolean closed;
     private @Nullable CompletableFuture<Reservation> memory;
-    /** The verified bytes that have not been emitted yet. */
-    private ByteString remaining = ByteString.emptyByteString();
+    /** The verified bytes of each range that have not been emitted yet. */
+    private final List<ByteString> remaining = new ArrayList<>();
 
     private volatile boolean begun;
     private volatile boolean lookedUpAgain;
 
-    Reconstruction(ReadContext context, Origin origin, ChunkRange range) {
+    /**
+     * @param range the range whose shard cannot be read
+     * @param ranges all ranges to produce, including that one (see {@link StripeRead})
+     */
+    Reconstruction(ReadContext context, Origin origin, ChunkRange range, List<ChunkRange> ranges) {
+        this.ranges = ranges;
         this.context = context;
         this.origin = origin;
         this.range = range;
@@ -72,8 +80,8 @@ final class Reconstruction {
     }
 
     /**
-     * Returns the verified range. Fails with a {@link DataNodeException} if there are too few sources or too little
-     * memory, and is canceled by {@link #close}.
+     * Returns the first verified range. Fails with a {@link DataNodeException} if there are too few sources or too little
+     * memory, and is canceled by {@link #close}. A shared reconstruction does not wait for memory, but is canceled too.
      */
     CompletableFuture<OpenRange> result() {
         return result;
@@ -124,8 +132,10 @@ final class Reconstruction {
 
     /** Computes the range from the given sources. Completes with true if another attempt is needed. */
     private CompletionStage<Boolean> compute(List<ShardCopy> chosen) {
-        ShardDecoder decoder = new ShardDecoder(
-                stripe, range, chosen.stream().map(ShardCopy::shard).toList());
+        List<ChunkRecord> shards = chosen.stream().map(ShardCopy::shard).toList();
+        Decoder decoder = ranges.size() == 1
+                ? new ShardDecoder(stripe, range, shards)
+                : new StripeDecoder(stripe, ranges, shards);
         long bytes = decoder.bufferBytes() + chosen.size() * Math.min(SOURCE_BYTES, decoder.bufferBytes());
         return reserve(bytes).thenCompose(reservation -> {
             long startNanos = context.hedging().nanos();
@@ -136,13 +146,13 @@ final class Reconstruction {
                     return CompletableFuture.completedFuture(true);
                 }
                 return addAll(chosen, copies, decoder, watch).thenApply(complete -> {
-                    Optional<ByteString> verified = complete ? verify(chosen, copies, decoder) : Optional.empty();
+                    Optional<List<ByteString>> verified = complete ? verify(chosen, copies, decoder) : Optional.empty();
                     if (verified.isPresent()) {
                         reservation.resize(decoder.bufferBytes());
                         context.memory().onReleased();
                         context.hedging()
                                 .recordLatency(origin, context.hedging().nanos() - startNanos);
-                        succeed(verified.get());
+                        succeed(verified.get(), shards);
                     }
                     return verified.isEmpty();
                 });
@@ -153,7 +163,10 @@ final class Reconstruction {
     }
 
     private CompletionStage<Reservation> reserve(long bytes) {
-        CompletableFuture<Reservation> requested = context.memory().reserve(bytes, begun);
+        CompletableFuture<Reservation> requested = ranges.size() == 1
+                ? context.memory().reserve(bytes, begun)
+                : CompletableFuture.completedFuture(
+                        context.memory().tryReserveSpare(bytes).orElseThrow(CancellationException::new));
         boolean isClosed;
         synchronized (this) {
             memory = requested;
@@ -167,7 +180,7 @@ final class Reconstruction {
     }
 
     /** Opens the sources in parallel, and returns those that could be opened, in order. */
-    private CompletionStage<List<OpenCopy>> openAll(List<ShardCopy> chosen, ShardDecoder decoder, SourceWatch watch) {
+    private CompletionStage<List<OpenCopy>> openAll(List<ShardCopy> chosen, Decoder decoder, SourceWatch watch) {
         CompletionStage<List<OpenCopy>> all = CompletableFuture.completedFuture(new ArrayList<>());
         for (int index = 0; index < chosen.size(); index++) {
             ShardCopy source = chosen.get(index);
@@ -188,7 +201,7 @@ final class Reconstruction {
 
     /** Streams all sources into the sum. Completes with false if a source has failed. */
     private CompletionStage<Boolean> addAll(
-            List<ShardCopy> chosen, List<OpenCopy> copies, ShardDecoder decoder, SourceWatch watch) {
+            List<ShardCopy> chosen, List<OpenCopy> copies, Decoder decoder, SourceWatch watch) {
         return IntStream.range(0, copies.size())
                 .mapToObj(index -> watch.watchBytes(
                                 chosen.get(index), copies.get(index).bytes())
@@ -248,7 +261,7 @@ final class Reconstruction {
      * Verifies the sum. Each source has matched its own record, so a mismatch means that parity was computed wrongly.
      * The next attempt then does without the first parity shard of this attempt.
      */
-    private Optional<ByteString> verify(List<ShardCopy> chosen, List<OpenCopy> copies, ShardDecoder decoder) {
+    private Optional<List<ByteString>> verify(List<ShardCopy> chosen, List<OpenCopy> copies, Decoder decoder) {
         try {
             return Optional.of(decoder.verify(
                     copies.stream().map(copy -> copy.content().crcs()).toList()));
@@ -268,30 +281,43 @@ final class Reconstruction {
         }
     }
 
-    private void succeed(ByteString verified) {
+    private void succeed(List<ByteString> verified, List<ChunkRecord> read) {
         synchronized (this) {
             if (closed) {
                 return;
             }
-            remaining = verified;
+            remaining.addAll(verified);
         }
-        context.metrics().reconstructed("ok");
-        Source<ByteString, NotUsed> bytes =
-                Source.repeat(this).map(Reconstruction::nextPiece).takeWhile(ByteString::nonEmpty);
-        result.complete(new OpenRange(origin, bytes, Optional.empty(), this::close));
+        ranges.stream()
+                .filter(produced -> read.stream()
+                        .noneMatch(shard -> shard.id().equals(produced.chunk().id())))
+                .forEach(computed -> context.metrics().reconstructed("ok"));
+        result.complete(open(0));
     }
 
-    /** Returns a copy of the next bytes. A slice would keep the whole buffer in memory after its release. */
-    private synchronized ByteString nextPiece() {
-        ByteString piece = remaining.take(PIECE_BYTES);
-        remaining = remaining.drop(PIECE_BYTES);
-        return ByteString.fromArrayUnsafe(piece.toArray());
+    /** Returns one of the ranges. Call this only after the {@link #result} has succeeded. */
+    OpenRange open(int index) {
+        Source<ByteString, NotUsed> bytes =
+                Source.repeat(index).map(this::nextPiece).takeWhile(ByteString::nonEmpty);
+        return new OpenRange(origin, bytes, Optional.empty(), this::close);
+    }
+
+    private synchronized ByteString nextPiece(int index) {
+        if (closed) {
+            return ByteString.emptyByteString();
+        }
+        ByteString rest = remaining.get(index);
+        remaining.set(index, rest.drop(PIECE_BYTES));
+        return rest.take(PIECE_BYTES);
     }
 
     private void fail(Throwable failure) {
         releaseMemory();
         if (!result.isDone()) {
-            context.metrics().reconstructed("failed");
+            // The ranges of a shared reconstruction are tried again separately, and are counted then.
+            if (ranges.size() == 1) {
+                context.metrics().reconstructed("failed");
+            }
             result.completeExceptionally(failure);
         }
     }
@@ -299,7 +325,7 @@ final class Reconstruction {
     void close() {
         synchronized (this) {
             closed = true;
-            remaining = ByteString.emptyByteString();
+            remaining.clear();
         }
         if (result.cancel(false)) {
             killSwitch.abort(new CancellationException());

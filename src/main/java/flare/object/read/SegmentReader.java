@@ -21,7 +21,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Function;
+import java.util.function.Supplier;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.stream.Attributes;
 import org.apache.pekko.stream.OverflowStrategy;
@@ -52,19 +52,14 @@ final class SegmentReader {
 
     private final ObjectEnvironment environment;
     private final KeyRing keys;
-    private final Function<ChunkRange, ChunkRangeRead> newRead;
+    private final ReadContext context;
     private final ReadLease lease;
     private final Optional<CustomerKey> customerKey;
 
-    SegmentReader(
-            ObjectEnvironment environment,
-            KeyRing keys,
-            Function<ChunkRange, ChunkRangeRead> newRead,
-            ReadLease lease,
-            Optional<CustomerKey> customerKey) {
-        this.environment = environment;
+    SegmentReader(ReadContext context, KeyRing keys, ReadLease lease, Optional<CustomerKey> customerKey) {
+        this.environment = context.environment();
         this.keys = keys;
-        this.newRead = newRead;
+        this.context = context;
         this.lease = lease;
         this.customerKey = customerKey;
     }
@@ -109,20 +104,24 @@ final class SegmentReader {
         return first
                 ? openNow(pages)
                 : CompletableFuture.completedFuture(Opened.of(
-                        ranges(pages, ChunkPages.start()).map(newRead::apply).flatMapConcat(this::source)));
+                        plan(pages, ChunkPages.start()).map(Supplier::get).flatMapConcat(this::source)));
     }
 
     private CompletionStage<Opened> openNow(ChunkPages pages) {
         return pages.page(ChunkPages.start()).thenCompose(page -> {
+            List<Supplier<ChunkRangeRead>> planned = StripeRead.plan(context, lease, page.ranges());
             if (pages.isEnd(page.next()) && isBufferable(page.ranges())) {
-                List<ChunkRangeRead> reads = page.ranges().stream()
-                        .map(newRead)
+                List<ChunkRangeRead> reads = planned.stream()
+                        .map(Supplier::get)
                         .map(lease::openAhead)
                         .toList();
                 return collect(new ArrayList<>(), reads);
             }
-            ChunkRangeRead first = lease.openAhead(newRead.apply(page.ranges().get(0)));
-            return first.open().thenApply(copy -> Opened.of(withReadAhead(pages, page, first)));
+            ChunkRangeRead first = lease.openAhead(planned.get(0).get());
+            Source<ChunkRangeRead, NotUsed> rest = Source.from(planned.subList(1, planned.size()))
+                    .concatLazy(plan(pages, page.next()))
+                    .map(Supplier::get);
+            return first.open().thenApply(copy -> Opened.of(withReadAhead(first, rest)));
         });
     }
 
@@ -159,11 +158,7 @@ final class SegmentReader {
         });
     }
 
-    private Source<ByteString, NotUsed> withReadAhead(ChunkPages pages, ChunkPages.Page page, ChunkRangeRead first) {
-        Source<ChunkRangeRead, NotUsed> rest = Source.from(
-                        page.ranges().subList(1, page.ranges().size()))
-                .concatLazy(ranges(pages, page.next()))
-                .map(newRead::apply);
+    private Source<ByteString, NotUsed> withReadAhead(ChunkRangeRead first, Source<ChunkRangeRead, NotUsed> rest) {
         int readAhead = environment.settings().readAhead();
         Source<ChunkRangeRead, NotUsed> reads = readAhead == 0
                 ? Source.single(first).concatLazy(rest)
@@ -173,8 +168,8 @@ final class SegmentReader {
         return reads.flatMapConcat(this::source);
     }
 
-    private static Source<ChunkRange, NotUsed> ranges(ChunkPages pages, ChunkPages.Position from) {
-        return Source.unfoldAsync(from, pages::unfold).mapConcat(ranges -> ranges);
+    private Source<Supplier<ChunkRangeRead>, NotUsed> plan(ChunkPages pages, ChunkPages.Position from) {
+        return Source.unfoldAsync(from, pages::unfold).mapConcat(ranges -> StripeRead.plan(context, lease, ranges));
     }
 
     private Source<ByteString, NotUsed> source(ChunkRangeRead read) {

@@ -10,6 +10,7 @@ import flare.chunk.ShardBuffer;
 import flare.model.ByteRange;
 import flare.model.layout.ChunkRecord;
 import flare.model.layout.Stripe;
+import flare.util.memory.BufferPool;
 import java.util.Arrays;
 import java.util.List;
 import org.apache.pekko.util.ByteString;
@@ -22,7 +23,7 @@ import org.apache.pekko.util.ByteString;
  * the shard is the plain XOR of its sources, the checksums of its blocks follow from those of the sources, because a
  * CRC is linear. Only the requested blocks are then computed. Not thread-safe.
  */
-final class ShardDecoder {
+final class ShardDecoder implements Decoder {
 
     private static final int BLOCK_BYTES = BlockCrcs.BLOCK_BYTES;
     /** The CRC32C of n zero bytes is this value, shifted by n bytes and then inverted. */
@@ -58,8 +59,8 @@ final class ShardDecoder {
         this.addedBytes = new int[sources.size()];
     }
 
-    /** Returns the size of the buffer, which the first call of {@link #add} allocates. */
-    long bufferBytes() {
+    @Override
+    public long bufferBytes() {
         return computed.length();
     }
 
@@ -67,14 +68,15 @@ final class ShardDecoder {
      * Returns the range to read from a source. If a short source ends before the computed range, its last byte is read
      * and ignored, because its block checksums are still needed.
      */
-    ByteRange rangeOf(int source) {
+    @Override
+    public ByteRange rangeOf(int source) {
         long until = Math.min(computed.end(), sources.get(source).length());
         long from = Math.min(computed.offset(), until - 1);
         return new ByteRange(from, until - from);
     }
 
-    /** Adds the next bytes of a source's {@link #rangeOf range}. */
-    void add(int source, ByteString bytes) {
+    @Override
+    public void add(int source, ByteString bytes) {
         if (sum.capacity() == 0) {
             sum = new ShardBuffer(Math.toIntExact(computed.length()));
         }
@@ -82,29 +84,29 @@ final class ShardDecoder {
             sum.multiplyAdd(factors[source], bytes, addedBytes[source]);
             addedBytes[source] += bytes.size();
         }
+        BufferPool.release(bytes);
     }
 
-    /**
-     * Returns the requested range after all sources were added. Throws {@link CorruptBlockException} if the sum does
-     * not match the shard's record.
-     *
-     * @param tables the block checksums of each source
-     */
-    ByteString verify(List<BlockCrcs> tables) {
+    @Override
+    public List<ByteString> verify(List<BlockCrcs> tables) {
         ByteString all = sum.toByteString();
         sum = new ShardBuffer(0);
         if (partial) {
             int paddedCrc = appendZeros(target.crc32c(), paddedLength - target.length());
-            return BlockVerifier.of(xor(tables), paddedLength, paddedCrc, wanted)
-                    .verify(all);
+            return List.of(BlockVerifier.of(xor(tables), paddedLength, paddedCrc, wanted)
+                    .verify(all));
         }
+        requireMatch(target, all);
+        return List.of(all.slice((int) wanted.offset(), (int) wanted.end()));
+    }
+
+    static void requireMatch(ChunkRecord target, ByteString all) {
         RunningCrc crc = new RunningCrc();
         crc.update(all);
         if (crc.value() != target.crc32c()) {
-            throw new CorruptBlockException(
-                    String.format("expected CRC32C %08x, but computed %08x", target.crc32c(), crc.value()));
+            throw new CorruptBlockException(String.format(
+                    "expected CRC32C %08x for shard %s, but computed %08x", target.crc32c(), target.id(), crc.value()));
         }
-        return all.slice((int) wanted.offset(), (int) wanted.end());
     }
 
     /** Returns the block checksums of the XOR of the padded sources. */

@@ -6,6 +6,7 @@ import flare.model.FlareException;
 import flare.model.NodeId;
 import flare.object.common.ObjectEnvironment;
 import flare.object.common.ObjectMetrics;
+import flare.util.memory.BufferPool;
 import flare.util.memory.MemoryBudget.Reservation;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -127,6 +128,11 @@ final class ChunkFanOut
                 return write.isRunning(number) && !outlet.isClosed();
             }
 
+            /** Returns true if no other copy has received the buffers, and none can start later. */
+            boolean isOnlyReader() {
+                return plan.nodes().size() == 1 && copies.size() == 1 && !isReplayable();
+            }
+
             void offer() {
                 if (!isActive()) {
                     return;
@@ -135,7 +141,7 @@ final class ChunkFanOut
                     ByteString piece = backlog.get(nextPiece++);
                     consumedBytes += piece.size();
                     write.addProgress(number, piece.size());
-                    outlet.push(piece);
+                    outlet.push(isOnlyReader() ? BufferPool.markLastUse(piece) : piece);
                 }
                 // End the copy's stream right after the last byte. This frees the connection to the node even if the
                 // client is slow to finish its request.

@@ -1,9 +1,9 @@
 package flare.object.write;
 
-import flare.chunk.Chunker;
 import flare.chunk.CrcCombiner;
 import flare.chunk.Parity;
 import flare.chunk.RunningCrc;
+import flare.chunk.ShardBuffer;
 import flare.model.ChunkId;
 import flare.model.Fault;
 import flare.model.FlareException;
@@ -37,12 +37,11 @@ import org.jspecify.annotations.Nullable;
  * The shards of a short body are passed to their nodes whole instead ({@link BufferedFanOut}).
  *
  * <pre>
- *                            ┌─► ChunkFanOut ─► node ─► receipt ─► StripeQuorum ─► Stripe
- *  data shard ─► Broadcast ──┤
- *                            └─► CRC32C, Parity ─► parity shards, each written like a data shard
+ *  data shard ─► CRC32C, Parity ─► ChunkFanOut ─► node ─► receipt ─► StripeQuorum ─► Stripe
+ *                          └─► parity shards, each written like a data shard
  * </pre>
  *
- * <p>The broadcast continues if the node fails, so the parity also covers a shard that is missing. The write succeeds
+ * <p>The stream continues if the node fails, so the parity also covers a shard that is missing. The write succeeds
  * when every shard is durable or missing, and fails as soon as too many are missing (invariant E2 in invariants.md).
  *
  * <p>{@link #writeData} and {@link #endData} must be called one at a time. The other methods are thread-safe.
@@ -160,8 +159,8 @@ final class StripeWrite {
     }
 
     private static Source<ByteString, NotUsed> inPieces(ByteString bytes) {
-        return Source.range(0, bytes.size() - 1, Chunker.PIECE_BYTES)
-                .map(from -> bytes.slice(from, Math.min(bytes.size(), from + Chunker.PIECE_BYTES)));
+        return Source.range(0, bytes.size() - 1, ShardBuffer.SEGMENT_BYTES)
+                .map(from -> bytes.slice(from, Math.min(bytes.size(), from + ShardBuffer.SEGMENT_BYTES)));
     }
 
     /**
@@ -176,9 +175,14 @@ final class StripeWrite {
     private CompletionStage<Long> send(
             ShardContent shard, Source<ByteString, NotUsed> bytes, long length, Consumer<ByteString> observer) {
         long startNanos = upload.nanos();
-        Pair<CompletionStage<Done>, CompletionStage<StoredCopies>> running = bytes.runWith(
+        // The observer runs first, because a buffer may be reused as soon as the node has read it.
+        Source<ByteString, NotUsed> observed = bytes.map(piece -> {
+            observer.accept(piece);
+            return piece;
+        });
+        Pair<CompletionStage<Done>, CompletionStage<StoredCopies>> running = observed.runWith(
                 Sink.combineMat(
-                        Sink.<ByteString>foreach(observer::accept),
+                        Sink.<ByteString>ignore(),
                         Sink.fromGraph(upload.fanOut(plan(shard, length))),
                         outputs -> Broadcast.<ByteString>create(outputs, false),
                         Keep.both()),

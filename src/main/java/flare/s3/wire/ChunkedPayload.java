@@ -2,6 +2,7 @@ package flare.s3.wire;
 
 import flare.auth.sigv4.ChunkedBody;
 import flare.auth.sigv4.SignatureRejectedException;
+import flare.util.memory.BufferPool;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,6 +23,9 @@ import org.apache.pekko.util.ByteString;
  * The stream can be run only once.
  */
 final class ChunkedPayload {
+
+    /** Tiny chunks remain separate elements, so that the chunker copies them together. */
+    private static final int MAX_JOINED_CHUNKS = 16;
 
     private final Source<ByteString, ?> body;
     private final ChunkedBody decoder;
@@ -76,6 +80,10 @@ final class ChunkedPayload {
             decoded.add(ByteString.fromArrayUnsafe(
                     bytes.array(), bytes.arrayOffset() + bytes.position(), bytes.remaining()));
         }
-        return decoded;
+        if (decoded.isEmpty() || decoded.size() > MAX_JOINED_CHUNKS) {
+            return decoded;
+        }
+        return List.of(BufferPool.replace(
+                piece, decoded.stream().reduce(ByteString::concat).orElseThrow()));
     }
 }

@@ -5,6 +5,7 @@ import flare.model.Fault;
 import flare.model.FlareException;
 import flare.model.ObjectInfo;
 import flare.s3.route.Resource;
+import flare.util.memory.BufferPool;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -62,7 +63,8 @@ public final class Responses {
         HttpResponse response = head(info, range);
         return length == 0
                 ? response
-                : response.withEntity(HttpEntities.create(ContentTypes.NO_CONTENT_TYPE, length, bytes));
+                : response.withEntity(
+                        HttpEntities.create(ContentTypes.NO_CONTENT_TYPE, length, bytes.map(BufferPool::markLastUse)));
     }
 
     public static HttpResponse object(ObjectInfo info, Optional<ByteRange> range, ByteString bytes) {

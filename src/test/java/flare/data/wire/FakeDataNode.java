@@ -112,7 +112,7 @@ final class FakeDataNode implements DataNode {
     }
 
     private CopyReceipt keep(ChunkId chunk, ByteString bytes) {
-        Copy before = copies.putIfAbsent(chunk, new Copy(bytes, 0));
+        Copy before = copies.putIfAbsent(chunk, new Copy(ByteString.fromArray(bytes.toArray()), 0));
         if (before != null && !before.bytes.equals(bytes)) {
             throw new DataNodeException(Kind.CONFLICT, "chunk " + chunk + " stands with other bytes");
         }

@@ -1,28 +1,33 @@
 package flare.http.tls;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import flare.testing.Seed;
 import java.time.Clock;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLEngineResult.HandshakeStatus;
 import javax.net.ssl.SSLException;
 import org.apache.pekko.util.ByteString;
+import org.apache.ratis.thirdparty.io.netty.handler.ssl.OpenSsl;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class TlsEngineTest {
 
     private final Random random = new Random(Seed.VALUE);
-    private final NodeCertificate certificate =
-            NodeCertificate.derived(() -> List.of(new NodeCertificate.Seed("test", new byte[32])), Clock.systemUTC());
+    private final List<NodeCertificate.Seed> seeds = List.of(new NodeCertificate.Seed("test", new byte[32]));
+    private final NodeCertificate certificate = NodeCertificate.derived(() -> seeds, Clock.systemUTC());
 
     @Test
     void connectionsThatShareAThreadSeeOnlyTheirOwnBytes() throws SSLException {
         List<Connection> open = new ArrayList<>();
         for (int i = 0; i < 8; i++) {
-            open.add(new Connection(i % 2 == 0));
+            open.add(new Connection(i % 2 == 0, engine(true, i / 2 % 2 == 0), engine(false, i < 4)));
         }
         List<Connection> all = List.copyOf(open);
 
@@ -36,16 +41,48 @@ class TlsEngineTest {
                 .isEqualTo(connection.sent.take(connection.received.size()).toArray()));
     }
 
+    @ParameterizedTest
+    @CsvSource({"false, 100", "true, 100", "true, 50000"})
+    void receiverWithNothingToSendReportsACorruptRecord(boolean isNative, int offset) throws SSLException {
+        Connection connection = new Connection(true, engine(true, true), engine(false, isNative));
+        byte[] records = connection.client.encrypt().toArray();
+        records[offset] ^= 1;
+        connection.server.receive(ByteString.fromArray(records));
+
+        assertThatThrownBy(() -> {
+                    connection.server.decrypt();
+                    for (int steps = 0; steps < 5; steps++) {
+                        handshake(connection.server, connection.client);
+                    }
+                })
+                .isInstanceOf(SSLException.class);
+    }
+
+    /** Earlier releases and platforms without BoringSSL use the JDK's engine, so all combinations must work. */
+    private TlsEngine engine(boolean isClient, boolean isNative) {
+        if (isNative) {
+            SSLEngine engine = isClient ? certificate.clientEngine("node", 1) : certificate.engine();
+            assertThat(NativeTls.isNative(engine)).isEqualTo(OpenSsl.isAvailable());
+            return new TlsEngine(engine);
+        }
+        SSLEngine engine = DerivedAuthority.createKeys(seeds).context().createSSLEngine();
+        engine.setUseClientMode(isClient);
+        engine.setNeedClientAuth(true);
+        return new TlsEngine(engine);
+    }
+
     private final class Connection {
 
-        private final TlsEngine client = new TlsEngine(certificate.clientEngine("node", 1));
-        private final TlsEngine server = new TlsEngine(certificate.engine());
+        private final TlsEngine client;
+        private final TlsEngine server;
         private final int abortAt;
         private ByteString sent = ByteString.emptyByteString();
         private ByteString inTransit = ByteString.emptyByteString();
         private ByteString received = ByteString.emptyByteString();
 
-        Connection(boolean completes) throws SSLException {
+        Connection(boolean completes, TlsEngine client, TlsEngine server) throws SSLException {
+            this.client = client;
+            this.server = server;
             client.begin();
             server.begin();
             for (int steps = 0; steps < 50; steps++) {

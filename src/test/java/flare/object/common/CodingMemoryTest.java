@@ -45,6 +45,19 @@ class CodingMemoryTest {
     }
 
     @Test
+    void optionalWorkLeavesMemoryForAReconstructionWhileUploadsWait() {
+        CodingMemory large = new CodingMemory(new MemoryBudget(ByteSize.mebibytes(1600)), 0);
+        int granted = 0;
+        while (large.reconstructions().tryReserveSpare(32 << 20).isPresent()) {
+            granted++;
+        }
+        large.parity().setWaiting(true);
+
+        assertThat(granted).isPositive();
+        assertThat(large.tryReserveReconstruction(12 << 20)).isPresent();
+    }
+
+    @Test
     void reconstructionsUseAtMostThreeQuartersOfTheShare() {
         assertThat(memory.tryReserveReconstruction(70 * MIB)).isPresent();
         assertThat(memory.tryReserveReconstruction(5 * MIB)).isPresent();

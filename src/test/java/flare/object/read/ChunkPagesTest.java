@@ -144,6 +144,16 @@ class ChunkPagesTest {
     }
 
     @Test
+    void looksUpAShortPartWithOneQuery() {
+        Blobs blobs = new Blobs();
+        BlobId part = blobs.add(1, 100, 400);
+
+        assertThat(all(ChunkPages.of(blobs, List.of(new Slice(part, 150, 200)), List.of())))
+                .hasSize(3);
+        assertThat(blobs.queries).isEqualTo(1);
+    }
+
+    @Test
     void smallObjectsNeedNoQuery() {
         Blobs blobs = new Blobs();
         BlobId blob = blobs.add(1, 100, 150);
