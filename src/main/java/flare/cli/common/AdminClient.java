@@ -138,6 +138,7 @@ final class AdminClient {
                     ? "Missing or invalid admin token. Set FLARE_ADMIN_TOKEN to the server's flare.admin.token."
                             + " A server with flare.peers stores its token in the file admin-token in its data"
                             + " directory: run the command as root on that machine, or set FLARE_DATA_DIR."
+                            + " Commands read that file only if they connect to a loopback address."
                     : error;
         } catch (IOException e) {
             return wrongPort(" (HTTP status " + status + ")");

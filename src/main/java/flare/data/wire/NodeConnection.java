@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeoutException;
+import javax.net.ssl.SSLHandshakeException;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.actor.Cancellable;
@@ -65,7 +66,11 @@ final class NodeConnection {
         private final boolean reused;
 
         ClosedBeforeResponseException(boolean reused, @Nullable Throwable cause) {
-            super("The connection was closed before a response arrived", cause);
+            super(
+                    cause instanceof SSLHandshakeException
+                            ? "The TLS handshake failed. All machines need the same FLARE_CLUSTER_SECRET and flare.nodes-tls settings"
+                            : "The connection was closed before a response arrived",
+                    cause);
             this.reused = reused;
         }
 

@@ -32,8 +32,14 @@ public final class NodeCertificate implements PortTls {
 
     private final Clock clock;
     private final NodeKeySource certificate;
-    private Instant nextLog = Instant.MIN;
-    private int suppressed;
+    // Frequent handshake failures must not suppress the more useful message about an untrusted certificate.
+    private final LogLimit untrustedLimit = new LogLimit();
+    private final LogLimit handshakeLimit = new LogLimit();
+
+    private static final class LogLimit {
+        Instant next = Instant.MIN;
+        int suppressed;
+    }
 
     /** The subject and expiry of the certificate in use, and the error of the last reload if it failed. */
     public record State(String subject, Instant notAfter, Optional<String> problem) {}
@@ -121,22 +127,23 @@ public final class NodeCertificate implements PortTls {
 
     @Override
     public void onHandshakeFailed(InetSocketAddress from, String reason) {
-        logRejection(from.toString(), false, reason);
+        logRejection(from.getHostString(), false, reason);
     }
 
     private synchronized void logRejection(String peer, boolean untrusted, String reason) {
         Instant now = clock.instant();
-        if (now.isBefore(nextLog)) {
-            suppressed++;
+        LogLimit limit = untrusted ? untrustedLimit : handshakeLimit;
+        if (now.isBefore(limit.next)) {
+            limit.suppressed++;
             return;
         }
-        nextLog = now.plus(LOG_INTERVAL);
+        limit.next = now.plus(LOG_INTERVAL);
         LOG.warn(
                 "{}. Cause: {}{}",
                 certificate.describeRejection(peer, untrusted),
                 reason,
-                suppressed == 0 ? "" : " (" + suppressed + " similar messages suppressed)");
-        suppressed = 0;
+                limit.suppressed == 0 ? "" : " (" + limit.suppressed + " similar messages suppressed)");
+        limit.suppressed = 0;
     }
 
     /** Reloads the certificate if its files have changed. Call this periodically. */

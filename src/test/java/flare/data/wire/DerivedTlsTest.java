@@ -97,7 +97,9 @@ class DerivedTlsTest {
     void clientRejectsAServerThatAcceptsItButHasAnotherSecret() {
         secret = ClusterSecret.of(OTHER_SECRET + "\n" + SECRET);
 
-        assertThatThrownBy(() -> NodePort.get(node.health())).isInstanceOf(DataNodeException.class);
+        assertThatThrownBy(() -> NodePort.get(node.health()))
+                .isInstanceOf(DataNodeException.class)
+                .hasMessageContaining("FLARE_CLUSTER_SECRET");
     }
 
     @Test

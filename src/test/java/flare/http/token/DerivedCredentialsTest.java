@@ -3,7 +3,11 @@ package flare.http.token;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import flare.http.tls.NodeCertificate;
+import java.net.InetSocketAddress;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.security.interfaces.ECPublicKey;
@@ -11,6 +15,7 @@ import java.time.Clock;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.slf4j.LoggerFactory;
 
 /** Tests the certificates and admin tokens that are derived from the cluster secret. */
 class DerivedCredentialsTest {
@@ -29,6 +34,27 @@ class DerivedCredentialsTest {
                 .isEqualTo("ac93c197dd42d08ee7a86dde03aae3ff0f6b03ea046b7e35a0345b04773e24f5");
         assertThat(secret.adminTokens())
                 .containsExactly("4c21dfe46577cc887ab207407d4cee8e53dba04db7d79f9ae215038364d1960e");
+    }
+
+    @Test
+    void failedHandshakesDoNotSuppressTheMessageAboutADifferentSecret() {
+        NodeCertificate node = node(ClusterSecret.of(OLD));
+        Logger logger = (Logger) LoggerFactory.getLogger(NodeCertificate.class);
+        ListAppender<ILoggingEvent> log = new ListAppender<>();
+        log.start();
+        logger.addAppender(log);
+        try {
+            node.onHandshakeFailed(new InetSocketAddress("127.0.0.1", 5000), "alert");
+            assertThatThrownBy(() -> connect(node, node(ClusterSecret.of(NEW))))
+                    .isInstanceOf(CertificateException.class);
+        } finally {
+            logger.detachAppender(log);
+        }
+
+        assertThat(log.list)
+                .extracting(ILoggingEvent::getFormattedMessage)
+                .anyMatch(line -> line.contains("has a different cluster secret"))
+                .anyMatch(line -> line.contains("with 127.0.0.1,"));
     }
 
     @Test
