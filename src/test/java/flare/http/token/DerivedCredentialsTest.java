@@ -7,6 +7,7 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import flare.http.tls.NodeCertificate;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
@@ -44,7 +45,7 @@ class DerivedCredentialsTest {
         log.start();
         logger.addAppender(log);
         try {
-            node.onHandshakeFailed(new InetSocketAddress("127.0.0.1", 5000), "alert");
+            node.onHandshakeFailed(new InetSocketAddress(InetAddress.getLoopbackAddress(), 5000), "alert");
             assertThatThrownBy(() -> connect(node, node(ClusterSecret.of(NEW))))
                     .isInstanceOf(CertificateException.class);
         } finally {
@@ -54,7 +55,7 @@ class DerivedCredentialsTest {
         assertThat(log.list)
                 .extracting(ILoggingEvent::getFormattedMessage)
                 .anyMatch(line -> line.contains("has a different cluster secret"))
-                .anyMatch(line -> line.contains("with 127.0.0.1,"));
+                .anyMatch(line -> line.contains("with localhost,"));
     }
 
     @Test

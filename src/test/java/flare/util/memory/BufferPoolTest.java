@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 
 class BufferPoolTest {
 
-    /** No transfer uses this length, so servers of other tests do not take these arrays. */
+    /** A length that transfers rarely use, so that servers of other tests do not take these arrays. */
     private static final int LENGTH = 304 * 1024;
 
     private final byte[] array = new byte[LENGTH];
