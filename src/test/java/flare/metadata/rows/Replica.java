@@ -72,6 +72,7 @@ public final class Replica implements AutoCloseable {
                 }
             }
             store.write(deletes, Set.of());
+            store.rowCache.clear();
         }
         state = RocksState.open(store);
     }
@@ -126,6 +127,7 @@ public final class Replica implements AutoCloseable {
         try (WriteBatchWithIndex batch = new WriteBatchWithIndex()) {
             batch.delete(store.handle(family), key);
             store.write(batch, Set.of());
+            store.rowCache.clear();
         }
     }
 
@@ -134,6 +136,7 @@ public final class Replica implements AutoCloseable {
         try (WriteBatchWithIndex batch = new WriteBatchWithIndex()) {
             batch.put(store.handle(family), key, row);
             store.write(batch, Set.of());
+            store.rowCache.clear();
         }
     }
 
