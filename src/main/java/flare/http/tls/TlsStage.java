@@ -31,7 +31,7 @@ import org.apache.pekko.util.ByteString;
  *
  * It replaces Pekko's TLS stage, which closes both directions when the client closes one, holds about 90 KiB per
  * connection, passes each record through an actor, and has no handshake timeout.
- * Here the directions close independently, like those of a socket.
+ * Here the directions close independently, like those of a socket, except with {@link NativeTls}.
  * A client that sends plain HTTP gets an HTTP error, or is served normally if TLS is optional on the port.
  */
 public final class TlsStage extends GraphStage<BidiShape<ByteString, ByteString, ByteString, ByteString>> {

@@ -30,7 +30,7 @@ final class ReadIndex {
     /** After this timeout, the caller commits an empty entry instead, so that one silent peer cannot block reads. */
     static final Duration TIMEOUT = Duration.ofMillis(500);
 
-    /** How long a read waits for a confirmation or a commit notification before it contacts all peers. */
+    /** The time a read waits for a confirmation or a commit notification before it contacts all peers. */
     static final Duration HEDGE_DELAY = Duration.ofMillis(50);
 
     private static final Message TERM = Message.valueOf("term");

@@ -128,6 +128,7 @@ public final class Store implements AutoCloseable {
      */
     final Object familyCreation = new Object();
 
+    /** Maintained by {@link EntryBatch}. Any other caller of {@link #write} must clear it. */
     final RowCache rowCache = new RowCache();
 
     private final ColumnFamilyOptions queueOptions;

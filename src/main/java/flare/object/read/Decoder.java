@@ -18,7 +18,7 @@ interface Decoder {
     void add(int source, ByteString bytes);
 
     /**
-     * Returns the bytes of each requested range after all sources were added. Throws
+     * Returns the bytes of each requested range after all sources have been added. Throws
      * {@link flare.chunk.CorruptBlockException} if a computed shard does not match its record (E5).
      *
      * @param tables the block checksums of each source
