@@ -28,6 +28,9 @@ final class LocalDisks {
     /** The interval between chunk counts. Counting is expensive, because it lists every chunk. */
     private static final Duration COUNT_EVERY = Duration.ofMinutes(5);
 
+    /** On a large disk, the interval is at least this multiple of the duration of the last count. */
+    private static final int COUNT_PAUSE_FACTOR = 200;
+
     private volatile List<Disk> disks = List.of();
     /** The directories in {@code flare.disks}; empty without that setting. */
     private volatile List<DiskState> listed = List.of();
@@ -142,7 +145,8 @@ final class LocalDisks {
     private static final class Disk {
         private final LocalDataNode node;
         private long chunks = -1;
-        private long countedNanos;
+        private long countStartedNanos;
+        private long nextCountNanos;
         private boolean counting;
 
         Disk(LocalDataNode node) {
@@ -182,9 +186,10 @@ final class LocalDisks {
 
         /** Returns the latest chunk count, and starts a recount in the background if it is out of date. */
         private synchronized long chunks(boolean countable) {
-            boolean stale = chunks < 0 || System.nanoTime() - countedNanos > COUNT_EVERY.toNanos();
+            boolean stale = chunks < 0 || System.nanoTime() - nextCountNanos > 0;
             if (countable && stale && !counting) {
                 counting = true;
+                countStartedNanos = System.nanoTime();
                 node.store().count().whenComplete(this::counted);
             }
             return chunks;
@@ -192,7 +197,8 @@ final class LocalDisks {
 
         private synchronized void counted(Long count, Throwable failure) {
             counting = false;
-            countedNanos = System.nanoTime();
+            long now = System.nanoTime();
+            nextCountNanos = now + Math.max(COUNT_EVERY.toNanos(), COUNT_PAUSE_FACTOR * (now - countStartedNanos));
             if (failure == null) {
                 chunks = count;
             } else {

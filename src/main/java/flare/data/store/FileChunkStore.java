@@ -420,6 +420,7 @@ public final class FileChunkStore implements ChunkStore {
             closed = true;
         }
         threads.close();
+        inventory.clear();
         try (directory) {
             copies.packs().ifPresent(Packs::close);
         } catch (IOException e) {

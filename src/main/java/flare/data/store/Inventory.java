@@ -15,11 +15,15 @@ import java.util.function.BooleanSupplier;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Lists the chunk files in pages, in id order. Directories are not sorted by id, so one scan of all directories
- * collects the next {@code window} ids in memory, and pages are served from that window. Listing n chunks therefore
- * takes n / window scans, regardless of the page size. Changes after a scan may be missed.
+ * collects the next {@code window} ids in memory, and pages are served from that window. If there are more ids, the scan also
+ * writes all of them to {@link SortedRuns}, which supply the later windows. Only a disk that cannot be written is scanned
+ * once per window. Changes after a scan may be missed.
  *
  * <p>Several windows are cached, because an orphan sweep, {@code flare reclaim} and {@code flare fsck} may list at the
  * same time. With a single window, they would force a new scan for every page.
@@ -29,12 +33,17 @@ final class Inventory {
     /** The maximum number of cached windows (ranges of chunk ids). Each listing uses one window of up to 4 MiB. */
     private static final int MAX_WINDOWS = 3;
 
+    private static final Logger LOG = LoggerFactory.getLogger(Inventory.class);
+
     private final Disk disk;
     private final StoreLayout layout;
     private final int window;
     private final LongConsumer onQuarantinedCount;
     /** The cached ranges of chunk ids, most recently used first. The cache is cleared when a new listing starts. */
     private final List<Window> windows = new ArrayList<>();
+
+    /** All ids of the last scan, if they exceeded one window. */
+    private @Nullable SortedRuns runs;
 
     /**
      * @param window the maximum number of chunk ids that one scan collects in memory
@@ -77,16 +86,30 @@ final class Inventory {
         if (page.size() < limit) {
             // The listing is complete, so free the windows. Any concurrent listing will have to scan again. The end of
             // the files is too early for this, because each remaining page of packed chunks would then need a scan.
-            windows.clear();
+            clear();
         }
         return page;
+    }
+
+    /** Frees the results of earlier scans. */
+    synchronized void clear() {
+        windows.clear();
+        closeRuns();
+    }
+
+    private void closeRuns() {
+        try (SortedRuns unused = runs) {
+            runs = null;
+        } catch (IOException e) {
+            LOG.debug("Cannot close the scratch file in {}", layout.temporary(), e);
+        }
     }
 
     private List<ChunkId> filesAfter(Optional<ChunkId> after, int limit) throws IOException {
         List<ChunkId> page = new ArrayList<>();
         Optional<ChunkId> last = after;
         if (last.isEmpty()) {
-            windows.clear();
+            clear();
         }
         while (page.size() < limit) {
             Window current = windowAfter(last);
@@ -110,7 +133,7 @@ final class Inventory {
         if (known == MAX_WINDOWS) {
             windows.remove(known - 1);
         }
-        Window current = known < windows.size() ? windows.remove(known) : scan(last);
+        Window current = known < windows.size() ? windows.remove(known) : load(last);
         windows.add(0, current);
         return current;
     }
@@ -123,18 +146,37 @@ final class Inventory {
         return count.sum();
     }
 
+    private Window load(Optional<ChunkId> after) throws IOException {
+        try {
+            if (runs == null || after.isEmpty()) {
+                return scan(after);
+            }
+            List<ChunkId> ids = runs.readAfter(after.get());
+            return new Window(after, ids, ids.size() < window);
+        } catch (IOException | RuntimeException e) {
+            // The runs of a failed scan are incomplete.
+            closeRuns();
+            throw e;
+        }
+    }
+
     private Window scan(Optional<ChunkId> after) throws IOException {
+        RunWriter writer = new RunWriter();
         PriorityQueue<ChunkId> smallest = new PriorityQueue<>(Comparator.reverseOrder());
         long[] count = new long[1];
         for (Path directory : layout.fanOut()) {
             disk.list(directory, name -> {
                 count[0] += StoreLayout.isQuarantined(name) ? 1 : 0;
-                StoreLayout.parse(name)
-                        .filter(id -> after.isEmpty() || id.compareTo(after.get()) > 0)
+                Optional<ChunkId> chunk = StoreLayout.parse(name);
+                chunk.ifPresent(writer::add);
+                chunk.filter(id -> after.isEmpty() || id.compareTo(after.get()) > 0)
                         .ifPresent(id -> keepSmallest(smallest, id));
             });
         }
         onQuarantinedCount.accept(count[0]);
+        if (runs != null) {
+            writer.flush();
+        }
         boolean isLast = smallest.size() < window;
         return new Window(after, smallest.stream().sorted().toList(), isLast);
     }
@@ -145,6 +187,36 @@ final class Inventory {
         } else if (id.compareTo(smallest.element()) < 0) {
             smallest.remove();
             smallest.add(id);
+        }
+    }
+
+    /** Writes the ids of a scan to {@link #runs}, and gives up at the first error. */
+    private final class RunWriter {
+        private final List<ChunkId> run = new ArrayList<>();
+        private boolean failed;
+
+        void add(ChunkId id) {
+            if (!failed) {
+                run.add(id);
+                if (run.size() == window) {
+                    flush();
+                }
+            }
+        }
+
+        void flush() {
+            try {
+                if (runs == null) {
+                    runs = new SortedRuns(layout.temporary(), window);
+                }
+                run.sort(Comparator.naturalOrder());
+                runs.append(run);
+            } catch (IOException e) {
+                LOG.debug("Cannot sort the listing in {}", layout.temporary(), e);
+                failed = true;
+                closeRuns();
+            }
+            run.clear();
         }
     }
 

@@ -3,9 +3,11 @@ package flare.data.store;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import flare.data.disk.ForgetfulDisk;
+import flare.data.disk.LocalDisk;
 import flare.model.BlobId;
 import flare.model.ChunkId;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,6 +17,7 @@ import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 class InventoryTest {
 
@@ -39,6 +42,32 @@ class InventoryTest {
             assertThat(all(inventory, limit)).as("again, seed " + seed).isEqualTo(List.copyOf(chunks));
             assertThat(inventory.count()).as("seed " + seed).isEqualTo(chunks.size());
         }
+    }
+
+    @Test
+    void scansAWritableDiskOnlyOncePerListing(@TempDir Path directory) throws IOException {
+        StoreLayout layout = new StoreLayout(directory);
+        Files.createDirectory(layout.temporary());
+        for (Path fanOut : layout.fanOut()) {
+            Files.createDirectories(fanOut);
+        }
+        Random random = new Random(1);
+        TreeSet<ChunkId> chunks = new TreeSet<>();
+        while (chunks.size() < 900) {
+            ChunkId chunk = new ChunkId(new BlobId(random.nextInt(3), random.nextLong() >>> 1), random.nextInt(4));
+            chunks.add(chunk);
+            Files.createFile(layout.file(chunk));
+        }
+
+        for (int window : List.of(17, 256, 300, 899, 900)) {
+            AtomicLong scans = new AtomicLong();
+            Inventory inventory =
+                    new Inventory(new LocalDisk(), layout, window, quarantined -> scans.incrementAndGet());
+
+            assertThat(all(inventory, 50)).as("window " + window).isEqualTo(List.copyOf(chunks));
+            assertThat(scans).as("window " + window).hasValue(1);
+        }
+        assertThat(layout.temporary()).isEmptyDirectory();
     }
 
     @Test
