@@ -16,6 +16,8 @@ import flare.model.text.Durations;
 import flare.telemetry.CrashPoint;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.lang.management.ManagementFactory;
+import java.lang.management.ThreadMXBean;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collection;
@@ -118,6 +120,7 @@ final class MetadataStateMachine extends BaseStateMachine {
     private final LateCalls lateCalls = new LateCalls(RatisProperties.REQUEST_TIMEOUT, System::nanoTime);
     private final Snapshots snapshots = new Snapshots();
     private final AppliedIndex applied = new AppliedIndex();
+    private volatile long applyThreadId;
 
     MetadataStateMachine(LiveState live, LogClock clock, SnapshotPace pace, Host host) {
         this.live = live;
@@ -128,6 +131,12 @@ final class MetadataStateMachine extends BaseStateMachine {
 
     long appliedIndex() {
         return applied.get();
+    }
+
+    /** Returns the CPU time of the apply thread, which stands still while the thread hangs. It is -1 if unknown. */
+    long applyCpuNanos() {
+        ThreadMXBean threads = ManagementFactory.getThreadMXBean();
+        return applyThreadId > 0 && threads.isThreadCpuTimeSupported() ? threads.getThreadCpuTime(applyThreadId) : -1;
     }
 
     long awaitedIndex() {
@@ -334,6 +343,7 @@ final class MetadataStateMachine extends BaseStateMachine {
     public CompletableFuture<Message> applyTransaction(TransactionContext transaction) {
         LogEntryProto entry = Objects.requireNonNull(transaction.getLogEntry());
         Position position = new Position(entry.getTerm(), entry.getIndex());
+        applyThreadId = Thread.currentThread().getId();
         Message reply = Message.EMPTY;
         ByteString data = entry.getStateMachineLogEntry().getLogData();
         if (position.index() > applied.get()) {

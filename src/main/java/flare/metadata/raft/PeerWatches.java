@@ -53,6 +53,7 @@ final class PeerWatches implements Closeable {
         this.stallWatch = new StallWatch(
                 membership.id(),
                 () -> division.progress(stateMachine.appliedIndex()),
+                stateMachine::applyCpuNanos,
                 calls::stepDown,
                 failure::report);
         this.addressWatch =

@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -32,17 +33,29 @@ final class StallWatch implements Closeable {
 
     private final String peer;
     private final Supplier<Progress> progress;
+    private final LongSupplier applyWork;
     private final Runnable stepDown;
     private final Consumer<Throwable> onHang;
     private final ScheduledExecutorService timer = DaemonThreads.scheduler("raft-stall");
     private Progress last = new Progress(false, -1, -1, -1, -1);
     private Duration logStall = Duration.ZERO;
     private Duration applyStall = Duration.ZERO;
+    /** The last part of {@link #applyStall}, in which the apply thread has done no work. */
+    private Duration applyIdle = Duration.ZERO;
+
+    private long lastWork;
     private volatile boolean stalled;
 
-    StallWatch(String peer, Supplier<Progress> progress, Runnable stepDown, Consumer<Throwable> onHang) {
+    /** @param applyWork returns a number that changes while the apply thread works on an entry or a snapshot */
+    StallWatch(
+            String peer,
+            Supplier<Progress> progress,
+            LongSupplier applyWork,
+            Runnable stepDown,
+            Consumer<Throwable> onHang) {
         this.peer = peer;
         this.progress = progress;
+        this.applyWork = applyWork;
         this.stepDown = stepDown;
         this.onHang = onHang;
     }
@@ -64,11 +77,18 @@ final class StallWatch implements Closeable {
             boolean elected = now.leads && !last.leads;
             logStall = logWaits ? logStall.plus(PERIOD) : Duration.ZERO;
             applyStall = applyWaits && !elected ? applyStall.plus(PERIOD) : Duration.ZERO;
+            long work = applyWork.getAsLong();
+            applyIdle = !applyStall.isZero() && work == lastWork ? applyIdle.plus(PERIOD) : Duration.ZERO;
+            lastWork = work;
             last = now;
 
             stalled = logStall.compareTo(LOG_LIMIT) >= 0 || applyStall.compareTo(APPLY_LIMIT) >= 0;
 
-            if (stalled && now.leads) {
+            // An election does not help against slow work, because every voter has to do the same.
+            boolean hangs = logStall.compareTo(LOG_LIMIT) >= 0
+                    || applyIdle.compareTo(APPLY_LIMIT) >= 0
+                    || applyStall.compareTo(FAILURE_LIMIT) >= 0;
+            if (hangs && now.leads) {
                 LOG.warn("The disk of Raft leader {} makes no progress. Electing another leader.", peer);
                 stepDown.run();
             }

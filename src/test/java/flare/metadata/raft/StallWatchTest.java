@@ -11,10 +11,12 @@ import org.junit.jupiter.api.Test;
 class StallWatchTest {
 
     private final AtomicInteger stepDowns = new AtomicInteger();
+    private final AtomicInteger work = new AtomicInteger();
     private final List<Throwable> failures = new ArrayList<>();
 
     private StallWatch.Progress progress = new StallWatch.Progress(true, 5, 5, 5, 5);
-    private final StallWatch watch = new StallWatch("a", () -> progress, stepDowns::incrementAndGet, failures::add);
+    private final StallWatch watch =
+            new StallWatch("a", () -> progress, work::get, stepDowns::incrementAndGet, failures::add);
 
     @Test
     void anIdleOrSlowLeaderStays() {
@@ -25,6 +27,19 @@ class StallWatchTest {
         }
         assertThat(stepDowns).hasValue(0);
         assertThat(failures).isEmpty();
+    }
+
+    @Test
+    void aLeaderStaysWhileItWorksOnOneEntryButNotIndefinitely() {
+        progress = new StallWatch.Progress(true, 6, 6, 6, 5);
+        for (long second = 0; second < StallWatch.FAILURE_LIMIT.toSeconds(); second++) {
+            work.incrementAndGet();
+            pass(Duration.ofSeconds(1));
+        }
+        assertThat(stepDowns).hasValue(0);
+
+        pass(StallWatch.PERIOD);
+        assertThat(stepDowns).hasValue(1);
     }
 
     @Test
