@@ -69,7 +69,7 @@ tests:
       - {series: 'flare_snapshot_failures{instance="a"}', values: '1x180'}
       - {series: 'flare_repair_queue{instance="a"}', values: '1000x180'}
       - {series: 'flare_repair_alarm{instance="a", worker="heal"}', values: '1x180'}
-      - {series: 'flare_scrub_last_pass_end{instance="a"}', values: '-700000x180'}
+      - {series: 'flare_scrub_last_pass_end{instance="a"}', values: '-2700000x180'}
       - {series: 'flare_scrub_found_total{instance="a", kind="corrupt"}', values: '3+1x180'}
       - {series: 'flare_tls_certificate_not_after{instance="a"}', values: '600000x180'}
       - {series: 'flare_tls_certificate_stale{instance="a"}', values: '1x180'}

@@ -106,7 +106,7 @@ groups:
           summary: "Background worker {{ $labels.worker }} has raised an alarm and needs attention"
           command: flare status
       - alert: FlareScrubOverdue
-        expr: time() - max(flare_scrub_last_pass_end) > 8 * 86400
+        expr: time() - max(flare_scrub_last_pass_end) > 31 * 86400
         for: 10m
         labels: {severity: warning}
         annotations:

@@ -119,7 +119,7 @@ public record CodingChange(Optional<CodingChoice> choice, Optional<FailureDomain
         }
     }
 
-    static ActiveDisks disks(List<NodeStatus> nodes) {
+    public static ActiveDisks disks(List<NodeStatus> nodes) {
         return new ActiveDisks(nodes.stream()
                 .map(node -> new ActiveDisks.Node(
                         new NodeId(node.id()),

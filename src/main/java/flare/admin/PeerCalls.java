@@ -44,6 +44,9 @@ public final class PeerCalls {
             "GET /admin/figures",
             "GET " + KeyAdministration.STATUS,
             "GET " + KeyAdministration.FILE_KEY,
+            "POST " + ClusterTrace.PEER_PATH,
+            "POST " + LinkCheck.SAMPLE_PATH,
+            "POST " + LinkCheck.MEASURE_PATH,
             "POST /admin/reclaim");
 
     private static final String CLOCK_HEADER = "flare-clock";

@@ -125,7 +125,7 @@ public record PeerReports(MetadataReader reader, PeerCalls calls, SharedSettings
         return session.url().map(URI::getAuthority).orElse("process " + session.process());
     }
 
-    private static String describe(Throwable failure) {
+    static String describe(Throwable failure) {
         Throwable cause = FlareException.unwrap(failure);
         if (cause instanceof ConnectException || cause instanceof TimeoutException) {
             return "no response";

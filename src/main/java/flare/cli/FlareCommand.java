@@ -120,6 +120,9 @@ public final class FlareCommand implements Runnable {
         return Stream.of(
                 StatusCommand.class,
                 NodeCommand.class,
+                MachineCommand.class,
+                ProtectCommand.class,
+                TraceCommand.class,
                 ReclaimCommand.class,
                 RebalanceCommand.class,
                 RecodeCommand.class,

@@ -62,6 +62,30 @@ final class ProgressPoller {
         }
     }
 
+    /** Repeats a POST request until it succeeds. Throws if the server keeps rejecting it for the same reason. */
+    void untilAccepted(String path) {
+        try (ProgressLine line = new ProgressLine(terminal, "Waiting", !server.json() && ProgressLine.onTerminal())) {
+            String last = "";
+            long lastProgressNanos = System.nanoTime();
+            while (true) {
+                try {
+                    server.sendQuietly("POST", path);
+                    return;
+                } catch (CommandFailedException e) {
+                    String reason = String.valueOf(e.getMessage());
+                    line.show(0, 1, () -> reason);
+                    if (!reason.equals(last)) {
+                        last = reason;
+                        lastProgressNanos = System.nanoTime();
+                    } else if (System.nanoTime() - lastProgressNanos > STALL_TIMEOUT.toNanos()) {
+                        throw e;
+                    }
+                }
+                pause();
+            }
+        }
+    }
+
     private <T> Optional<T> poll(String path, Class<T> type) {
         try {
             Optional<T> now = Optional.of(server.fetch(path, type));

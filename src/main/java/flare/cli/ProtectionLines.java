@@ -9,7 +9,7 @@ import java.io.PrintWriter;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** The lines {@code coding}, {@code survives} and {@code rebuild} of {@code flare status}. */
+/** The lines {@code coding}, {@code survives}, {@code protect} and {@code rebuild} of {@code flare status}. */
 final class ProtectionLines {
 
     private ProtectionLines() {}
@@ -23,6 +23,11 @@ final class ProtectionLines {
         }
         if (status.survives() != null) {
             out.println("survives  " + status.survives().summary());
+        }
+        List<String> steps =
+                cluster == null ? List.of() : LayoutPlan.toProtect(status).describe();
+        if (!steps.isEmpty()) {
+            out.println("protect   to survive more failures, run 'flare protect'. It will " + String.join("; ", steps));
         }
         if (status.rebuild() != null) {
             out.println("rebuild   " + rebuild(status.rebuild(), leaderWorkers));

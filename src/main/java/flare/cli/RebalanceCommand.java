@@ -49,12 +49,7 @@ final class RebalanceCommand extends CommandGroup {
             return 0;
         }
         server.sendQuietly("POST", PATH + "/start");
-        new ProgressPoller(server, spec.commandLine().getErr())
-                .until(
-                        PATH,
-                        RebalanceStatus.class,
-                        now -> now.state().equals("moving") ? Math.max(1, surplus(now)) : 0,
-                        now -> "about " + Text.bytes(surplus(now)) + " left to move");
+        await(new ProgressPoller(server, spec.commandLine().getErr()));
         RebalanceStatus ended = server.get(PATH, RebalanceStatus.class, RebalanceCommand::print);
         return ended.state().equals("balanced") ? 0 : ExitCode.FAILURE;
     }
@@ -93,5 +88,13 @@ final class RebalanceCommand extends CommandGroup {
                                         : String.format(
                                                 Locale.ROOT, "%.1f %%", 100.0 * node.bytes() / node.shareBytes())))
                         .toList());
+    }
+
+    static void await(ProgressPoller poller) {
+        poller.until(
+                PATH,
+                RebalanceStatus.class,
+                now -> now.state().equals("moving") ? Math.max(1, surplus(now)) : 0,
+                now -> "about " + Text.bytes(surplus(now)) + " left to move");
     }
 }

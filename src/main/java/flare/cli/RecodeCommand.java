@@ -56,12 +56,7 @@ final class RecodeCommand extends CommandGroup {
             return 0;
         }
         server.sendQuietly("POST", PATH + "/start");
-        new ProgressPoller(server, spec.commandLine().getErr())
-                .until(
-                        PATH,
-                        RecodeStatus.class,
-                        now -> now.inProgress() ? Math.max(1, now.totalBytes() - now.doneBytes()) : 0,
-                        RecodeCommand::progress);
+        await(new ProgressPoller(server, spec.commandLine().getErr()));
         RecodeStatus ended = server.get(PATH, RecodeStatus.class, RecodeCommand::print);
         return ended.state().equals("done") && ended.skippedBlobs() == 0 ? 0 : ExitCode.FAILURE;
     }
@@ -120,5 +115,13 @@ final class RecodeCommand extends CommandGroup {
 
     private static String target(RecodeStatus status) {
         return status.coding().equals("off") ? "copies" : status.coding();
+    }
+
+    static void await(ProgressPoller poller) {
+        poller.until(
+                PATH,
+                RecodeStatus.class,
+                now -> now.inProgress() ? Math.max(1, now.totalBytes() - now.doneBytes()) : 0,
+                RecodeCommand::progress);
     }
 }

@@ -77,6 +77,11 @@ public record NodeSettings(
         return given.withFallback(ConfigFactory.defaultReference()).getDuration(key);
     }
 
+    /** Returns true if several disks or machines are listed. */
+    public boolean hasSeveralDisks() {
+        return disks.size() > 1 || !peers.isEmpty();
+    }
+
     public boolean isApi() {
         return roles.contains(Role.API);
     }

@@ -38,6 +38,7 @@ public record Settings(
         EncryptionSettings encryption,
         DeclareSettings declare,
         WarmUpSettings warmUp,
+        BackupSettings backup,
         OidcSettings oidc,
         Config config) {
 
@@ -156,6 +157,7 @@ public record Settings(
                 block.encryption,
                 block.declare,
                 block.warmUp,
+                block.backup,
                 providers(block),
                 config);
     }
@@ -214,5 +216,6 @@ public record Settings(
             EncryptionSettings encryption,
             DeclareSettings declare,
             WarmUpSettings warmUp,
+            BackupSettings backup,
             Map<String, ProviderSettings> oidc) {}
 }

@@ -48,6 +48,9 @@ public record WorkerCursor(String position, Map<String, Long> numbers) {
     /** The name of a flag that is paused until a new store with {@code flare.disks} has its voters and its coding. */
     public static final String NEW_STORE = "new-store";
 
+    /** The name of a flag that is paused if the store makes metadata backups by default. */
+    public static final String DEFAULT_BACKUPS = "default-backups";
+
     /** The name of a flag that is paused from a restore until a store with {@code flare.disks} has its voters again. */
     public static final String RESTORED_STORE = "restored-store";
 

@@ -2,6 +2,8 @@ package flare.node;
 
 import flare.admin.ApiProcess;
 import flare.admin.ClusterDoctor;
+import flare.admin.ClusterTrace;
+import flare.admin.LinkCheck;
 import flare.admin.LocalProcess;
 import flare.admin.PeerCalls;
 import flare.admin.PeerReports;
@@ -130,18 +132,18 @@ final class AdminServer {
     }
 
     /** Replaces the startup routes with those of the running API process, and starts to serve its peers. */
-    void serve(StartedApi api, Doctor checks, Supplier<UUID> cluster, ClusterSecret secret) {
-        PeerCalls peers = new PeerCalls(secret, cluster, api.peer());
+    void serve(StartedApi api, Doctor checks, ClusterSecret secret) {
+        PeerCalls peers = api.others().calls();
         String rootSecretDigest = api.root()
                 .map(root -> HexFormat.of().formatHex(root.secret().sign("shared-settings", "")))
                 .orElse("");
         ClusterDoctor doctor = new ClusterDoctor(
                 api.admin().status(),
-                checks,
+                checks.with(new LinkCheck(api.others())),
                 Optional.of(new PeerReports(
                         api.admin().reader(), peers, new SharedSettings(settings, rootSecretDigest, secret))),
                 blocking());
-        serve(api.admin(), api.objectPort(), doctor);
+        serve(api.admin(), api.objectPort(), doctor, Optional.of(api.trace()));
         peerCalls = peers;
         if (!settings.raft().peers().isEmpty()) {
             warnOfDifferentSettings(doctor);
@@ -166,7 +168,11 @@ final class AdminServer {
     void serveDuring(Runnable step, ApiProcess api, Doctor doctor) {
         AdminPort starting = routes();
         startupRoutes = starting;
-        serve(api, settings.http().port(), new ClusterDoctor(api.status(), doctor, Optional.empty(), blocking()));
+        serve(
+                api,
+                settings.http().port(),
+                new ClusterDoctor(api.status(), doctor, Optional.empty(), blocking()),
+                Optional.empty());
         try {
             step.run();
         } finally {
@@ -175,12 +181,12 @@ final class AdminServer {
         }
     }
 
-    private void serve(ApiProcess api, int objectPort, ClusterDoctor doctor) {
+    private void serve(ApiProcess api, int objectPort, ClusterDoctor doctor, Optional<ClusterTrace> trace) {
         S3Address s3 = new S3Address(
                 objectPort,
                 settings.http().tls().isOn(),
                 settings.http().publicUrl().map(URI::toString).orElse(null));
-        port.set(new AdminPort(system, access(), api, s3, doctor, Objects.requireNonNull(exporter)));
+        port.set(new AdminPort(system, access(), api, s3, doctor, Objects.requireNonNull(exporter), trace));
     }
 
     private ExecutionContextExecutor blocking() {

@@ -1,10 +1,14 @@
 package flare.node;
 
 import flare.admin.ApiProcess;
+import flare.admin.ClusterTrace;
 import flare.admin.Declarations;
 import flare.admin.KeyAdministration;
+import flare.admin.OtherProcesses;
+import flare.admin.PeerCalls;
 import flare.admin.declare.Cluster;
 import flare.admin.doctor.AuditCheck;
+import flare.admin.doctor.Check;
 import flare.admin.doctor.Doctor;
 import flare.admin.doctor.FailedReadsCheck;
 import flare.auth.iam.Logins;
@@ -185,9 +189,15 @@ final class ApiRole {
             return true;
         });
         declared.awaitWritable(admin.status(), refreshNodes);
-        int bound = s3.bind(admin, heap, https, shutdown);
+        OtherProcesses others = new OtherProcesses(
+                admin.reader(),
+                new PeerCalls(secret.secret(), cluster::get, metadata.status().peer()));
+        ClusterTrace trace = new ClusterTrace(s3.endpoint().trace(), others, secret.secret());
+        int bound = s3.bind(admin, trace, heap, https, shutdown);
+        Optional<Check> backups = new BackupFactory(settings, disks, opened).start(state.clusterId(), shutdown);
         return new StartedApi(
-                metadata.status().peer(),
+                others,
+                trace,
                 bound,
                 s3.endpoint(),
                 root,
@@ -195,7 +205,7 @@ final class ApiRole {
                 new BrowserLogins(providers, users),
                 new SessionIssuer(users, Clock.systemUTC()),
                 admin,
-                doctor.with(new FailedReadsCheck(objects::findUnreadableChunk)),
+                backups.map(doctor::with).orElse(doctor).with(new FailedReadsCheck(objects::findUnreadableChunk)),
                 () -> Redundancy.of(nodes, metadata),
                 opened::hasInitialLevel,
                 refreshNodes,
@@ -206,8 +216,8 @@ final class ApiRole {
     }
 
     /** Logs the numbers of the nodes whose disks are no longer listed, which only the metadata knows. */
-    void warnOfUnlisted(ManagedDisks listed) {
-        var unused = opened.metadata().read(new Query.ListNodes()).whenComplete((nodes, failure) -> {
+    void warnOfUnlisted(ManagedDisks listed, DataRole local) {
+        var unused = opened.metadata().read(new Query.ListNodes()).whenCompleteAsync((nodes, failure) -> {
             if (failure != null) {
                 LOG.debug("Cannot look up the nodes of unlisted disks", failure);
                 return;
@@ -215,6 +225,7 @@ final class ApiRole {
             for (Query.NodeUsage usage : nodes) {
                 listed.describeUnlisted(usage.node()).ifPresent(LOG::warn);
                 listed.forgetIfRemoved(usage.node());
+                local.former().forgetIfRemoved(usage.node());
             }
         });
     }

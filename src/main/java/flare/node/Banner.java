@@ -18,7 +18,13 @@ final class Banner {
     static void print(PrintWriter out, Settings settings, Node node, Duration took) {
         out.printf("Flare %s, started in %.1f s%n", BuildInfo.version(), took.toMillis() / 1000.0);
         node.objectPort().ifPresent(url -> out.printf("  S3 endpoint %s  (%s)%n", url, access(settings.s3())));
-        console(settings, node).ifPresent(url -> out.printf("  Console     %s%n", url));
+        console(settings, node).ifPresent(url -> {
+            out.printf("  Console     %s%n", url);
+            settings.node()
+                    .advertise()
+                    .ifPresent(host ->
+                            out.printf("              From another machine: %s%n", remoteConsole(settings, host, url)));
+        });
         out.printf("  Admin API   %s  (/health/ready, /metrics)%n", node.adminPort());
         if (settings.node().disks().isEmpty()) {
             node.dataPorts().forEach(url -> out.printf("  Data node   %s%n", url));
@@ -49,6 +55,9 @@ final class Banner {
         node.redundancy().ifPresent(redundancy -> {
             out.printf("  Coding      %s%n", redundancy.describeCoding());
             out.printf("  Metadata    %s%n", redundancy.describeMetadata());
+            if (redundancy.cluster().wantedCopies() == 1 && disks.size() > 1) {
+                out.println("  WARNING     The loss of any disk loses objects. Run 'flare protect' to add redundancy.");
+            }
             if (redundancy.needsBothDisks()) {
                 out.println("  Note        Writes need both disks. Add a third disk to keep serving when one fails.");
             }
@@ -87,6 +96,14 @@ final class Banner {
         boolean here = Hosts.isLoopback(bind) || Hosts.isAny(bind);
         String scheme = !here && settings.http().tls().isOn() ? "https://" : "http://";
         return Optional.of(URI.create(scheme + node.adminPort().getRawAuthority() + "/console/"));
+    }
+
+    private static String remoteConsole(Settings settings, String host, URI local) {
+        int port = local.getPort();
+        return settings.http().tls().isOn()
+                ? "https://" + host + ":" + port + "/console/"
+                : "ssh -L " + port + ":" + local.getRawAuthority() + " " + host + ", then open http://127.0.0.1:" + port
+                        + "/console/";
     }
 
     private static String quoted(String word) {

@@ -42,6 +42,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BiFunction;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -61,6 +62,8 @@ final class DataRole {
     private final List<URI> urls = new ArrayList<>();
     private final List<CheckedDirectory> checkedDirectories = new ArrayList<>();
     private final Map<Path, UUID> identities = new LinkedHashMap<>();
+
+    private final FormerNodes former = new FormerNodes(node -> nodes.put(node.uuid(), node));
 
     private Optional<ManagedDisks> listed = Optional.empty();
     private double reserve;
@@ -156,7 +159,12 @@ final class DataRole {
         managed.cluster().ifPresent(wiring.cluster()::learn);
         List<DiskPort> slots = managed.directories().stream()
                 .map(directory -> new DiskPort(wiring.system()))
-                .toList();
+                .collect(Collectors.toCollection(ArrayList::new));
+        former.open(managed, shutdown, directory -> open(directory, wiring)).forEach(node -> {
+            DiskPort port = new DiskPort(wiring.system());
+            port.serve(wiring.server(node));
+            slots.add(port);
+        });
         managed.onChange(() -> follow(managed, slots, wiring));
         follow(managed, slots, wiring);
         bindPorts(
@@ -194,7 +202,7 @@ final class DataRole {
             online.put(node.uuid(), node);
         }
         nodes.putAll(online);
-        nodes.keySet().retainAll(online.keySet());
+        nodes.keySet().removeIf(node -> !online.containsKey(node) && !former.contains(node));
         disks.follow(states, online);
     }
 
@@ -310,6 +318,10 @@ final class DataRole {
     /** Returns the identity file of each data node, with the node's id. */
     Map<Path, UUID> identities() {
         return Collections.unmodifiableMap(identities);
+    }
+
+    FormerNodes former() {
+        return former;
     }
 
     LocalDisks disks() {

@@ -167,13 +167,13 @@ public final class Node implements AutoCloseable {
         started.root().ifPresent(root -> RequiredFiles.addRootSecret(files, settings, root));
         warming.set(true);
         warmUp.accept(metrics);
-        admin.serve(started, declared.addCheck(started.doctor().with(files)), cluster::get, secret.secret());
+        admin.serve(started, declared.addCheck(started.doctor().with(files)), secret.secret());
         admin.serveConsole(started, cluster::get, shutdown);
         shutdown.add("readiness", admin::stopping);
         shutdown.add("stop notice", data::announceStop);
         started.awaitReady();
         started.warn();
-        listed.ifPresent(api::warnOfUnlisted);
+        listed.ifPresent(managed -> api.warnOfUnlisted(managed, data));
         return new Node(
                 shutdown,
                 Optional.of(objectUrl(settings, started.objectPort())),

@@ -67,6 +67,7 @@ final class OpenedMetadata {
     private boolean createdCluster;
     private boolean incomplete;
     private boolean restored;
+    private boolean backsUpByDefault;
 
     OpenedMetadata(
             ActorSystem<?> system,
@@ -126,6 +127,10 @@ final class OpenedMetadata {
     /** Returns true if the store was restored, and still lacked its voters when it was opened. */
     boolean isRestored() {
         return restored;
+    }
+
+    boolean backsUpByDefault() {
+        return backsUpByDefault;
     }
 
     void setStep(String phrase) {
@@ -296,6 +301,7 @@ final class OpenedMetadata {
         restored = disks.isPresent()
                 && retry(() -> metadata().read(new Query.GetWorker(WorkerCursor.RESTORED_STORE)))
                         .paused();
+        backsUpByDefault = settings.node().hasSeveralDisks() && retry(() -> markIfNew(WorkerCursor.DEFAULT_BACKUPS));
         UUID proposed = UUID.randomUUID();
         ClusterState state = retry(() -> metadata().submit(new Command.InitCluster(proposed, seed)));
         createdCluster = state.clusterId().equals(proposed);

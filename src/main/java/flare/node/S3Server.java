@@ -2,6 +2,7 @@ package flare.node;
 
 import flare.admin.ApiProcess;
 import flare.admin.ClusterStatus;
+import flare.admin.ClusterTrace;
 import flare.admin.minio.MinioAdminApi;
 import flare.auth.iam.RootAccount;
 import flare.auth.iam.UserService;
@@ -72,10 +73,10 @@ final class S3Server {
     }
 
     /** Starts accepting connections, and returns the number of the port. */
-    int bind(ApiProcess admin, MemoryBudget heap, Https https, ShutdownStack shutdown) {
+    int bind(ApiProcess admin, ClusterTrace trace, MemoryBudget heap, Https https, ShutdownStack shutdown) {
         if (settings.s3().minioApi() && root.isPresent()) {
             endpoint.enable(new MinioAdminApi(
-                    new MinioAdminApi.Backend(users, admin.identity(), admin.space()),
+                    new MinioAdminApi.Backend(users, admin.identity(), admin.space(), trace),
                     root.get(),
                     settings.s3(),
                     heap,

@@ -1,7 +1,9 @@
 package flare.node;
 
 import flare.admin.ApiProcess;
+import flare.admin.ClusterTrace;
 import flare.admin.DiskLossRisk;
+import flare.admin.OtherProcesses;
 import flare.admin.doctor.Doctor;
 import flare.auth.iam.Logins;
 import flare.auth.iam.RootAccount;
@@ -23,7 +25,8 @@ import org.slf4j.LoggerFactory;
  * @param refreshNodes loads the data nodes of a new cluster as soon as they are registered
  */
 record StartedApi(
-        String peer,
+        OtherProcesses others,
+        ClusterTrace trace,
         int objectPort,
         S3Endpoint objects,
         Optional<RootAccount> root,

@@ -44,6 +44,7 @@ public final class AdminPaths {
             Map.entry("rebalance/.*", "flare rebalance"),
             Map.entry("pools/.*", "flare node"),
             Map.entry("(storage|datausage|account)info", "flare space"),
+            Map.entry("trace", "flare trace"),
             Map.entry("info", "flare status"),
             Map.entry("healthinfo", "flare doctor"));
 

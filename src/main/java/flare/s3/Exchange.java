@@ -55,6 +55,7 @@ final class Exchange {
     private final RequestBody body;
     private final Instant arrived;
     private final AuditEntry audit;
+    private final Optional<TraceDetails> trace;
     private final long startedNanos = System.nanoTime();
     private volatile @Nullable Operation operation;
     private volatile String operationName = UNKNOWN;
@@ -71,7 +72,16 @@ final class Exchange {
         this.headers = headers;
         this.target = headers.first(GuardHeaders.RAW_TARGET).orElse("");
         this.body = body;
-        this.audit = AuditAttribute.of(request).set(AuditField.REQUEST, id);
+        this.audit = telemetry.trace().observe(AuditAttribute.of(request)).set(AuditField.REQUEST, id);
+        this.trace = audit.isOn() && telemetry.trace().isOn()
+                ? Optional.of(new TraceDetails(startedNanos))
+                : Optional.empty();
+        trace.ifPresent(details -> body.onEnd(() -> details.end(TraceDetails.Phase.RECEIVE)));
+    }
+
+    /** Returns empty unless a trace was running when the request arrived. */
+    Optional<TraceDetails> trace() {
+        return trace;
     }
 
     AuditEntry audit() {
@@ -136,6 +146,7 @@ final class Exchange {
     }
 
     CompletionStage<HttpResponse> withExtraHeaders(HttpResponse response) {
+        trace.ifPresent(details -> details.end(TraceDetails.Phase.PROCESS));
         return extraHeaders.thenApply(response::addHeaders);
     }
 
@@ -210,19 +221,19 @@ final class Exchange {
     }
 
     private void record(int status, String error, long bytesOut) {
-        telemetry
-                .finished()
-                .accept(new FinishedRequest(
-                        id,
-                        arrived,
-                        origin.toString(),
-                        request.method().value(),
-                        target.startsWith("/") ? authority + target : target,
-                        operationName,
-                        status,
-                        error,
-                        body.received(),
-                        bytesOut,
-                        Duration.ofNanos(System.nanoTime() - startedNanos)));
+        FinishedRequest finished = new FinishedRequest(
+                id,
+                arrived,
+                origin.toString(),
+                request.method().value(),
+                target.startsWith("/") ? authority + target : target,
+                operationName,
+                status,
+                error,
+                body.received(),
+                bytesOut,
+                Duration.ofNanos(System.nanoTime() - startedNanos));
+        telemetry.finished().accept(finished);
+        trace.ifPresent(details -> telemetry.trace().publish(finished, audit, details.finish()));
     }
 }

@@ -51,6 +51,7 @@ import flare.telemetry.RequestIds;
 import flare.telemetry.audit.AuditApi;
 import flare.telemetry.audit.AuditEntry;
 import flare.telemetry.audit.AuditField;
+import flare.telemetry.audit.RequestTrace;
 import java.time.Clock;
 import java.util.Optional;
 import java.util.Set;
@@ -144,6 +145,10 @@ public final class S3Endpoint implements Function<HttpRequest, CompletionStage<H
     /** Turns on MinIO's admin API. It cannot be passed to the constructor, because the admin services use this endpoint. */
     public void enable(MinioAdminHandler api) {
         minioAdminApi = api;
+    }
+
+    public RequestTrace trace() {
+        return telemetry.trace();
     }
 
     /** Rejects requests with {@link ProxySigns} from now on. */
@@ -360,9 +365,16 @@ public final class S3Endpoint implements Function<HttpRequest, CompletionStage<H
                         .authorize(request.principal(), operation, request.head())
                         .thenCompose(rights -> step(
                                         exchange,
-                                        () -> handlers.handle(operation, AuthorizedRequest.of(request, rights)))
+                                        () -> handleAuthorized(
+                                                exchange, operation, AuthorizedRequest.of(request, rights)))
                                 .exceptionallyCompose(failure -> CompletableFuture.failedFuture(
                                         hideExistence(S3Errors.of(failure), operation, request.principal(), rights)))));
+    }
+
+    private CompletionStage<HttpResponse> handleAuthorized(
+            Exchange exchange, Operation operation, AuthorizedRequest request) {
+        exchange.trace().ifPresent(details -> details.end(TraceDetails.Phase.AUTHORIZE));
+        return handlers.handle(operation, request);
     }
 
     /** Hides missing keys and delete markers from callers who may not list the bucket. */
@@ -370,7 +382,7 @@ public final class S3Endpoint implements Function<HttpRequest, CompletionStage<H
             FlareException error, Operation operation, Principal principal, RequestPermissions rights) {
         boolean revealsExistence = error.fault() == Fault.NO_SUCH_KEY || error.fault() == Fault.NO_SUCH_VERSION;
         if (revealsExistence && !rights.mayList()) {
-            return Authorization.denied(principal, operation.name());
+            return Authorization.deniedForMissingKey(principal, operation.name());
         }
         // For a copy, the response headers describe the target, so do not report the source's delete marker.
         return operation.route().rule().copies() && error.deleteMarker().isPresent()
@@ -394,6 +406,7 @@ public final class S3Endpoint implements Function<HttpRequest, CompletionStage<H
     private static HttpResponse errorResponse(Exchange exchange, Throwable failure) {
         FlareException error = S3Errors.of(failure);
         S3Errors.log(exchange.id(), error);
+        exchange.trace().ifPresent(details -> details.setError(error));
         return Responses.error(error, exchange.requestInfo(), Optional.empty());
     }
 }

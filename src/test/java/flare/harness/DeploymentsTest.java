@@ -1,10 +1,12 @@
 package flare.harness;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import flare.testing.Seed;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -27,9 +29,13 @@ class DeploymentsTest {
     }
 
     @Test
-    void storesObjectsOnSixDisks() throws IOException {
+    void storesObjectsAndBacksUpTheMetadataOnSixDisks() throws IOException {
         try (Topology server = Topology.sixDisks(directory)) {
-            assertRoundTrips(server.start().client());
+            assertRoundTrips(server.set("flare.backup.interval", "2s").start().client());
+            await().atMost(Duration.ofMinutes(1))
+                    .untilAsserted(() -> assertThat(Admin.get(server.api(1), "/admin/status?scope=cluster")
+                                    .toString())
+                            .containsPattern("the newest backup is [^\"]*/meta.backups/"));
         }
     }
 

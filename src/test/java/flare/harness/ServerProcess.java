@@ -1,5 +1,7 @@
 package flare.harness;
 
+import static org.awaitility.Awaitility.await;
+
 import flare.testing.FreePorts;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -102,6 +104,12 @@ final class ServerProcess implements AutoCloseable {
     /** Adds arguments after {@code flare server}. */
     ServerProcess arguments(List<String> more) {
         arguments.addAll(more);
+        return this;
+    }
+
+    /** Removes all arguments, so that the next start can use another command line. */
+    ServerProcess withoutArguments() {
+        arguments.clear();
         return this;
     }
 

@@ -10,6 +10,8 @@ import static org.apache.pekko.http.javadsl.server.Directives.reject;
 
 import flare.admin.ApiProcess;
 import flare.admin.ClusterDoctor;
+import flare.admin.ClusterTrace;
+import flare.admin.LinkCheck;
 import flare.admin.LocalProcess;
 import flare.admin.ProcessStatus;
 import flare.admin.doctor.Doctor;
@@ -30,6 +32,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.apache.pekko.http.javadsl.model.AttributeKey;
@@ -65,8 +68,18 @@ public final class AdminPort {
             ApiProcess api,
             S3Address s3,
             ClusterDoctor doctor,
-            MetricsExporter metrics) {
-        this(system, access, api.status(), doctor, metrics, () -> clusterRoutes(api, s3, system));
+            MetricsExporter metrics,
+            Optional<ClusterTrace> trace) {
+        this(
+                system,
+                access,
+                api.status(),
+                doctor,
+                metrics,
+                () -> Stream.concat(
+                                clusterRoutes(api, s3, system).stream(),
+                                trace.stream().flatMap(AdminPort::diagnosticRoutes))
+                        .toList());
     }
 
     /** Creates the admin API of a process without metadata, which rejects every request about the cluster. */
@@ -129,6 +142,10 @@ public final class AdminPort {
                 new ReplicationRoutes(api.replication(), slow, blocking(system)),
                 new UserImportRoutes(api.userImports(), slow),
                 new EncryptionRoutes(api.keys(), blocking(system)));
+    }
+
+    private static Stream<AdminRoutes> diagnosticRoutes(ClusterTrace trace) {
+        return Stream.of(new TraceRoutes(trace), new LinkRoutes(new LinkCheck(trace.others())));
     }
 
     private Function<HttpRequest, CompletionStage<HttpResponse>> toHandler(Route route) {

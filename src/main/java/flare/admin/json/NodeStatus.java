@@ -1,5 +1,7 @@
 package flare.admin.json;
 
+import java.net.URI;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -50,5 +52,10 @@ public record NodeStatus(
     /** Returns true if the node was removed. Such a node stays in the list so that its id is never reused. */
     public boolean wasRemoved() {
         return state.equals("removed");
+    }
+
+    /** Returns the host name or address of the node's machine. */
+    public String machine() {
+        return Objects.requireNonNullElse(URI.create(url).getHost(), url);
     }
 }

@@ -19,10 +19,12 @@ import flare.s3.wire.RequestBody;
 import flare.s3.wire.RequestContent;
 import flare.s3.wire.S3Request;
 import flare.s3.wire.SignatureErrors;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.util.HexFormat;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 
 /**
  * Authenticates a request by its Authorization header, in any region. Presigned URLs are rejected, because applications
@@ -31,7 +33,11 @@ import java.util.concurrent.CompletionStage;
 final class AdminAuthenticator {
 
     /** The authenticated sender, and the body, which can be read only together with its verification. */
-    record Sender(Principal principal, SecretKey secret, RequestContent content) {}
+    record Sender(
+            Principal principal,
+            SecretKey secret,
+            RequestContent content,
+            Supplier<CompletionStage<Principal>> current) {}
 
     private final Verifier verifier;
     private final Accounts accounts;
@@ -57,18 +63,28 @@ final class AdminAuthenticator {
             return SessionTokens.findAccount(accounts, claim.accessKey(), SessionTokens.of(head))
                     .thenApply(found -> {
                         AuditIdentity.recordClaim(head.audit(), claim.accessKey(), found);
-                        Account account = verify(claim, found);
+                        Account account = verify(claim, found, clock.instant());
                         AuditIdentity.record(head.audit(), account.requireEnabled());
-                        return new Sender(account.requireEnabled(), account.secret(), content(payload, body));
+                        return new Sender(
+                                account.requireEnabled(),
+                                account.secret(),
+                                content(payload, body),
+                                () -> authenticateAgain(claim, head));
                     });
         } catch (SignatureRejectedException error) {
             throw SignatureErrors.translate(error);
         }
     }
 
-    private Account verify(SignatureClaim claim, Optional<Account> account) {
+    /** Verifies the signature with the account as it is now. The age of the request does not matter any more. */
+    private CompletionStage<Principal> authenticateAgain(SignatureClaim claim, S3Request head) {
+        return SessionTokens.findAccount(accounts, claim.accessKey(), SessionTokens.of(head))
+                .thenApply(found -> verify(claim, found, head.arrived()).requireEnabled());
+    }
+
+    private Account verify(SignatureClaim claim, Optional<Account> account, Instant time) {
         try {
-            verifier.verify(claim, account.map(Account::secret).orElse(null), clock.instant());
+            verifier.verify(claim, account.map(Account::secret).orElse(null), time);
             return account.orElseThrow();
         } catch (SignatureRejectedException error) {
             throw SignatureErrors.translate(error);

@@ -21,7 +21,8 @@ record AdminCall(
             PolicyCalls policies,
             AttachmentCalls attachments,
             KeyCalls keys,
-            ServerCalls server) {
+            ServerCalls server,
+            TraceCall trace) {
         return List.of(
                 new AdminCall("PUT", "add-user", false, users::add),
                 new AdminCall("DELETE", "remove-user", false, users::remove),
@@ -49,6 +50,7 @@ record AdminCall(
                 new AdminCall("GET", "list-access-keys-bulk", true, keys::listByUser),
                 new AdminCall("PUT", "set-bucket-quota", false, server::setQuota),
                 new AdminCall("GET", "get-bucket-quota", false, server::quota),
+                new AdminCall("GET", "trace", false, trace::stream),
                 new AdminCall("GET", "info", false, server::info));
     }
 

@@ -12,6 +12,7 @@ import flare.util.Json;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 import org.apache.pekko.http.javadsl.model.ContentTypes;
 import org.apache.pekko.http.javadsl.model.HttpEntities;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
@@ -21,9 +22,16 @@ import org.apache.pekko.http.javadsl.model.HttpResponse;
  *
  * @param administrator false if the caller may only manage their own access keys
  * @param secret the caller's secret key, which encrypts the bodies that contain secrets
+ * @param requireAdministrator checks the credentials again, and fails unless they still belong to an administrator
  */
 record AdminRequest(
-        S3Request head, Principal caller, boolean administrator, byte[] body, SecretKey secret, BodyCipher cipher) {
+        S3Request head,
+        Principal caller,
+        boolean administrator,
+        byte[] body,
+        SecretKey secret,
+        BodyCipher cipher,
+        Supplier<CompletionStage<?>> requireAdministrator) {
 
     /** Returns the caller's user name, or empty for root. */
     Optional<UserName> callerName() {

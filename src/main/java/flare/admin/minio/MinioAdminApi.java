@@ -1,5 +1,6 @@
 package flare.admin.minio;
 
+import flare.admin.ClusterTrace;
 import flare.admin.IdentityAdministration;
 import flare.admin.OwnKeys;
 import flare.admin.SpaceAdministration;
@@ -40,12 +41,14 @@ public final class MinioAdminApi implements MinioAdminHandler {
     private static final int MAX_CALLS = 32;
 
     /** The services that the calls are translated to. */
-    public record Backend(UserService users, IdentityAdministration identity, SpaceAdministration space) {}
+    public record Backend(
+            UserService users, IdentityAdministration identity, SpaceAdministration space, ClusterTrace trace) {}
 
     private final List<AdminCall> calls;
     private final AdminAuthenticator authenticator;
     private final OwnKeys ownKeys;
     private final BodyCipher cipher;
+    private final Clock clock;
     private final Materializer materializer;
     private final ParsedPolicies policies = new ParsedPolicies();
     private final Semaphore slots = new Semaphore(MAX_CALLS);
@@ -66,13 +69,15 @@ public final class MinioAdminApi implements MinioAdminHandler {
                 new PolicyCalls(users.policies(), identity.policies()),
                 new AttachmentCalls(users.policies(), directory, clock),
                 new KeyCalls(new ServiceAccounts(users, identity, directory), clock),
-                new ServerCalls(backend.space(), settings.region(), clock));
+                new ServerCalls(backend.space(), settings.region(), clock),
+                new TraceCall(backend.trace()));
         this.authenticator = new AdminAuthenticator(
                 new Verifier(new Verifier.Rules(CredentialScope.S3, settings.region(), settings.clockSkew(), false)),
                 new UserAccounts(root, users, clock),
                 clock);
         this.ownKeys = identity.ownKeys();
         this.cipher = new BodyCipher(heap, new ByteSize(Runtime.getRuntime().maxMemory()));
+        this.clock = clock;
         this.materializer = materializer;
     }
 
@@ -106,8 +111,24 @@ public final class MinioAdminApi implements MinioAdminHandler {
                     + " a limit or an expiry");
         }
         return read(sender.content())
-                .thenCompose(bytes ->
-                        run(call, new AdminRequest(head, caller, administrator, bytes, sender.secret(), cipher)));
+                .thenCompose(bytes -> run(
+                        call,
+                        new AdminRequest(
+                                head,
+                                caller,
+                                administrator,
+                                bytes,
+                                sender.secret(),
+                                cipher,
+                                () -> requireAdministrator(sender, head))));
+    }
+
+    private CompletionStage<?> requireAdministrator(Sender sender, S3Request head) {
+        return sender.current().get().thenAccept(caller -> {
+            if (!policies.allows(caller, PolicyEvaluator.ADMINISTER, head.origin(), clock.instant())) {
+                throw denied("the flare:Administer permission was revoked");
+            }
+        });
     }
 
     private CompletionStage<HttpResponse> run(AdminCall call, AdminRequest request) {

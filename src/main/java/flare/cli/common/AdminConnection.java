@@ -156,6 +156,11 @@ public final class AdminConnection {
         return path -> read(receive(path, HttpRequest.newBuilder().GET().timeout(requestTimeout)), type);
     }
 
+    /** Sends a POST request without a progress line, and returns the parsed response without printing it. */
+    public <T> T postQuietly(String path, Class<T> type) {
+        return read(receive(path, withBody("POST", Body.EMPTY).timeout(requestTimeout)), type);
+    }
+
     public <T> T post(String path, Class<T> type, Printer<T> printer) {
         return show(post(path), type, printer);
     }

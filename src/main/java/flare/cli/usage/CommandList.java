@@ -13,13 +13,15 @@ public final class CommandList {
     private record Group(String heading, List<String> commands) {}
 
     private static final List<Group> GROUPS = List.of(
-            new Group("Common commands", List.of("server", "status", "doctor", "bucket", "user", "client-config")),
+            new Group(
+                    "Common commands",
+                    List.of("server", "status", "doctor", "trace", "bucket", "user", "client-config")),
             new Group("Configuration and access", List.of("apply", "settings", "group", "policy", "encryption")),
             new Group("Objects and disk space", List.of("space", "object", "uploads", "lifecycle", "reclaim")),
             new Group(
                     "Migration, replication and events",
                     List.of("import", "replication", "target", "events", "changes")),
-            new Group("Disks and nodes", List.of("node", "rebalance", "recode", "raft")),
+            new Group("Disks and nodes", List.of("machine", "node", "protect", "rebalance", "recode", "raft")),
             new Group("Backup, checks and repair", List.of("metadata", "ready", "scrub", "fsck", "repair")),
             new Group("Other commands", List.of("cluster", "package", "version", "help")));
 

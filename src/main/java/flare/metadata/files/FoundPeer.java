@@ -93,4 +93,9 @@ public record FoundPeer(
     public Optional<Origin> origin() {
         return isUnused() ? Optional.empty() : peerRecord.flatMap(PeerRecord::origin);
     }
+
+    /** Returns true if the peer was imported, and no server with {@code flare.disks} has started it. */
+    public boolean isImported() {
+        return peerRecord.filter(record -> record.port() == 0).isPresent();
+    }
 }

@@ -154,6 +154,11 @@ final class Bootstrap {
         if (members.byName()) {
             // The group has another id if the list was changed after its creation, or if the metadata was restored.
             if (!groups.isEmpty() && isRunning(other, groups.get(0))) {
+                // Keep responding as an empty machine, because a growing server asks again if it restarts now.
+                if (MovedPeers.fetchMembers(rpc, other, groups.get(0)).stream()
+                        .allMatch(peer -> peer.isOutdatedAt(other))) {
+                    return new Response(Optional.empty(), "has not recorded the new addresses of its peers yet");
+                }
                 throw new GroupExistsException(other.id() + " already has a Raft group");
             }
             return new Response(Optional.empty(), "has a different list in flare.peers, or another name for itself");

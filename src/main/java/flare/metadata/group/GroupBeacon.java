@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -172,11 +173,16 @@ public final class GroupBeacon implements AutoCloseable {
 
     /** Returns false while the restored group accepts no writes, so that a mistaken import stops no other machine. */
     private static boolean isInUse(PeerRpc opened, Member target, RaftGroupId restored) throws IOException {
-        RaftPeer peer = target.toPeer();
-        // Only the imported peer has its machine's name as its id. Any other peer shows that the operator has
+        // The imported peer is the only one without a random suffix. A machine without it shows that the operator has
         // confirmed the restore by letting a second machine join.
-        return opened.info(peer, restored).getGroup().getPeer(peer.getId()) == null
-                || opened.ask(peer, restored, RESTORE_PENDING)
+        Optional<RaftPeer> imported = opened.info(target.toPeer(), restored).getGroup().getPeers().stream()
+                .map(Member::of)
+                .filter(peer -> peer.id().equals(target.id())
+                        || (!PeerIds.isLocal(peer.id()) && peer.address().equals(target.address())))
+                .map(peer -> target.withId(peer.id()).toPeer())
+                .findFirst();
+        return imported.isEmpty()
+                || opened.ask(imported.get(), restored, RESTORE_PENDING)
                         .join()
                         .filter(response -> response.getContent().isEmpty())
                         .isPresent();

@@ -68,7 +68,9 @@ public record Membership(Identity identity, Member own, List<RaftPeer> initialPe
         Identity identity = directory
                 .identity(own.id())
                 .orElseThrow(() -> new IOException("The identity file in " + directory.root() + " is missing"));
-        boolean joined = members.joins() || PeerIds.isLocal(own.id());
+        boolean joined = members.joins()
+                || PeerIds.isLocal(own.id())
+                || (members.byName() && !own.id().equals(members.own().id()));
         return new Membership(
                 identity, own, peers(new RaftMembers(own, members.all(), joined), own), directory.joining());
     }
@@ -128,8 +130,13 @@ public record Membership(Identity identity, Member own, List<RaftPeer> initialPe
             List<String> problems = new ArrayList<>();
             for (Member seed : members.others()) {
                 Optional<Membership> found =
-                        joinBy(seed, own, group, rpc, problem -> problems.add(seed + " " + problem));
-                if (found.isPresent()) {
+                        joinBy(seed, members.byName(), own, group, rpc, problem -> problems.add(seed + " " + problem));
+                if (found.isPresent()
+                        && members.byName()
+                        && found.get().initialPeers.stream()
+                                .anyMatch(peer -> Member.of(peer).isOutdatedAt(seed))) {
+                    problems.add(seed + " has not recorded the new addresses of its peers yet");
+                } else if (found.isPresent()) {
                     directory.setJoining(true);
                     return found.get();
                 }
@@ -153,7 +160,7 @@ public record Membership(Identity identity, Member own, List<RaftPeer> initialPe
     }
 
     private static Optional<Membership> joinBy(
-            Member seed, Member own, Optional<UUID> wanted, PeerRpc rpc, Consumer<String> onProblem) {
+            Member seed, boolean byName, Member own, Optional<UUID> wanted, PeerRpc rpc, Consumer<String> onProblem) {
         boolean responded = false;
         try {
             RaftPeer peer = peer(seed).build();
@@ -178,6 +185,7 @@ public record Membership(Identity identity, Member own, List<RaftPeer> initialPe
                                     .setAddress(
                                             voter.getId().toStringUtf8().equals(responder)
                                                             && !PeerIds.isLocal(responder)
+                                                            && !byName
                                                     ? seed.address()
                                                     : voter.getAddress())
                                     .build()));

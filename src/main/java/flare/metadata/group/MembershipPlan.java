@@ -196,12 +196,14 @@ record MembershipPlan(List<List<String>> steps, List<String> listeners) {
         }
     }
 
-    /** Returns all peers of the process with this name if it has local peers, and otherwise the one named member. */
+    /** Returns all peers of the process with this name or host if it has local peers, and otherwise the one named member. */
     private static List<RaftPeerView> named(String name, List<RaftPeerView> members) {
         List<String> processes = members.stream()
                 .filter(peer -> isAutomatic(peer, members))
+                .filter(peer -> peer.process().equals(name)
+                        || hasRandomSuffix(peer.process(), name)
+                        || peer.host().equals(name))
                 .map(RaftPeerView::process)
-                .filter(process -> process.equals(name) || hasRandomSuffix(process, name))
                 .distinct()
                 .toList();
         if (processes.contains(name)) {

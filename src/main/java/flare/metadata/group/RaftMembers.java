@@ -2,6 +2,8 @@ package flare.metadata.group;
 
 import flare.config.InvalidSettingException;
 import flare.config.RaftSettings;
+import flare.metadata.PeerIds;
+import java.net.InetAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.HashSet;
 import java.util.List;
@@ -22,7 +24,9 @@ import org.apache.ratis.protocol.RaftPeer;
  */
 public record RaftMembers(Member own, List<Member> all, boolean joins, boolean byName) {
 
-    private static final String ALONE = "api-1";
+    /** The default name of a standalone server. */
+    public static final String ALONE = "api-1";
+
     private static final Set<String> ANY = Set.of("0.0.0.0", "::", "[::]");
 
     public record Member(String id, String host, int port) {
@@ -52,6 +56,25 @@ public record RaftMembers(Member own, List<Member> all, boolean joins, boolean b
         /** Returns true if other peers can connect to this address, which rules out wildcard hosts and port 0. */
         public boolean isRoutable() {
             return port != 0 && !ANY.contains(host);
+        }
+
+        public String process() {
+            return PeerIds.processOf(id);
+        }
+
+        /** Returns true if the member has the name and the address of a standalone server's peer. */
+        public boolean isStandalone() {
+            return process().equals(ALONE)
+                    && host.equals(InetAddress.getLoopbackAddress().getHostAddress());
+        }
+
+        /** Returns true if this is a growing server's peer, whose new address the given seed has not recorded yet. */
+        boolean isOutdatedAt(Member seed) {
+            return isStandalone() && !host.equals(seed.host);
+        }
+
+        static Member of(RaftPeer peer) {
+            return at(peer.getId().toString(), peer.getAddress());
         }
 
         RaftPeer toPeer() {

@@ -7,6 +7,7 @@ import flare.metadata.files.MetaDirectory;
 import flare.metadata.files.PeerRecord;
 import flare.metadata.files.PeerRecord.Origin;
 import flare.metadata.group.Membership;
+import flare.metadata.group.MovedPeers;
 import flare.metadata.group.RaftMembers;
 import flare.metadata.group.RaftMembers.Member;
 import flare.metadata.group.RaftTransport;
@@ -28,6 +29,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -43,6 +46,7 @@ final class PeerLauncher implements Closeable {
     private final RaftMembers configured;
     private final String process;
     private final PeerPorts ports;
+    private final MovedPeers remote;
     private final RatisNode.Replicated replicated;
     private final SecureRandom random = new SecureRandom();
     private Optional<Seed> seed = Optional.empty();
@@ -60,10 +64,13 @@ final class PeerLauncher implements Closeable {
             configured.all().forEach(member -> reserved.add(member.port()));
         }
         this.ports = new PeerPorts(bind, configured.own().port(), reserved);
+        this.remote = new MovedPeers(configured);
         this.replicated = new RatisNode.Replicated(
                 replicated.opener(),
                 replicated.clock(),
-                replicated.transport().withAddresses(peer -> ports.of(peer).map(this::address)),
+                replicated
+                        .transport()
+                        .withAddresses(peer -> ports.of(peer).map(this::address).or(() -> remote.addressOf(peer))),
                 Optional.of(group),
                 replicated.changes());
     }
@@ -104,10 +111,7 @@ final class PeerLauncher implements Closeable {
 
     /** Assigns ports to those members of this process that are recorded in the given directories. */
     void restorePorts(List<FoundPeer> found) throws IOException {
-        List<Member> members = found.stream()
-                .flatMap(peer -> peer.members().entrySet().stream())
-                .map(member -> Member.at(member.getKey(), member.getValue()))
-                .toList();
+        List<Member> members = ProcessName.recordedMembers(found);
         Map<String, Integer> recorded = new LinkedHashMap<>();
         found.forEach(peer -> peer.id().ifPresent(id -> recorded.put(id, recordedPort(peer))));
         for (Member member : members) {
@@ -118,12 +122,16 @@ final class PeerLauncher implements Closeable {
         if (!isStandalone()) {
             recorded.computeIfPresent(process, (id, port) -> configured.own().port());
         }
+        boolean grows = configured.byName()
+                && !process.equals(configured.own().id())
+                && members.stream().allMatch(Member::isStandalone);
         ports.restore(
-                recorded, isStandalone() || (!canRejoin() && members.stream().allMatch(this::isOwn)));
+                recorded,
+                isStandalone() || ((grows || !canRejoin()) && members.stream().allMatch(this::isOwn)));
     }
 
     private boolean isOwn(Member member) {
-        return PeerIds.processOf(member.id()).equals(process);
+        return member.process().equals(process);
     }
 
     private int recordedPort(FoundPeer found) {
@@ -156,7 +164,14 @@ final class PeerLauncher implements Closeable {
                         .isPresent()) {
                     new PeerRecord(own.port(), found.origin()).write(directory.root());
                 }
-                return Membership.resume(directory, configured, own);
+                Membership resumed = Membership.resume(directory, configured, own);
+                boolean isOutdated = ProcessName.recordedMembers(List.of(found)).stream()
+                        .anyMatch(member -> member.isStandalone() && !isOwn(member));
+                if (found.neverJoined() && !remote.fetch(resumed.group(), transport()) && isOutdated) {
+                    throw new IOException("Peer " + id
+                            + " needs the current addresses of the other peers, but no other machine responds");
+                }
+                return resumed;
             });
         });
     }
@@ -169,6 +184,7 @@ final class PeerLauncher implements Closeable {
             Member own = claim(id, 0);
             return start(slot, onFailure, directory -> {
                 prepare(directory, new PeerRecord(own.port(), Optional.of(origin)));
+                remote.learn(members.all());
                 return Membership.joinKnown(directory, members.group(), members.voters(), own);
             });
         });
@@ -182,7 +198,9 @@ final class PeerLauncher implements Closeable {
             Member own = claim(id, 0);
             return start(slot, onFailure, directory -> {
                 prepare(directory, new PeerRecord(own.port(), Optional.empty()));
-                return Membership.joinConfigured(directory, configured, own, servedGroup, transport());
+                Membership joining = Membership.joinConfigured(directory, configured, own, servedGroup, transport());
+                remote.fetch(joining.group(), transport());
+                return joining;
             });
         });
     }
@@ -198,9 +216,11 @@ final class PeerLauncher implements Closeable {
 
     private RatisNode start(PeerSlot slot, Consumer<Throwable> onFailure, PeerStart.Enrollment enrollment)
             throws IOException {
-        List<Member> moved = ports.all().entrySet().stream()
+        List<Member> local = ports.all().entrySet().stream()
                 .map(peer -> new Member(peer.getKey(), configured.own().host(), peer.getValue()))
                 .toList();
+        Supplier<List<Member>> moved =
+                () -> Stream.concat(local.stream(), remote.all().stream()).toList();
         return new PeerStart(settings, bind, replicated, moved, onFailure)
                 .start(slot.directory(), configured, enrollment);
     }
@@ -227,6 +247,17 @@ final class PeerLauncher implements Closeable {
         return ports.of(member.id())
                 .filter(port -> !address(port).equals(member.address()))
                 .isPresent();
+    }
+
+    /** Returns the name that this machine had before it was reinstalled, if the group still has peers under that name. */
+    Optional<String> findFormerName(GroupMembers members) {
+        return members.all().stream()
+                .filter(member -> configured.byName()
+                        && !isOwn(member)
+                        && member.process().equals(RaftMembers.ALONE)
+                        && member.host().equals(configured.own().host()))
+                .map(Member::process)
+                .findFirst();
     }
 
     /** Keeps the configured address usable for joining processes, unless one of the active peers listens there. */

@@ -212,12 +212,21 @@ final class PeerManager implements Closeable {
         if (plan.isJoining()) {
             return;
         }
+        if (launcher.canRejoin()) {
+            // The other machines wait for the new addresses, and must not join with the old ones.
+            recordAddresses(node, members);
+        }
+        Optional<String> former = launcher.findFormerName(members);
+        if (former.isPresent()) {
+            await(VoterChanges.step(node.peers(), former.get(), Set.of(), Set.of()), CHANGE_LIMIT);
+            return;
+        }
         // Remove dead members first, because that restores fault tolerance sooner than a new peer does.
         if (plan.hasDeadMembers() || (plan.next().isEmpty() && !plan.expectsPeer())) {
             if (changeVotes(node, plan, members)) {
                 forming = false;
                 hasSettled = true;
-                recordAddresses(node, members);
+                recordAddresses(node, node.members());
             }
             if (!node.members().ids().equals(members.ids())) {
                 return;

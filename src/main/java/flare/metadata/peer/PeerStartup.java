@@ -2,11 +2,11 @@ package flare.metadata.peer;
 
 import flare.metadata.PeerIds;
 import flare.metadata.files.FoundPeer;
-import flare.metadata.files.MetaDirectory;
 import flare.metadata.files.PeerRecord.Origin;
 import flare.metadata.files.RestoreRecord;
 import flare.metadata.files.SupersededMarker;
 import flare.metadata.group.GroupExistsException;
+import flare.metadata.group.GrowthCheck;
 import flare.metadata.group.RaftMembers;
 import flare.metadata.raft.LocalGroup;
 import flare.metadata.raft.RatisNode;
@@ -102,10 +102,13 @@ final class PeerStartup {
                 disks,
                 replicated,
                 new LocalGroup(
-                        process(own),
+                        ProcessName.of(own, RaftMembers.of(options.raft(), options.bind(), disks.advertise())),
                         replicated.clock(),
                         options.directory().toAbsolutePath().resolveSibling(""),
                         () -> slots.commitRecords(origin)));
+        if (ProcessName.isGrowing(own, launcher.configured())) {
+            GrowthCheck.awaitEmptyMachines(launcher.configured(), replicated.transport());
+        }
         launcher.restorePorts(own);
         boolean founds =
                 used.isEmpty() && disks.cluster().isEmpty() && !options.raft().join();
@@ -127,26 +130,6 @@ final class PeerStartup {
             pause();
         }
         return Optional.empty();
-    }
-
-    /** Returns the process's name. It has a random suffix if the process joined before it had {@code flare.disks}. */
-    private String process(List<FoundPeer> own) throws IOException {
-        String name = RaftMembers.of(options.raft(), options.bind(), disks.advertise())
-                .own()
-                .id();
-        for (FoundPeer found : own) {
-            Optional<String> process = found.id().map(PeerIds::processOf);
-            if (process.isPresent()) {
-                if (!MetaDirectory.hasName(process.get(), name)) {
-                    throw new IOException("The metadata directory " + found.directory() + " belongs to peer "
-                            + found.id().orElseThrow() + ", but this process is peer " + name
-                            + ". Start the server with its original list of peers and name. If you have just imported"
-                            + " a backup, repeat the import with --replace and the server's --peers or settings.");
-                }
-                return process.get();
-            }
-        }
-        return name;
     }
 
     /** Returns false if the other processes already have the group, which this one must then join. */

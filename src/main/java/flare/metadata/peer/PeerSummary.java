@@ -3,8 +3,10 @@ package flare.metadata.peer;
 import flare.metadata.PeerIds;
 import flare.metadata.files.FoundPeer;
 import flare.metadata.files.PeerRecord;
+import flare.metadata.group.RaftMembers;
 import java.nio.file.Path;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 
 /**
@@ -24,6 +26,12 @@ public record PeerSummary(Optional<UUID> cluster, boolean configured, boolean im
                 .map(peer -> new PeerSummary(
                         peer.origin().map(PeerRecord.Origin::cluster),
                         peer.id().filter(id -> !PeerIds.isLocal(id)).isPresent(),
-                        peer.peerRecord().filter(record -> record.port() == 0).isPresent()));
+                        peer.isImported()));
+    }
+
+    /** Returns true if the directory holds the only peer of a standalone server with the default name. */
+    public static boolean isStandalone(Path directory) {
+        FoundPeer peer = FoundPeer.in(directory);
+        return peer.damage().isEmpty() && peer.members().keySet().equals(Set.of(RaftMembers.ALONE));
     }
 }

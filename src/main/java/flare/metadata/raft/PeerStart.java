@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.util.ExitUtils;
@@ -36,24 +37,19 @@ public final class PeerStart {
     private final String bind;
     private final RatisNode.Replicated replicated;
     private final Consumer<Throwable> onFailure;
-    private final List<RaftPeer> moved;
+    private final Supplier<List<RaftMembers.Member>> moved;
 
     /**
-     * @param moved the peers whose addresses may differ from those in the Raft log
+     * @param moved returns the peers whose addresses may differ from those in the Raft log
      * @param onFailure called once if the peer's state can no longer be trusted
      */
     public PeerStart(
             RaftSettings settings,
             String bind,
             RatisNode.Replicated replicated,
-            List<RaftMembers.Member> moved,
+            Supplier<List<RaftMembers.Member>> moved,
             Consumer<Throwable> onFailure) {
-        this.moved = moved.stream()
-                .map(peer -> RaftPeer.newBuilder()
-                        .setId(peer.id())
-                        .setAddress(peer.address())
-                        .build())
-                .toList();
+        this.moved = moved;
         this.settings = settings;
         this.bind = bind;
         this.replicated = replicated;
@@ -75,7 +71,7 @@ public final class PeerStart {
             throws IOException {
         rejectInsecure(settings, bind, replicated.transport());
         RaftMembers members = RaftMembers.of(settings, bind);
-        return new PeerStart(settings, bind, replicated, List.of(), onFailure)
+        return new PeerStart(settings, bind, replicated, List::of, onFailure)
                 .start(
                         metaDir,
                         members,
@@ -133,7 +129,14 @@ public final class PeerStart {
                 : RatisProperties.of(settings, alone, directory.raft(), bind, port);
         RatisNode node = new RatisNode(settings, properties, membership, directory, replicated, onFailure);
         try {
-            node.open(members, moved);
+            node.open(
+                    members,
+                    moved.get().stream()
+                            .map(peer -> RaftPeer.newBuilder()
+                                    .setId(peer.id())
+                                    .setAddress(peer.address())
+                                    .build())
+                            .toList());
             return node;
         } catch (CompletionException e) {
             node.abandon();

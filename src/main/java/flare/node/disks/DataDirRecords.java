@@ -160,6 +160,10 @@ public final class DataDirRecords {
 
     /** Fails the first start with disks if {@code flare.data-dir} holds a store whose data nodes are not listed. */
     void rejectUnlistedStore(Map<Path, DiskContent> contents) {
+        if (contents.containsKey(directory)
+                && contents.get(directory).formerCluster().isPresent()) {
+            return;
+        }
         List<Path> unlisted = list("data-[0-9]+").stream()
                 .filter(node -> Files.exists(StoreIdentity.file(node)) && !isListed(node, contents))
                 .toList();
@@ -167,8 +171,8 @@ public final class DataDirRecords {
                 && (!unlisted.isEmpty() || Files.exists(directory.resolve("meta/identity")))
                 && !disks.contains(directory)) {
             throw StartFailedException.misconfigured(
-                    "flare.data-dir = " + directory + " already holds a store, which cannot become part of a cluster"
-                            + " with flare.peers. The Linux package creates such a store when it is installed. Move the"
+                    "flare.data-dir = " + directory
+                            + " already holds a store. To grow it into the cluster, see docs/growing.md. The Linux package creates an empty store when it is installed. To start without the store, move the"
                             + " directory aside, as in 'mv " + directory + " " + directory
                             + ".single', and start again."
                             + " The cluster will not contain that store's objects.",

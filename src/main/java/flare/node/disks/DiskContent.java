@@ -26,6 +26,7 @@ import java.util.stream.Stream;
  * @param fileKey identifies the directory itself, whatever its path; empty if it does not exist
  * @param storeFiles the entries that belong to a chunk store
  * @param traces the metadata and lists of disks; examined only if the directory has no data node
+ * @param formerCluster the cluster of a {@link FormerStore} that is yet to become a disk
  * @param problem the reason why the directory cannot be used, with the remedy
  */
 record DiskContent(
@@ -37,6 +38,7 @@ record DiskContent(
         Optional<StoreIdentity> identity,
         Optional<DiskRecord> record,
         List<ServerTrace> traces,
+        Optional<UUID> formerCluster,
         Optional<String> problem) {
 
     static final String REPLACE = "To replace the disk, empty the directory or mount an empty disk there";
@@ -61,6 +63,7 @@ record DiskContent(
                 Optional.empty(),
                 Optional.empty(),
                 List.of(),
+                Optional.empty(),
                 Optional.of(problem));
     }
 
@@ -92,6 +95,8 @@ record DiskContent(
         boolean hasIdentity = !Files.notExists(StoreIdentity.file(directory));
         Optional<StoreIdentity> identity = hasIdentity ? readIdentity(directory) : Optional.empty();
         boolean hasChunks = !hasIdentity && !storeFiles.isEmpty() && StoreFiles.hasChunks(directory);
+        Optional<UUID> former =
+                hasIdentity || hasChunks || !exists ? Optional.empty() : FormerStore.findCluster(directory);
         Path record = directory.resolve(DiskRecord.FILE);
         return new DiskContent(
                 Mount.realPath(directory),
@@ -101,8 +106,11 @@ record DiskContent(
                 hasChunks,
                 identity,
                 Files.isRegularFile(record) ? DiskRecord.read(record) : Optional.empty(),
-                hasIdentity ? List.of() : ServerTrace.find(directory, names),
-                hasIdentity ? findDamage(directory, identity) : findObstacle(directory, names, hasChunks));
+                hasIdentity || former.isPresent() ? List.of() : ServerTrace.find(directory, names),
+                former,
+                hasIdentity
+                        ? findDamage(directory, identity)
+                        : findObstacle(directory, names, hasChunks).filter(obstacle -> former.isEmpty()));
     }
 
     private static Optional<String> findDamage(Path directory, Optional<StoreIdentity> identity) {
@@ -146,7 +154,7 @@ record DiskContent(
         }
     }
 
-    private static Optional<StoreIdentity> readIdentity(Path directory) throws IOException {
+    static Optional<StoreIdentity> readIdentity(Path directory) throws IOException {
         try (InputStream input = Files.newInputStream(StoreIdentity.file(directory))) {
             return StoreIdentity.parse(new String(input.readNBytes(MAX_IDENTITY_BYTES), US_ASCII));
         }
@@ -163,7 +171,16 @@ record DiskContent(
             return traces.isEmpty() || !Files.isSameFile(realPath, dataDir)
                     ? this
                     : new DiskContent(
-                            realPath, fileKey, mount, storeFiles, hasChunks, identity, record, List.of(), problem);
+                            realPath,
+                            fileKey,
+                            mount,
+                            storeFiles,
+                            hasChunks,
+                            identity,
+                            record,
+                            List.of(),
+                            formerCluster,
+                            problem);
         } catch (IOException missing) {
             return this;
         }
@@ -178,8 +195,10 @@ record DiskContent(
         return identity.map(StoreIdentity::node);
     }
 
-    /** Returns the cluster according to the identity file, or else according to the list of disks. */
+    /** Returns the cluster according to the identity file, the list of disks or a former store. */
     Optional<UUID> cluster() {
-        return identity.flatMap(StoreIdentity::cluster).or(() -> record.flatMap(DiskRecord::cluster));
+        return identity.flatMap(StoreIdentity::cluster)
+                .or(() -> record.flatMap(DiskRecord::cluster))
+                .or(() -> formerCluster);
     }
 }

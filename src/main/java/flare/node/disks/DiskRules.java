@@ -104,6 +104,7 @@ final class DiskRules {
         List<Path> unmounted = contents.entrySet().stream()
                 .filter(disk -> !hasOwnVolume(disk.getKey(), contents)
                         && disk.getValue().node().isEmpty()
+                        && disk.getValue().formerCluster().isEmpty()
                         && disk.getValue().problem().isEmpty())
                 .map(Map.Entry::getKey)
                 .toList();
@@ -111,7 +112,7 @@ final class DiskRules {
             // This is not a misconfiguration, so that a supervisor retries until the disks are mounted.
             throw new StartFailedException("No disk is mounted at " + DataDirRecords.join(unmounted)
                     + ". Flare would store the data on the root file system or on one that other listed directories"
-                    + " share, and treat this machine's earlier disks as lost. Mount the disks and start again. To use"
+                    + " share, and treat any earlier disks at these paths as lost. Mount the disks and start again. To use"
                     + " such directories on purpose, set FLARE_REQUIRE_MOUNTS=false.");
         }
     }

@@ -108,7 +108,13 @@ final class DiskStartup {
     }
 
     private void startFirst(Map<Path, DiskContent> contents, List<Path> unreadable) {
-        if (!settings.node().peers().isEmpty() && settings.data().requireMounts()) {
+        List<Path> former = contents.entrySet().stream()
+                .filter(disk -> disk.getValue().formerCluster().isPresent())
+                .map(Map.Entry::getKey)
+                .toList();
+        former.forEach(FormerStore::requireStopped);
+        if ((!settings.node().peers().isEmpty() || !former.isEmpty())
+                && settings.data().requireMounts()) {
             DiskRules.rejectUnmounted(
                     contents,
                     settings.node().dataDir().resolve("disk1").toAbsolutePath().normalize());

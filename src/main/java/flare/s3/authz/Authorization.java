@@ -236,6 +236,14 @@ public final class Authorization implements Authorizer {
         });
     }
 
+    /** Returns the error that hides a missing key from a caller who may not list the bucket. */
+    public static FlareException deniedForMissingKey(Principal principal, String action) {
+        return new FlareException(
+                Fault.ACCESS_DENIED,
+                deniedMessage(principal, action),
+                new PolicyDenial("The key or version does not exist, which only callers with s3:ListBucket may learn"));
+    }
+
     public static FlareException denied(Principal principal, String action) {
         return new FlareException(Fault.ACCESS_DENIED, deniedMessage(principal, action));
     }
@@ -255,7 +263,10 @@ public final class Authorization implements Authorizer {
                 " because " + describeKind(explanation.policy().orElseThrow()) + " does not allow it";
             default -> "";
         };
-        return new FlareException(Fault.ACCESS_DENIED, deniedMessage(principal, request.action()) + reason);
+        return new FlareException(
+                Fault.ACCESS_DENIED,
+                deniedMessage(principal, request.action()) + reason,
+                new PolicyDenial(request, explanation));
     }
 
     /** Omits the names of policies and groups, which only administrators may see. */

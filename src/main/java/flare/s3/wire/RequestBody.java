@@ -83,6 +83,11 @@ public final class RequestBody {
         return headers.has("expect") && entity.isKnownEmpty();
     }
 
+    /** Runs the action when a streamed body has been read to its end, or has failed. */
+    public void onEnd(Runnable action) {
+        var unused = settled.thenRun(action);
+    }
+
     public long received() {
         return received.get();
     }

@@ -61,6 +61,10 @@ public final class AuditEntry {
         return Optional.ofNullable((String) fields.get(AuditField.REQUEST));
     }
 
+    synchronized Map<AuditField, Object> copyFields() {
+        return new EnumMap<>(fields);
+    }
+
     private AuditEntry put(AuditField field, Object value) {
         if (isOn()) {
             synchronized (this) {

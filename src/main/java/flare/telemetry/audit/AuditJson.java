@@ -27,6 +27,11 @@ final class AuditJson {
     private AuditJson() {}
 
     static String render(Map<AuditField, Object> fields) {
+        return render(fields, Map.of());
+    }
+
+    /** @param details further members, each a text or a long */
+    static String render(Map<AuditField, Object> fields, Map<String, Object> details) {
         AuditApi api = (AuditApi) Objects.requireNonNull(fields.get(AuditField.API));
         StringWriter text = new StringWriter();
         try (JsonGenerator out = JSON.createGenerator(text)) {
@@ -38,6 +43,9 @@ final class AuditJson {
                 } else {
                     write(out, field.getKey().jsonName, field.getValue());
                 }
+            }
+            for (Map.Entry<String, Object> detail : details.entrySet()) {
+                write(out, detail.getKey(), detail.getValue());
             }
             out.writeEndObject();
         } catch (IOException e) {

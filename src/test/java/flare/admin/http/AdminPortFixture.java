@@ -92,7 +92,7 @@ abstract class AdminPortFixture {
 
     AdminPort portOf(AdminAccess access, ApiProcess api) {
         ClusterDoctor alone = new ClusterDoctor(api.status(), doctor, Optional.empty(), Runnable::run);
-        return new AdminPort(kit.system(), access, api, S3_ADDRESS, alone, exporter());
+        return new AdminPort(kit.system(), access, api, S3_ADDRESS, alone, exporter(), Optional.empty());
     }
 
     static IdentityAdministration identity(InMemoryMetadata metadata, Settings settings, InstantSource clock) {

@@ -12,7 +12,9 @@ import flare.auth.sigv4.WireRequest;
 import flare.s3.StsClient;
 import flare.testing.Seed;
 import flare.util.Json;
+import java.io.BufferedReader;
 import java.io.IOException;
+import java.io.InputStreamReader;
 import java.io.UncheckedIOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -143,7 +145,16 @@ record AdminClient(URI server, String accessKey, String secret, Optional<String>
                 method, parts[0], parts.length > 1 ? parts[1] : "", Map.of("host", List.of(server.getAuthority())));
     }
 
-    Response send(WireRequest wire, byte[] body) {
+    /** Returns the body of an endless response. */
+    BufferedReader stream(String call) throws IOException, InterruptedException {
+        WireRequest signed = signer("").sign(wire("GET", PREFIX + call), Payload.of(new byte[0]), Instant.now());
+        return new BufferedReader(new InputStreamReader(
+                HTTP.send(request(signed, new byte[0]), HttpResponse.BodyHandlers.ofInputStream())
+                        .body(),
+                UTF_8));
+    }
+
+    private HttpRequest request(WireRequest wire, byte[] body) {
         String query = wire.rawQuery().isEmpty() ? "" : "?" + wire.rawQuery();
         HttpRequest.Builder request = HttpRequest.newBuilder(server.resolve(wire.rawPath() + query))
                 .timeout(Duration.ofSeconds(30))
@@ -153,8 +164,12 @@ record AdminClient(URI server, String accessKey, String secret, Optional<String>
                 request.header(name, values.get(0));
             }
         });
+        return request.build();
+    }
+
+    Response send(WireRequest wire, byte[] body) {
         try {
-            HttpResponse<byte[]> response = HTTP.send(request.build(), HttpResponse.BodyHandlers.ofByteArray());
+            HttpResponse<byte[]> response = HTTP.send(request(wire, body), HttpResponse.BodyHandlers.ofByteArray());
             return new Response(response.statusCode(), response.body());
         } catch (IOException e) {
             throw new UncheckedIOException(e);

@@ -3,6 +3,8 @@ package flare.admin.minio;
 import static flare.admin.minio.AdminClient.parse;
 import static flare.admin.minio.AdminClient.quoted;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
@@ -13,18 +15,25 @@ import com.fasterxml.jackson.databind.JsonNode;
 import flare.Flare;
 import flare.auth.sigv4.Payload;
 import flare.auth.sigv4.WireRequest;
+import flare.cli.FlareCommand;
 import flare.config.Settings;
+import java.io.BufferedReader;
 import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.io.Writer;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
 
@@ -85,6 +94,55 @@ class MinioAdminApiTest {
 
         root.call("DELETE", "remove-user?accessKey=anna", "").ok();
         root.get("user-info?accessKey=anna").isError(404, "XMinioAdminNoSuchUser", "anna");
+    }
+
+    @Test
+    @Timeout(60)
+    void tracesOnlyForAsLongAsTheCallerIsAnAdministrator() throws Exception {
+        root.addUser("bystander", "readwrite").get("trace?s3=true").isError(403, DENIED, "flare:Administer");
+
+        try (BufferedReader trace =
+                root.addUser("tracer", "consoleAdmin").stream("trace?s3=true&err=true&threshold=0s")) {
+            assertThat(root.s3("GET", "/photos/cat")).isEqualTo(200);
+            assertThat(root.s3("GET", "/photos/dog")).isEqualTo(404);
+            assertThat(trace.readLine()).contains("s3.GetObject", "/photos/dog", "404");
+
+            root.call("DELETE", "remove-user?accessKey=tracer", "").ok();
+            assertThatThrownBy(() -> trace.transferTo(Writer.nullWriter())).isInstanceOf(IOException.class);
+        }
+    }
+
+    @Test
+    void theTraceCommandNamesTheStatementThatDeniedARequest() {
+        root.call(
+                        "PUT",
+                        "add-canned-policy?name=no-uploads",
+                        allow("'s3:PutObject'").replace("Allow", "Deny"))
+                .ok();
+        AdminClient user = root.addUser("uploader", "readwrite", "no-uploads");
+        StringWriter output = new StringWriter();
+        PrintWriter writer = new PrintWriter(output, true);
+        CompletableFuture<Integer> trace = CompletableFuture.supplyAsync(() -> FlareCommand.create()
+                .setOut(writer)
+                .setErr(writer)
+                .execute(
+                        "trace",
+                        "--user",
+                        "uploader",
+                        "--for",
+                        "3s",
+                        "--admin",
+                        flare.admin().toString()));
+        await().until(() -> output.toString().contains("Tracing"));
+
+        assertThat(user.s3("PUT", "/photos/new")).isEqualTo(403);
+
+        assertThat(trace.join()).isZero();
+        assertThat(output.toString())
+                .contains(
+                        "403 AccessDenied",
+                        "s3:PutObject on arn:aws:s3:::photos/new: Denied by statement 1",
+                        "no-uploads");
     }
 
     @Test
@@ -354,7 +412,7 @@ class MinioAdminApiTest {
     @Test
     void explainsInvalidAndUnsupportedCalls() {
         root.call("POST", "rebalance/start", "").isError(501, "NotImplemented", "`flare rebalance`");
-        root.get("trace").isError(501, "NotImplemented", "`flare help`");
+        root.get("log").isError(501, "NotImplemented", "`flare help`");
         root.get("user-info").isError(400, "InvalidArgument", "'accessKey' is required");
         root.callEncrypted("PUT", "add-user?accessKey=boss", "{'secretKey': 'a-new-secret'}")
                 .isError(400, "InvalidArgument", "root account");

@@ -177,7 +177,7 @@ class FailedReplacementTest {
                 cluster.settings("a"),
                 "127.0.0.1",
                 new RatisNode.Replicated(LedgerState::open, Clock.systemUTC(), RaftTransport.plain()),
-                List.of(),
+                List::of,
                 failure -> {});
         PeerStart.Enrollment hides = directory -> {
             Membership membership = Membership.resume(directory, members, members.own());

@@ -169,6 +169,15 @@ class DiskRulesTest {
 
     private static DiskContent empty(Path path, Mount mount) {
         return new DiskContent(
-                path, "", mount, List.of(), false, Optional.empty(), Optional.empty(), List.of(), Optional.empty());
+                path,
+                "",
+                mount,
+                List.of(),
+                false,
+                Optional.empty(),
+                Optional.empty(),
+                List.of(),
+                Optional.empty(),
+                Optional.empty());
     }
 }

@@ -35,20 +35,19 @@ final class ScrubPace {
 
     /**
      * Returns the rate needed to finish the current pass in time, but at least the configured floor. A pass that an
-     * operator started runs at the full repair rate.
+     * operator started runs at least at the repair rate.
      *
      * @param heldBytes total size of all copies
      */
     long bytesPerSecond(ScrubState state, long heldBytes, long nowMillis) {
-        if (state.manual()) {
-            return repair.rate().bytes();
-        }
+
         double evenly = perSecond(heldBytes, plannedMillis());
         long leftMillis = dueMillis(state, nowMillis) - nowMillis;
         long leftBytes = Math.max(0, heldBytes - state.pass().bytes());
         double maxRate = MAX_CATCH_UP * evenly;
         double needed = leftMillis <= 0 ? maxRate : Math.min(maxRate, perSecond(leftBytes, leftMillis));
-        return Math.max(settings.floor().bytes(), (long) Math.ceil(Math.max(evenly, needed)));
+        return Math.max((state.manual() ? repair.rate() : settings.floor()).bytes(), (long)
+                Math.ceil(Math.max(evenly, needed)));
     }
 
     /**

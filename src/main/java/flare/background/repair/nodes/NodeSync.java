@@ -257,6 +257,7 @@ public final class NodeSync implements Worker {
             handleRestoredDisk(node, response);
         } else if (response.incarnation() > node.incarnation()) {
             try {
+                assignZoneIfExposed(node, response.url());
                 metadata.submit(new Command.UpdateNode(node.id(), response.url(), response.incarnation()));
                 changes++;
             } catch (FlareException e) {
@@ -268,6 +269,16 @@ public final class NodeSync implements Worker {
                     + node.url() + "; restart it to register the new address");
         }
         starts.put(node.id(), new Start(response.process(), response.incarnation(), restored));
+    }
+
+    /** A node of a standalone server has no zone. It gets the zone of its machine when other machines can reach it. */
+    private void assignZoneIfExposed(NodeInfo node, URI url) {
+        if (node.zone().isEmpty() && Machine.of(node.url()).isLoopback()) {
+            String zone = DefaultZone.of(url, nodes());
+            if (!zone.isEmpty()) {
+                metadata.submit(new Command.PlaceNode(node.id(), Optional.of(zone), Optional.empty()));
+            }
+        }
     }
 
     /**

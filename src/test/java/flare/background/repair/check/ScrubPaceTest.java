@@ -45,6 +45,13 @@ class ScrubPaceTest {
     }
 
     @Test
+    void aManualPassIsNeverSlowerThanAScheduledOne() {
+        long held = 5_000 * TEBIBYTE;
+        assertThat(pace.bytesPerSecond(fresh.begin(START, 7), held, START))
+                .isEqualTo(pace.bytesPerSecond(begun, held, START));
+    }
+
+    @Test
     void neverGoesBelowTheFloor() {
         assertThat(pace.bytesPerSecond(begun, 1_000, START)).isEqualTo(1 << 20);
         assertThat(pace.bytesPerSecond(begun, 0, START)).isEqualTo(1 << 20);

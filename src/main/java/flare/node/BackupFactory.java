@@ -1,0 +1,77 @@
+package flare.node;
+
+import flare.admin.doctor.BackupCheck;
+import flare.admin.doctor.Check;
+import flare.config.BackupSettings;
+import flare.config.Settings;
+import flare.metadata.PeerIds;
+import flare.metadata.backup.BackupSchedule;
+import flare.util.DaemonThreads;
+import flare.util.io.DiskSet;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+
+/** Starts the scheduled metadata backups of an API node. */
+record BackupFactory(Settings settings, Optional<DiskSet> disks, OpenedMetadata opened) {
+    private static final String DIRECTORY = "meta.backups";
+
+    /** The delay of the first check, and the time between checks. */
+    private static final Duration CHECK_INTERVAL = Duration.ofMinutes(10);
+
+    /** The fraction of a disk that a backup leaves free beyond the reserve. Any destination may share a data disk. */
+    private static final double FREE_SHARE = 0.01;
+
+    /** Returns the doctor's check, or empty if no backups are expected. */
+    Optional<Check> start(UUID cluster, ShutdownStack shutdown) {
+        BackupSettings backup = settings.backup();
+        if (backup.schedule() == BackupSettings.Schedule.NEVER) {
+            return Optional.empty();
+        }
+        boolean isOn = backup.schedule() == BackupSettings.Schedule.ALWAYS
+                || backup.dir().isPresent()
+                || opened.backsUpByDefault();
+        Optional<BackupSchedule> schedule = isOn ? Optional.of(schedule(cluster, shutdown)) : Optional.empty();
+        return isOn || settings.node().hasSeveralDisks()
+                ? Optional.of(new BackupCheck(schedule, backup.interval(), InstantSource.system()))
+                : Optional.empty();
+    }
+
+    private BackupSchedule schedule(UUID cluster, ShutdownStack shutdown) {
+        String owner = cluster.toString().substring(0, 8) + "-"
+                + PeerIds.processOf(opened.metadata().status().peer());
+        double reserve = settings.data().reserve() + FREE_SHARE;
+        BackupSchedule schedule = new BackupSchedule(
+                settings.backup(),
+                new BackupSchedule.Destination(this::directories, owner, reserve),
+                () -> opened.metadata().export().toCompletableFuture().join(),
+                InstantSource.system());
+        // Use a separate thread, because a disk or a network file system may hang.
+        ScheduledExecutorService thread = DaemonThreads.scheduler("metadata-backup");
+        long periodMillis = Math.max(
+                1000,
+                Math.min(CHECK_INTERVAL.toMillis(), settings.backup().interval().toMillis()));
+        thread.execute(schedule::refresh);
+        var unused =
+                thread.scheduleWithFixedDelay(schedule::runIfDue, periodMillis, periodMillis, TimeUnit.MILLISECONDS);
+        shutdown.add("metadata backups", thread::shutdownNow);
+        return schedule;
+    }
+
+    private List<Path> directories() {
+        return settings.backup()
+                .dir()
+                .map(dir -> List.of(dir.toAbsolutePath()))
+                .or(() -> disks.map(set -> set.healthy().stream()
+                        .filter(set::isMounted)
+                        .map(disk -> disk.directory().resolve(DIRECTORY))
+                        .toList()))
+                .orElseGet(
+                        () -> List.of(settings.node().dataDir().toAbsolutePath().resolve(DIRECTORY)));
+    }
+}

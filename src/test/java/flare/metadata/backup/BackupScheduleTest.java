@@ -1,0 +1,108 @@
+package flare.metadata.backup;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import flare.config.BackupSettings;
+import flare.util.io.DurableFiles;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class BackupScheduleTest {
+    private Instant now = Instant.parse("2027-01-01T00:00:00Z");
+
+    @TempDir
+    Path root;
+
+    @BeforeEach
+    void createState() throws IOException {
+        for (String name : List.of("state", "a", "b")) {
+            Files.createDirectory(root.resolve(name));
+        }
+        Files.writeString(root.resolve("state/CURRENT"), "MANIFEST-1");
+    }
+
+    @Test
+    void usesTheDisksInTurnAndKeepsTheNewestAcrossRestarts() throws IOException {
+        for (int halfDay = 0; halfDay < 8; halfDay++) {
+            run("node1", 0);
+            now = now.plus(Duration.ofHours(12));
+        }
+
+        assertThat(backups())
+                .containsExactly(
+                        "a/backups/metadata-node1-20270103T000000Z.tar",
+                        "b/backups/metadata-node1-20270104T000000Z.tar");
+        assertThat(Files.getPosixFilePermissions(root.resolve(backups().get(0))))
+                .isEqualTo(PosixFilePermissions.fromString("rw-------"));
+    }
+
+    @Test
+    void neverDeletesTheBackupsOfAnotherProcess() throws IOException {
+        for (String owner : List.of("node1-b", "node1", "node1", "node1")) {
+            run(owner, 0);
+            now = now.plus(Duration.ofDays(1));
+        }
+
+        assertThat(backups()).hasSize(3).contains("a/backups/metadata-node1-b-20270101T000000Z.tar");
+    }
+
+    @Test
+    void keepsTheOldBackupsIfTheDisksAreTooFull() throws IOException {
+        for (int day = 0; day < 2; day++) {
+            run("node1", 0);
+            now = now.plus(Duration.ofDays(1));
+        }
+        List<String> before = backups();
+
+        assertThat(run("node1", 1.1).problem()).get().asString().contains("too little free space");
+        assertThat(backups()).hasSize(2).isEqualTo(before);
+    }
+
+    @Test
+    void skipsAMissingDiskAndContinuesAfterTheClockWasAhead() throws IOException {
+        Files.delete(root.resolve("a"));
+        run("node1", 0);
+        now = now.minus(Duration.ofDays(400));
+
+        assertThat(run("node1", 0).newest().map(BackupSchedule.Stored::time)).contains(now);
+        assertThat(root.resolve("a")).doesNotExist();
+    }
+
+    private BackupSchedule.State run(String owner, double reserve) {
+        BackupSchedule schedule = new BackupSchedule(
+                new BackupSettings(BackupSettings.Schedule.AUTO, Optional.empty(), Duration.ofDays(1), 2),
+                new BackupSchedule.Destination(
+                        () -> List.of(root.resolve("a/backups"), root.resolve("b/backups")), owner, reserve),
+                this::export,
+                () -> now);
+        schedule.runIfDue();
+        return schedule.state();
+    }
+
+    private BackupSource export() {
+        try {
+            return new BackupSource(
+                    new BackupHeader(new UUID(1, 2), 0, 1, 1, 1, now, "0"), root.resolve("state"), () -> {});
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private List<String> backups() throws IOException {
+        return DurableFiles.files(root).stream()
+                .map(file -> root.relativize(file).toString())
+                .filter(name -> name.contains("backups"))
+                .toList();
+    }
+}
