@@ -8,7 +8,6 @@ import flare.cli.common.CommandFailedException;
 import flare.cli.common.ExitCode;
 import flare.cli.common.Text;
 import java.io.PrintWriter;
-import java.util.stream.Stream;
 
 /** Carries out a {@link LayoutPlan} through the admin API, and waits for the data to move. */
 final class LayoutChange {
@@ -38,14 +37,12 @@ final class LayoutChange {
             recode();
         }
         report("Waiting for the data to move. You can interrupt this command and run it again.");
-        poller.until(
+        Status drained = poller.until(
                 STATUS,
                 Status.class,
                 status -> countWork(status, plan),
                 status -> Text.count(countWork(status, plan), "copy") + " left to move");
-        Stream.of(server.fetch("/admin/nodes", NodeStatus[].class))
-                .filter(plan::removes)
-                .forEach(this::remove);
+        drained.nodes().stream().filter(plan::removes).forEach(this::remove);
     }
 
     /** Spreads the stored data, and waits until the status confirms the protection. */

@@ -159,13 +159,20 @@ record LayoutPlan(List<NodeStatus> leaving, List<String> settings, boolean recod
         if (survives == null || nodes.isEmpty()) {
             return false;
         }
-        if (nodes.stream().map(NodeStatus::machine).distinct().count() >= MIN_MACHINES) {
+        // Directories that share a file system, as in a trial, may never be reported to survive a machine.
+        boolean isTrial = nodes.stream().anyMatch(node -> countSharing(node, nodes) > 1);
+        // A volume id starts with the boot id, which containers on one host share.
+        long kernels = nodes.stream()
+                .map(node -> String.valueOf(node.volume()).split("/", 2)[0])
+                .distinct()
+                .count();
+        if (!isTrial
+                && kernels >= MIN_MACHINES
+                && kernels == Set.copyOf(zones(nodes)).size()) {
             return survives.machines() > 0;
         }
         // With two disks, the metadata has only one voter.
-        return nodes.size() > 2
-                ? survives.directories() > 0
-                : !Objects.equals(survives.dataDisks(), 0) || countSharing(nodes.get(0), nodes) > 1;
+        return nodes.size() > 2 ? survives.directories() > 0 : !Objects.equals(survives.dataDisks(), 0) || isTrial;
     }
 
     private static long capacityOf(NodeStatus node, List<NodeStatus> nodes) {

@@ -29,12 +29,12 @@ final class ProgressPoller {
     }
 
     /**
-     * Waits until the work is done. Throws if the work is stuck.
+     * Waits until the work is done, and returns the last response. Throws if the work is stuck.
      *
      * @param left returns the amount of remaining work in any unit, or 0 when the work is done
      * @param progress describes the progress
      */
-    <T> void until(String path, Class<T> type, ToLongFunction<T> left, Function<T, String> progress) {
+    <T> T until(String path, Class<T> type, ToLongFunction<T> left, Function<T, String> progress) {
         try (ProgressLine line = new ProgressLine(terminal, "Waiting", !server.json() && ProgressLine.onTerminal())) {
             Optional<T> now = poll(path, type);
             long last = -1;
@@ -59,6 +59,7 @@ final class ProgressPoller {
                 pause();
                 now = poll(path, type);
             }
+            return now.get();
         }
     }
 

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import flare.admin.json.NodeStatus;
 import flare.admin.json.Status;
 import flare.admin.json.StripeStatus;
+import flare.admin.json.Survives;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -14,15 +15,27 @@ import org.junit.jupiter.api.Test;
 
 class LayoutPlanTest {
     private final List<NodeStatus> nodes = new ArrayList<>();
+    private int survivedMachines;
 
     @Test
     void drainsOnlyTheNodesThatAreInsideAListedDisk() {
         addMachines(1, 6, 1000);
-        NodeStatus former = add("node1", "node1-0", null, 1000);
+        NodeStatus former = add("node1", "node1/0", null, 1000);
         add("node1", "elsewhere", null, 1000);
 
         assertThat(LayoutPlan.toProtect(status(1, "off", null, "disk", Map.of())))
                 .isEqualTo(new LayoutPlan(List.of(former), List.of("coding=auto"), false));
+    }
+
+    @Test
+    void threeMachinesAreProtectedOnlyIfOneMayFail() {
+        addMachines(3, 2, 1000);
+        assertThat(LayoutPlan.isProtected(status(3, "auto", "4+2", "zone", Map.of())))
+                .isFalse();
+
+        survivedMachines = 1;
+        assertThat(LayoutPlan.isProtected(status(3, "auto", "4+2", "zone", Map.of())))
+                .isTrue();
     }
 
     @Test
@@ -53,7 +66,7 @@ class LayoutPlanTest {
         Status status = status(1, "off", null, "disk", Map.of());
 
         assertThatThrownBy(() -> LayoutPlan.toProtect(status).requireFeasible(status))
-                .hasMessageContaining("cannot hold 2 copies of 200 B");
+                .hasMessageContaining("cannot hold 2 copies of 200 bytes");
     }
 
     @Test
@@ -93,7 +106,7 @@ class LayoutPlanTest {
                         .leaving())
                 .hasSize(2);
         assertThatThrownBy(() -> LayoutPlan.toRetire(status(3, "auto", "6+2", "zone", Map.of("6+2", 600L)), "node1"))
-                .hasMessageContaining("needs 900 B, but the other machines can hold only 840 B");
+                .hasMessageContaining("needs 900 bytes, but the other machines can hold only 840 bytes");
     }
 
     @Test
@@ -110,7 +123,7 @@ class LayoutPlanTest {
     private void addMachines(int machines, int disks, long freeBytes) {
         for (int machine = 1; machine <= machines; machine++) {
             for (int disk = 0; disk < disks; disk++) {
-                add("node" + machine, "node" + machine + "-" + disk, "/disk" + disk, freeBytes);
+                add("node" + machine, "node" + machine + "/" + disk, "/disk" + disk, freeBytes);
             }
         }
     }
@@ -151,7 +164,7 @@ class LayoutPlanTest {
                 null,
                 null,
                 null,
-                null,
+                new Survives(2, survivedMachines, 2, 1, 2, 2, 2, ""),
                 new StripeStatus(stored, 0, 0),
                 null,
                 null,

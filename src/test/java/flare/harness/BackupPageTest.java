@@ -54,6 +54,7 @@ class BackupPageTest {
     }
 
     @Test
+    @Tag("full")
     void restoresAServerWithSixDisks() throws Exception {
         ServerProcess server = prepare(1, 6);
         startAll();

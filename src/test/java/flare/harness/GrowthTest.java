@@ -3,18 +3,22 @@ package flare.harness;
 import static flare.harness.RunningCommand.run;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import flare.testing.FreePorts;
 import flare.testing.Seed;
+import flare.util.Json;
 import flare.util.io.DurableFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -33,6 +37,7 @@ class GrowthTest {
 
     private final int firstPort = FreePorts.run(40);
     private final List<ServerProcess> machines = new CopyOnWriteArrayList<>();
+    private final Set<Path> mounts = new HashSet<>();
     private final Ledger ledger = new Ledger();
     private final Writers writers = Writers.verifying(ledger, new int[] {100, 20_000, 600_000});
     private final ObjectClient client = new ObjectClient(() -> machines.stream()
@@ -45,9 +50,12 @@ class GrowthTest {
     Path root;
 
     @AfterEach
-    void stop() {
+    void stop() throws IOException {
         machines.forEach(ServerProcess::kill);
         writers.stop();
+        for (Path volume : mounts) {
+            Programs.run("umount", "-l", volume.toString());
+        }
     }
 
     @Test
@@ -98,14 +106,13 @@ class GrowthTest {
 
         inCluster(machine(4), 2).start().awaitReady();
         Admin.awaitUsableNodes(second, 12);
-        assertThat(run(second, "settings set coding=auto")).contains("6+2");
+        run(second, "settings set coding=6+2");
         write();
-        RunningCommand interrupted = new RunningCommand(third, "machine retire node1").awaitOutput("Recoding");
-        third.kill();
-        interrupted.awaitExit(3);
-        third.start().awaitReady();
-        Admin.awaitUsableNodes(second, 6);
-        RunningCommand retire = new RunningCommand(second, "machine retire node1").awaitOutput("Stop its server now");
+        run(second, "settings set coding=auto");
+        RunningCommand retire = new RunningCommand(third, "machine retire node1").awaitOutput("Waiting for the data");
+        second.kill();
+        second.start().awaitReady();
+        retire.awaitOutput("Stop its server now");
         first.stop();
         retire.awaitExit(0);
         assertThat(run(second, "machine list")).doesNotContain("node1");
@@ -149,23 +156,37 @@ class GrowthTest {
 
     private static void wipe(ServerProcess machine) throws IOException {
         for (Path disk : machine.disks()) {
-            DurableFiles.deleteTree(disk);
+            Programs.run("find", disk.toString(), "-mindepth", "1", "-delete");
         }
         DurableFiles.deleteTree(machine.directory());
     }
 
     private ServerProcess machine(int number) throws IOException {
         String address = "127.0.0.1" + number;
+        for (int disk = 1; disk <= (number == 1 ? 6 : 2); disk++) {
+            mount(root.resolve("node" + number + "-disk" + disk));
+        }
         Path hosts = root.resolve("hosts");
         Files.writeString(
                 hosts, address + " node" + number + ".test\n", StandardOpenOption.CREATE, StandardOpenOption.APPEND);
         ServerProcess machine = new ServerProcess("node" + number, root.resolve("node" + number))
                 .at(address, new ServerProcess.Ports(firstPort, firstPort + 1, firstPort + 2, firstPort + 28))
                 .jvm("-Djdk.net.hosts.file=" + hosts)
-                .set("flare.repair.interval", "500ms")
-                .environment("FLARE_REQUIRE_MOUNTS", "false");
+                .set("flare.repair.interval", "500ms");
         machines.add(machine);
         return machine;
+    }
+
+    private void mount(Path volume) throws IOException {
+        Files.createDirectories(volume);
+        if (!mounts.contains(volume)) {
+            try {
+                Programs.run("mount", "-t", "tmpfs", "-o", "size=2g", "tmpfs", volume.toString());
+            } catch (IOException e) {
+                assumeTrue(false, "this host does not allow mounts: " + e.getMessage());
+            }
+            mounts.add(volume);
+        }
     }
 
     private ServerProcess inCluster(ServerProcess machine, int disks) {
@@ -206,15 +227,25 @@ class GrowthTest {
         server.start();
     }
 
+    /** The status counts these processes as one machine, so check that each has its disks and a minority of the votes. */
     private static void awaitSurvivesMachine(ServerProcess server) {
         await().atMost(LIMIT)
                 .pollInterval(Duration.ofSeconds(1))
                 .ignoreExceptionsInstanceOf(IOException.class)
                 .untilAsserted(() -> {
                     JsonNode survives = Admin.status(server).path("survives");
-                    assertThat(survives.path("machines").asInt())
+                    assertThat(survives.path("disks").asInt())
                             .as("%s", survives)
-                            .isEqualTo(1);
+                            .isPositive()
+                            .isEqualTo(survives.path("normalDisks").asInt());
+                    JsonNode all = Json.mapper().readTree(run(server, "machine list --json"));
+                    int voters = all.findValues("voters").stream()
+                            .mapToInt(JsonNode::asInt)
+                            .sum();
+                    assertThat(all).allSatisfy(machine -> {
+                        assertThat(machine.path("usableDisks")).isEqualTo(machine.path("disks"));
+                        assertThat(2 * machine.path("voters").asInt()).isLessThan(voters);
+                    });
                 });
     }
 

@@ -98,7 +98,8 @@ final class Inventory {
     }
 
     private void closeRuns() {
-        try (SortedRuns unused = runs) {
+        SortedRuns open = runs;
+        try (open) {
             runs = null;
         } catch (IOException e) {
             LOG.debug("Cannot close the scratch file in {}", layout.temporary(), e);

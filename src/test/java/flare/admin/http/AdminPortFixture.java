@@ -7,10 +7,13 @@ import flare.admin.BackgroundWork;
 import flare.admin.ClusterDoctor;
 import flare.admin.ClusterNodes;
 import flare.admin.ClusterStatus;
+import flare.admin.ClusterTrace;
 import flare.admin.IdentityAdministration;
 import flare.admin.KeyAdministration;
 import flare.admin.Locations;
 import flare.admin.MetadataReader;
+import flare.admin.OtherProcesses;
+import flare.admin.PeerCalls;
 import flare.admin.ServingCheck;
 import flare.admin.SettingsAdministration;
 import flare.admin.doctor.Doctor;
@@ -21,15 +24,18 @@ import flare.admin.json.NodeHealth;
 import flare.admin.json.S3Address;
 import flare.auth.iam.UserService;
 import flare.config.Settings;
+import flare.http.token.ClusterSecret;
 import flare.metadata.InMemoryMetadata;
 import flare.model.NodeId;
 import flare.object.service.ObjectLocator;
 import flare.telemetry.Metrics;
+import flare.telemetry.audit.RequestTrace;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
@@ -92,7 +98,12 @@ abstract class AdminPortFixture {
 
     AdminPort portOf(AdminAccess access, ApiProcess api) {
         ClusterDoctor alone = new ClusterDoctor(api.status(), doctor, Optional.empty(), Runnable::run);
-        return new AdminPort(kit.system(), access, api, S3_ADDRESS, alone, exporter(), Optional.empty());
+        ClusterSecret secret = ClusterSecret.of("s".repeat(32));
+        ClusterTrace trace = new ClusterTrace(
+                new RequestTrace(System::nanoTime),
+                new OtherProcesses(api.reader(), new PeerCalls(secret, UUID::randomUUID, "a")),
+                secret);
+        return new AdminPort(kit.system(), access, api, S3_ADDRESS, alone, exporter(), Optional.of(trace));
     }
 
     static IdentityAdministration identity(InMemoryMetadata metadata, Settings settings, InstantSource clock) {
