@@ -49,8 +49,9 @@ final class ProcessName {
                 .toList();
         boolean hasGrown = own.stream()
                 .anyMatch(member -> member.host().equals(configured.own().host()));
-        boolean isStandalone =
-                !own.isEmpty() && own.equals(members) && found.stream().noneMatch(ProcessName::isNewImport);
+        boolean isStandalone = !own.isEmpty()
+                && members.stream().allMatch(Member::isStandalone)
+                && found.stream().noneMatch(ProcessName::isNewImport);
         // An unlisted machine would never be found by the listed ones, which would create a second cluster.
         return hasGrown || (isStandalone && !configured.joins());
     }

@@ -97,7 +97,7 @@ class MinioAdminApiTest {
     }
 
     @Test
-    @Timeout(60)
+    @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
     void tracesOnlyForAsLongAsTheCallerIsAnAdministrator() throws Exception {
         root.addUser("bystander", "readwrite").get("trace?s3=true").isError(403, DENIED, "flare:Administer");
 
