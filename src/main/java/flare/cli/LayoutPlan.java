@@ -7,6 +7,7 @@ import flare.admin.json.Survives;
 import flare.cli.common.CommandFailedException;
 import flare.cli.common.ExitCode;
 import flare.cli.common.Text;
+import flare.metadata.FeatureLevel;
 import flare.model.layout.ActiveDisks;
 import flare.model.layout.Coding;
 import flare.model.layout.CodingChoice;
@@ -116,6 +117,9 @@ record LayoutPlan(List<NodeStatus> leaving, List<String> settings, boolean recod
 
     /** Throws {@link CommandFailedException} if a plan of {@link #toProtect} could not finish. */
     void requireFeasible(Status status) {
+        if (clusterOf(status).featureLevel() < FeatureLevel.LOCAL_PEERS) {
+            throw refusal("This needs feature level " + FeatureLevel.LOCAL_PEERS + ". " + FeatureLevel.HOW_TO_RAISE);
+        }
         requireHealthy(status);
         for (NodeStatus node : status.nodes()) {
             if (!node.readable() && node.copies() > 0) {
@@ -212,14 +216,17 @@ record LayoutPlan(List<NodeStatus> leaving, List<String> settings, boolean recod
             }
         }
         List<NodeStatus> staying = staying(status, leaving);
+        // A disk holds at most one copy of each chunk.
+        double oneCopyBytes = neededBytes / clusterOf(status).wantedCopies();
         List<StripeCapacity.Disk> disks = staying.stream()
                 .map(node -> new StripeCapacity.Disk(node.zone(), capacityOf(node, staying)))
                 .toList();
         CodingPolicy policy = new CodingPolicy(scheme, false, domainOf(clusterOf(status)));
         double capacityBytes = scheme.map(coding ->
                         StripeCapacity.usableBytes(disks, coding, policy.zoneLimit(coding)) * coding.spaceFactor())
-                .orElseGet(() ->
-                        disks.stream().mapToDouble(StripeCapacity.Disk::bytes).sum());
+                .orElseGet(() -> disks.stream()
+                        .mapToDouble(disk -> Math.min((double) disk.bytes(), Math.ceil(oneCopyBytes)))
+                        .sum());
         if (capacityBytes < neededBytes) {
             throw refusal("The data needs " + Text.bytes((long) neededBytes) + ", but the other machines can hold only "
                     + Text.bytes((long) capacityBytes) + ". Add disks or delete data first.");

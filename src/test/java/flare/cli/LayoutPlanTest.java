@@ -28,6 +28,15 @@ class LayoutPlanTest {
     }
 
     @Test
+    void oneSmallDiskLimitsTheSpaceForCopies() {
+        addMachines(3, 1, 1000);
+        add("node4", "node4/0", "/disk0", 10);
+
+        assertThatThrownBy(() -> LayoutPlan.toRetire(status(3, "off", null, "disk", Map.of()), "node1"))
+                .hasMessageContaining("can hold only");
+    }
+
+    @Test
     void threeMachinesAreProtectedOnlyIfOneMayFail() {
         addMachines(3, 2, 1000);
         assertThat(LayoutPlan.isProtected(status(3, "auto", "4+2", "zone", Map.of())))

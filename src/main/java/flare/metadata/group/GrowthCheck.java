@@ -31,7 +31,7 @@ public final class GrowthCheck {
                     if (System.nanoTime() - nextLogNanos >= 0) {
                         nextLogNanos = System.nanoTime() + LOG_INTERVAL.toNanos();
                         LOG.info(
-                                "The store on {} is waiting to become a cluster: {} {}. Start or restart that machine with empty disks. If it has a store of its own, the two cannot be merged (docs/growing.md).",
+                                "The store on {} is waiting to become a cluster: {} {}. Start or restart that machine with the same --peers. Do not empty disks that hold data: two stores cannot be merged (docs/growing.md). If you have just imported a backup into a cluster, repeat the import with --replace and --peers.",
                                 members.own().host(),
                                 other.host(),
                                 problem.get());

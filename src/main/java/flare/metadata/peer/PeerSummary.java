@@ -5,6 +5,7 @@ import flare.metadata.files.FoundPeer;
 import flare.metadata.files.PeerRecord;
 import flare.metadata.group.RaftMembers;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
@@ -32,6 +33,8 @@ public record PeerSummary(Optional<UUID> cluster, boolean configured, boolean im
     /** Returns true if the directory holds the only peer of a standalone server with the default name. */
     public static boolean isStandalone(Path directory) {
         FoundPeer peer = FoundPeer.in(directory);
-        return peer.damage().isEmpty() && peer.members().keySet().equals(Set.of(RaftMembers.ALONE));
+        return peer.damage().isEmpty()
+                && peer.members().keySet().equals(Set.of(RaftMembers.ALONE))
+                && ProcessName.recordedMembers(List.of(peer)).get(0).isStandalone();
     }
 }

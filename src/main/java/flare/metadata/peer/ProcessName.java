@@ -8,6 +8,7 @@ import flare.metadata.group.RaftMembers;
 import flare.metadata.group.RaftMembers.Member;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 
@@ -58,7 +59,8 @@ final class ProcessName {
 
     /** A server without disks leaves no mark in an imported peer, but has its data nodes next to it. */
     private static boolean isNewImport(FoundPeer peer) {
-        return peer.isImported() && !Files.exists(peer.directory().resolveSibling("data-1"));
+        Path node = peer.directory().resolveSibling("data-1");
+        return peer.isImported() && (!Files.exists(node) || Files.exists(node.resolveSibling("data-1.removed")));
     }
 
     /** The first machine of a grown store has the default name, so its old command line passes the check of the name. */

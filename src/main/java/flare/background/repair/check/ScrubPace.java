@@ -40,14 +40,13 @@ final class ScrubPace {
      * @param heldBytes total size of all copies
      */
     long bytesPerSecond(ScrubState state, long heldBytes, long nowMillis) {
-
         double evenly = perSecond(heldBytes, plannedMillis());
         long leftMillis = dueMillis(state, nowMillis) - nowMillis;
         long leftBytes = Math.max(0, heldBytes - state.pass().bytes());
         double maxRate = MAX_CATCH_UP * evenly;
         double needed = leftMillis <= 0 ? maxRate : Math.min(maxRate, perSecond(leftBytes, leftMillis));
-        return Math.max((state.manual() ? repair.rate() : settings.floor()).bytes(), (long)
-                Math.ceil(Math.max(evenly, needed)));
+        long minimum = (state.manual() ? repair.rate() : settings.floor()).bytes();
+        return Math.max(minimum, (long) Math.ceil(Math.max(evenly, needed)));
     }
 
     /**
