@@ -21,7 +21,6 @@ import picocli.CommandLine.Parameters;
 
 @Command(
         name = "machine",
-        aliases = "machines",
         mixinStandardHelpOptions = true,
         description = "List the machines of a cluster, or retire one.",
         footerHeading = "%nExamples:%n",
