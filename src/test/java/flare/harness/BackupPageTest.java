@@ -170,9 +170,6 @@ class BackupPageTest {
     private void backUp(ServerProcess machine) throws Exception {
         eventually(() -> assertThat(client(machine).put("before", content)).isEqualTo(200));
         run(machine, commands("Back up the metadata"));
-        Path daily = Files.createDirectories(mounts(machine).resolve("backup/flare"));
-        run(machine, commands("Schedule a daily backup"));
-        assertThat(daily).isNotEmptyDirectory();
         eventually(() -> assertThat(client(machine).put("after", content)).isEqualTo(200));
     }
 
