@@ -46,7 +46,7 @@ public record LinkCheck(OtherProcesses others) implements Check {
 
     @Override
     public CompletionStage<List<Finding>> run() {
-        // Other checks report unreadable metadata.
+        // Return no findings if the sessions cannot be read, because the metadata check reports that failure.
         return others.list().thenCompose(this::measureAll).exceptionally(failure -> List.of());
     }
 

@@ -34,7 +34,7 @@ record LayoutPlan(List<NodeStatus> leaving, List<String> settings, boolean recod
     private static final int MIN_MACHINES = CodingChange.MIN_ZONES;
     private static final int MIN_DISKS_FOR_CODING = Coding.MIN_DATA + 1;
 
-    /** Plans the redundancy that a new store would get on the same disks. Never lowers the redundancy. */
+    /** Plans the copies, coding and failure domain that added disks or machines allow. */
     static LayoutPlan toProtect(Status status) {
         Status.Cluster cluster = clusterOf(status);
         List<NodeStatus> listed = status.nodes().stream()

@@ -271,7 +271,7 @@ public final class NodeSync implements Worker {
         starts.put(node.id(), new Start(response.process(), response.incarnation(), restored));
     }
 
-    /** A node of a standalone server has no zone. It gets the zone of its machine when other machines can reach it. */
+    /** Assigns the default zone to a node without one when it moves from a loopback address to a routable one. */
     private void assignZoneIfExposed(NodeInfo node, URI url) {
         if (node.zone().isEmpty() && Machine.of(node.url()).isLoopback()) {
             String zone = DefaultZone.of(url, nodes());
