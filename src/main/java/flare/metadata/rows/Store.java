@@ -29,6 +29,7 @@ import org.rocksdb.ColumnFamilyOptions;
 import org.rocksdb.CompressionType;
 import org.rocksdb.DBOptions;
 import org.rocksdb.FlushOptions;
+import org.rocksdb.IndexType;
 import org.rocksdb.InfoLogLevel;
 import org.rocksdb.LRUCache;
 import org.rocksdb.Options;
@@ -74,7 +75,7 @@ public final class Store implements AutoCloseable {
 
         private synchronized Cache get(long bytes) {
             if (cache == null) {
-                cache = new LRUCache(bytes);
+                cache = newCache(bytes);
             }
             return cache;
         }
@@ -89,6 +90,9 @@ public final class Store implements AutoCloseable {
     }
 
     private static final double FILTER_BITS_PER_KEY = 10;
+
+    /** The part of the block cache in which indexes and filters are not evicted by a scan. */
+    private static final double INDEX_CACHE_SHARE = 0.75;
     /**
      * The size of the sliding window, in keys, in which RocksDB counts tombstones. A file with too many is compacted.
      */
@@ -146,7 +150,7 @@ public final class Store implements AutoCloseable {
     private Store(Path directory, Memory memory, Set<String> existing, boolean compacts) throws RocksDBException {
         Cache cache = memory.shared.isPresent()
                 ? memory.shared.get().get(memory.blockCacheBytes)
-                : own(new LRUCache(memory.blockCacheBytes));
+                : own(newCache(memory.blockCacheBytes));
         ColumnFamilyOptions plain = familyOptions(cache, memory, false).setDisableAutoCompactions(!compacts);
         queueOptions = familyOptions(cache, memory, true).setDisableAutoCompactions(!compacts);
         options = own(new DBOptions()
@@ -200,6 +204,11 @@ public final class Store implements AutoCloseable {
     private ColumnFamilyOptions familyOptions(Cache cache, Memory memory, boolean queue) {
         BlockBasedTableConfig table = new BlockBasedTableConfig()
                 .setBlockCache(cache)
+                // Partitions are kept in the block cache. Whole indexes and filters would take unbounded memory outside
+                // it.
+                .setIndexType(IndexType.kTwoLevelIndexSearch)
+                .setPartitionFilters(true)
+                .setCacheIndexAndFilterBlocksWithHighPriority(true)
                 .setChecksumType(ChecksumType.kXXH3)
                 .setFilterPolicy(own(new BloomFilter(FILTER_BITS_PER_KEY)));
         Options all = own(new Options());
@@ -211,6 +220,10 @@ public final class Store implements AutoCloseable {
                             DELETES_WINDOW, DELETES_TRIGGER, DELETES_SHARE))));
         }
         return own(new ColumnFamilyOptions(all));
+    }
+
+    private static Cache newCache(long bytes) {
+        return new LRUCache(bytes, -1, false, INDEX_CACHE_SHARE);
     }
 
     private <T extends AbstractNativeReference> T own(T reference) {
@@ -348,6 +361,10 @@ public final class Store implements AutoCloseable {
 
     long deletesInMemory(Family family) throws RocksDBException {
         return db.getLongProperty(handle(family), DELETES_IN_MEMORY);
+    }
+
+    long indexBytesOutsideCache() throws RocksDBException {
+        return db.getAggregatedLongProperty("rocksdb.estimate-table-readers-mem");
     }
 
     Snapshot snapshot() {

@@ -8,6 +8,7 @@ import flare.metadata.codec.Envelope;
 import flare.metadata.peer.SinglePeerTest;
 import flare.metadata.state.ReplicatedState.Position;
 import flare.metadata.state.RocksState;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -40,6 +41,25 @@ class StoreFlushTest {
                     .pollInterval(Duration.ofMillis(200))
                     .ignoreExceptions()
                     .untilAsserted(() -> assertThat(appliedOnDisk(live)).isEqualTo(Store.MAX_ENTRIES_IN_MEMORY));
+        }
+    }
+
+    @Test
+    void indexesAndFiltersStayInsideTheBlockCache() throws Exception {
+        int rows = 200_000;
+        try (Store store = Store.open(directory, MEMORY);
+                WriteBatchWithIndex batch = new WriteBatchWithIndex()) {
+            for (int row = 0; row < rows; row++) {
+                batch.put(
+                        store.writeHandle(Family.META),
+                        ByteBuffer.allocate(4).putInt(row).array(),
+                        new byte[1]);
+            }
+            store.write(batch, Set.of());
+            store.flush();
+
+            // A whole filter takes more than one byte per row.
+            assertThat(store.indexBytesOutsideCache()).isLessThan(rows / 10);
         }
     }
 
