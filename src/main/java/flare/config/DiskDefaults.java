@@ -3,12 +3,14 @@ package flare.config;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigFactory;
+import com.typesafe.config.ConfigValue;
 import com.typesafe.config.ConfigValueFactory;
 import com.typesafe.config.ConfigValueType;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /** Expands {@code flare.disks}, and changes the defaults of the settings that depend on the number of disks. */
 final class DiskDefaults {
@@ -16,6 +18,7 @@ final class DiskDefaults {
     static final String ORIGIN = "the defaults for flare.disks";
 
     private static final String DISKS = "flare.disks";
+    private static final String METADATA_DIRS = "flare.metadata-dirs";
     private static final String COPIES = "flare.copies";
     private static final int MAX_COPIES = 3;
     private static final int MIN_DISKS_FOR_CODING = 3;
@@ -24,17 +27,34 @@ final class DiskDefaults {
 
     static Config apply(Config config) {
         try {
-            List<Path> disks = DiskList.expand(
-                    isText(config, DISKS) ? DiskList.split(config.getString(DISKS)) : config.getStringList(DISKS));
-            Config expanded = config.withValue(
-                    DISKS,
-                    ConfigValueFactory.fromIterable(
-                            disks.stream().map(Path::toString).toList()));
+            List<Path> disks = DiskList.expand(words(config, DISKS));
+            Config expanded = config.withValue(DISKS, toValue(disks))
+                    .withValue(METADATA_DIRS, toValue(metadataDirs(config, disks)));
             return disks.isEmpty() ? expanded : defaults(config, disks.size()).withFallback(expanded);
         } catch (ConfigException e) {
             // A value has the wrong type. Binding the settings reports it, together with the allowed values.
             return config;
         }
+    }
+
+    /** The list has the syntax of the disks, and must not overlap them. */
+    static List<Path> metadataDirs(Config config, List<Path> disks) {
+        try {
+            List<Path> directories = DiskList.expand(words(config, METADATA_DIRS));
+            directories.forEach(directory -> disks.forEach(disk -> DiskList.requireSeparate(disk, directory)));
+            return directories;
+        } catch (InvalidSettingException e) {
+            throw new InvalidSettingException(String.valueOf(e.getMessage()).replace(DISKS, METADATA_DIRS));
+        }
+    }
+
+    private static List<String> words(Config config, String key) {
+        return isText(config, key) ? DiskList.split(config.getString(key)) : config.getStringList(key);
+    }
+
+    private static ConfigValue toValue(List<Path> paths) {
+        return ConfigValueFactory.fromIterable(
+                paths.stream().map(Path::toString).toList());
     }
 
     private static Config defaults(Config config, int localDisks) {
@@ -47,6 +67,10 @@ final class DiskDefaults {
         boolean enoughCopies = isDefault(config, COPIES) || config.getInt(COPIES) >= Math.min(disks - 1, MAX_COPIES);
         if (disks >= MIN_DISKS_FOR_CODING && enoughCopies) {
             values.put("flare.coding", "auto");
+        }
+        if (Stream.of("flare.repair.rate", "flare.repair.parallel", "flare.scrub.floor")
+                .allMatch(key -> isDefault(config, key))) {
+            values.put("flare.repair.disk-rate", "100MiB");
         }
         values.keySet().removeIf(key -> !isDefault(config, key));
         return ConfigFactory.parseMap(values, ORIGIN);

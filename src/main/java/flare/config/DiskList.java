@@ -34,7 +34,7 @@ public final class DiskList {
         return paths;
     }
 
-    private static void requireSeparate(Path earlier, Path later) {
+    static void requireSeparate(Path earlier, Path later) {
         if (later.equals(earlier)) {
             throw invalid(later.toString(), "it is listed twice. List each disk once");
         }

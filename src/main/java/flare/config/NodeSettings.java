@@ -27,7 +27,8 @@ public record NodeSettings(
         @Secret Optional<String> clusterSecret,
         Optional<Path> clusterSecretFile,
         Duration clusterSecretReloadInterval,
-        Duration shutdownLimit) {
+        Duration shutdownLimit,
+        List<Path> metadataDirs) {
 
     /** The minimum length of the cluster secret: 128 bits in hex. */
     public static final ByteSize MIN_SECRET = new ByteSize(32);
@@ -45,6 +46,12 @@ public record NodeSettings(
         Allowed.positive("cluster-secret-reload-interval", clusterSecretReloadInterval);
         Allowed.positive("shutdown-limit", shutdownLimit);
         Allowed.notBlank("bind", bind, "an address of this machine, such as 127.0.0.1");
+        if (disks.isEmpty() && !metadataDirs.isEmpty()) {
+            throw new NotAllowedException(
+                    "metadata-dirs",
+                    metadataDirs,
+                    "no value unless flare.disks is set. Without disks, the metadata is in flare.data-dir");
+        }
         if (peers.isEmpty() && advertise.isPresent()) {
             throw new NotAllowedException("advertise", advertise.get(), "no value unless flare.peers is set");
         }
@@ -68,6 +75,34 @@ public record NodeSettings(
             throw new NotAllowedException(
                     "cluster-secret", "(not shown)", "at least " + MIN_SECRET.bytes() + " random characters");
         }
+    }
+
+    /** The released constructor, without metadata directories. */
+    public NodeSettings(
+            Set<Role> roles,
+            Path dataDir,
+            List<Path> disks,
+            String bind,
+            List<String> peers,
+            Optional<String> advertise,
+            List<URI> dataNodes,
+            Optional<String> clusterSecret,
+            Optional<Path> clusterSecretFile,
+            Duration clusterSecretReloadInterval,
+            Duration shutdownLimit) {
+        this(
+                roles,
+                dataDir,
+                disks,
+                bind,
+                peers,
+                advertise,
+                dataNodes,
+                clusterSecret,
+                clusterSecretFile,
+                clusterSecretReloadInterval,
+                shutdownLimit,
+                List.of());
     }
 
     /** Returns how long a process with the given settings waits for transfers in flight when it shuts down. */

@@ -14,6 +14,12 @@ public record ChunkId(BlobId blob, int ordinal) implements Comparable<ChunkId> {
         }
     }
 
+    /** Parses the result of {@link #toString}. */
+    public static ChunkId parse(String text) {
+        int slash = text.indexOf('/');
+        return new ChunkId(BlobId.parse(text.substring(0, slash)), Integer.parseInt(text.substring(slash + 1)));
+    }
+
     @Override
     public int compareTo(ChunkId other) {
         return ORDER.compare(this, other);

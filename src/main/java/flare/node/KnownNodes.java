@@ -50,8 +50,8 @@ final class KnownNodes {
     private final ActorSystem<?> system;
     private final ConnectedDataNodes connected;
     private final NodeMap map;
-    private final SlowNodeTracker reads = new SlowNodeTracker("reads", System::nanoTime);
-    private final SlowNodeTracker writes = new SlowNodeTracker("writes", System::nanoTime);
+    private final SlowNodeTracker reads;
+    private final SlowNodeTracker writes;
     private volatile ClusterSettings clusterSettings;
     private final ActorPlacement placement;
     private final ActorRef<NodeMapActor.Command> probing;
@@ -69,6 +69,8 @@ final class KnownNodes {
         this.connected = connected;
         this.clusterSettings = initial;
         this.map = new NodeMap(metadata.changes()::raise);
+        this.reads = new SlowNodeTracker("reads", System::nanoTime, map::name);
+        this.writes = new SlowNodeTracker("writes", System::nanoTime, map::name);
         ActorRef<PlacementActor.Command> placing =
                 spawn("placement", PlacementActor.create(settings.placement().strategy(), writes));
         this.placement = new ActorPlacement(placing, system);

@@ -4,6 +4,7 @@ import flare.model.NodeId;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -31,6 +32,7 @@ public final class SlowNodeTracker {
 
     private final String transfers;
     private final LongSupplier nanos;
+    private final Function<NodeId, String> names;
     private final Map<NodeId, History> histories = new ConcurrentHashMap<>();
 
     /**
@@ -40,6 +42,11 @@ public final class SlowNodeTracker {
      * @param nanos a monotonic clock, such as {@link System#nanoTime}
      */
     public SlowNodeTracker(String transfers, LongSupplier nanos) {
+        this(transfers, nanos, NodeId::toString);
+    }
+
+    public SlowNodeTracker(String transfers, LongSupplier nanos, Function<NodeId, String> names) {
+        this.names = names;
         this.transfers = transfers;
         this.nanos = nanos;
     }
@@ -77,7 +84,7 @@ public final class SlowNodeTracker {
                                 ? "Node {} is serving {} slowly and will be skipped while other nodes"
                                         + " are available"
                                 : "Node {} is serving {} at normal speed again",
-                        node,
+                        names.apply(node),
                         transfers);
             }
             if (!wasLate || !lags) {

@@ -10,6 +10,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.SplittableRandom;
 
 /**
  * Chooses the nodes for the shards of a stripe, so that each node receives its {@link StripeShares share}. With {@code
@@ -17,6 +18,9 @@ import java.util.Set;
  * depends only on the stripe's id and the nodes. Not thread-safe.
  */
 final class StripePlacer {
+
+    /** Near ties are broken at random. Otherwise the same nodes would always share stripes, and only they could feed a rebuild. */
+    private static final double TIE_BREAK = 0.1;
 
     /** The number of shards that each node should have received, minus the number that it did receive. */
     private final Map<NodeId, Double> deficits = new HashMap<>();
@@ -58,15 +62,17 @@ final class StripePlacer {
 
     private List<NodeId> choose(Strategy strategy, ChunkId first, StripeShares shares) {
         return switch (strategy) {
-            case ROUND_ROBIN -> chooseByDeficit(shares);
+            case ROUND_ROBIN -> chooseByDeficit(first, shares);
             case CONSISTENT_HASH -> Rendezvous.chooseStripe(first, shares, map);
         };
     }
 
-    private List<NodeId> chooseByDeficit(StripeShares shares) {
+    private List<NodeId> chooseByDeficit(ChunkId first, StripeShares shares) {
+        SplittableRandom random = new SplittableRandom(Rendezvous.hash(first));
         double[] preference = new double[map.usable().size()];
         for (int i = 0; i < preference.length; i++) {
-            preference[i] = deficits.merge(map.usable().get(i).node(), shares.of(i), Double::sum);
+            preference[i] = deficits.merge(map.usable().get(i).node(), shares.of(i), Double::sum)
+                    + random.nextDouble(TIE_BREAK);
         }
         List<NodeId> nodes = shares.choose(preference);
         nodes.forEach(node -> deficits.merge(node, -1.0, Double::sum));

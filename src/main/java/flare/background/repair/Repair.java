@@ -291,7 +291,8 @@ public final class Repair {
                                 nodesWhere(NodeView::diskFailed),
                                 nodesWhere(Repair::isHealthy),
                                 trust::isTrusted,
-                                nodesWhere(view -> !view.space().directory().isEmpty())),
+                                nodesWhere(view -> !view.space().directory().isEmpty()),
+                                dependencies.nodeMap()::name),
                         new DiskReplacements(
                                         metadata,
                                         dependencies.nodeMap()::find,
@@ -325,6 +326,7 @@ public final class Repair {
                         new BadCopyHandler(metadata, verifier()),
                         settings.interval(),
                         settings.batch(),
+                        nanoTime,
                         term));
     }
 

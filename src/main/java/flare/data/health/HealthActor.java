@@ -217,7 +217,7 @@ final class HealthActor extends AbstractBehavior<HealthActor.Command> {
     private void report(Finding latest) {
         boolean normalStart = finding.health() == Health.UNKNOWN && latest.health() == Health.HEALTHY;
         if (latest.health() != finding.health() && !normalStart) {
-            LOG.info(
+            LOG.debug(
                     "Node {} is {}{}",
                     node.id(),
                     latest.health(),

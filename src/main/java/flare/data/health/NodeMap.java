@@ -73,4 +73,9 @@ public final class NodeMap {
             onChange.run();
         }
     }
+
+    /** See {@link NodeView#name}. */
+    public String name(NodeId node) {
+        return find(node).map(NodeView::name).orElseGet(node::toString);
+    }
 }

@@ -64,6 +64,7 @@ public final class NodeMapActor extends AbstractBehavior<NodeMapActor.Command> {
     private final Map<NodeId, HealthActor.Finding> findings = new HashMap<>();
     private final Map<NodeId, String> distrusted = new HashMap<>();
     private final Map<NodeId, ActorRef<HealthActor.Command>> probes = new HashMap<>();
+    private final HealthLog healthLog = new HealthLog();
     private List<Candidate> lastCandidates = List.of();
 
     private NodeMapActor(
@@ -160,7 +161,7 @@ public final class NodeMapActor extends AbstractBehavior<NodeMapActor.Command> {
 
     private Behavior<Command> distrust(Distrust distrust) {
         if (!distrust.reason().equals(distrusted.put(distrust.node(), distrust.reason()))) {
-            LOG.warn("Node {} will receive no new copies: {}", distrust.node(), distrust.reason());
+            LOG.warn("Node {} will receive no new copies: {}", map.name(distrust.node()), distrust.reason());
         }
         publish();
         return this;
@@ -168,7 +169,7 @@ public final class NodeMapActor extends AbstractBehavior<NodeMapActor.Command> {
 
     private Behavior<Command> trust(Trust trust) {
         if (distrusted.remove(trust.node()) != null) {
-            LOG.info("Node {} can receive new copies again", trust.node());
+            LOG.info("Node {} can receive new copies again", map.name(trust.node()));
         }
         publish();
         return this;
@@ -177,6 +178,7 @@ public final class NodeMapActor extends AbstractBehavior<NodeMapActor.Command> {
     private void publish() {
         List<NodeView> views = nodes.values().stream().map(this::view).toList();
         map.publish(views);
+        healthLog.update(views);
         List<Candidate> candidates = views.stream().map(NodeView::candidate).toList();
         if (!candidates.equals(lastCandidates)) {
             lastCandidates = candidates;

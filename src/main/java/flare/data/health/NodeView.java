@@ -1,5 +1,6 @@
 package flare.data.health;
 
+import flare.model.Machine;
 import flare.model.NodeId;
 import flare.model.NodeInfo;
 import flare.model.NodeState;
@@ -29,6 +30,13 @@ public record NodeView(
                 && node.state() == NodeState.ACTIVE
                 && disk == Probe.Disk.OK
                 && reason.isEmpty();
+    }
+
+    /** Returns the id, the path and the machine for messages, as in "3 (/mnt/d1 on node2)". */
+    public String name() {
+        Machine machine = Machine.of(node.url());
+        String place = (space.directory() + (machine.isLoopback() ? "" : " on " + machine.host())).strip();
+        return node.id() + (place.isEmpty() ? "" : " (" + place + ")");
     }
 
     /** Returns true if the node does not respond to probes. A node with a failed disk still responds. */

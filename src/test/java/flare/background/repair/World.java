@@ -179,7 +179,13 @@ public final class World {
 
     public RestartCheck startCheck(int batch) {
         return new RestartCheck(
-                blockingMetadata, dataNodes(), badCopyHandler(), repair.interval(), batch, metadata.term());
+                blockingMetadata,
+                dataNodes(),
+                badCopyHandler(),
+                repair.interval(),
+                batch,
+                () -> nowNanos,
+                metadata.term());
     }
 
     public BadCopyHandler badCopyHandler() {

@@ -1,6 +1,7 @@
 package flare.background.repair.check;
 
 import flare.background.worker.BlockingMetadata;
+import flare.background.worker.SavedScan;
 import flare.background.worker.Worker;
 import flare.config.RepairSettings;
 import flare.data.DataNode;
@@ -20,8 +21,10 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -58,6 +61,12 @@ public final class OrphanSweep implements Worker {
     /** Maximum number of timeouts per inventory page. A large node can take minutes to produce the first page. */
     static final int MAX_TIMEOUTS = 40;
 
+    private static final Duration RESUME_LIMIT = Duration.ofMinutes(1);
+    private static final Duration LONG_PASS = Duration.ofMinutes(1);
+
+    /** Long passes start this many times their duration apart. */
+    private static final int PERIOD_FACTOR = 10;
+
     private static final class Visit {
         final Query.NodeUsage usage;
         Optional<ChunkId> after = Optional.empty();
@@ -83,18 +92,17 @@ public final class OrphanSweep implements Worker {
     private final LongSupplier nanoTime;
     private final long term;
 
+    /** Empty for a sweep on demand, which must cover everything, and runs next to the scheduled one. */
+    private Optional<SavedScan> saved;
+
     private final Deque<Visit> nodesLeft = new ArrayDeque<>();
     private @Nullable Visit node;
     private boolean limitLifted;
 
-    private boolean freeing;
     private final Deque<Query.NodeUsage> withOrphans = new ArrayDeque<>();
+    private SweepCounts pass = new SweepCounts();
+    private long passBeganNanos;
     private long copies;
-    private long checked;
-    private long orphans;
-    private long unexpected;
-    private long freedInPass;
-    private long inFlight;
     private final List<String> skipped = new ArrayList<>();
     private Optional<Findings> lastPass = Optional.empty();
     private long nextPassNanos;
@@ -118,6 +126,7 @@ public final class OrphanSweep implements Worker {
         this.settings = settings;
         this.nanoTime = nanoTime;
         this.term = term;
+        this.saved = Optional.of(new SavedScan(metadata, NAME, nanoTime, term));
         // Start the first pass immediately, because crashes leave orphans and most elections follow a crash.
         this.nextPassNanos = nanoTime.getAsLong();
     }
@@ -151,6 +160,7 @@ public final class OrphanSweep implements Worker {
     }
 
     public void passNow() {
+        saved = Optional.empty();
         nextPassNanos = nanoTime.getAsLong();
     }
 
@@ -190,13 +200,10 @@ public final class OrphanSweep implements Worker {
         nodesLeft.clear();
         withOrphans.clear();
         skipped.clear();
-        freeing = false;
         copies = 0;
-        checked = 0;
-        orphans = 0;
-        unexpected = 0;
-        inFlight = 0;
-        freedInPass = 0;
+        pass = new SweepCounts();
+        passBeganNanos = nanoTime.getAsLong();
+        Optional<SavedScan.Position> position = saved.flatMap(scan -> scan.begin(""));
         for (Query.NodeUsage usage : metadata.read(new Query.ListNodes())) {
             if (serves(usage.node())) {
                 nodesLeft.add(new Visit(usage));
@@ -204,7 +211,40 @@ public final class OrphanSweep implements Worker {
             }
         }
         nextPassNanos = nanoTime.getAsLong() + settings.orphanInterval().toNanos();
+        position.filter(this::isRecent).ifPresent(this::resume);
         advancePhaseIfDone();
+    }
+
+    /** An old position may come from restored metadata, for which all orphans must be counted before any is freed. */
+    private boolean isRecent(SavedScan.Position position) {
+        return Math.abs(System.currentTimeMillis() - position.number("time")) < RESUME_LIMIT.toMillis();
+    }
+
+    private void resume(SavedScan.Position position) {
+        pass = SweepCounts.of(position);
+        for (Visit visit : List.copyOf(nodesLeft)) {
+            int order = Long.compare(visit.node().value(), position.number("node"));
+            if (order <= 0 && pass.orphans > 0) {
+                withOrphans.add(visit.usage);
+            }
+            if (order < 0) {
+                nodesLeft.remove(visit);
+            } else if (order == 0) {
+                visit.after = Optional.of(position.after());
+                visit.expected = position.number("expected");
+            }
+        }
+    }
+
+    /** Saves the position if all nodes with lower ids are done. */
+    private void save(Visit visit) {
+        if (nodesLeft.stream().allMatch(other -> other.node().compareTo(visit.node()) > 0)) {
+            Map<String, Long> numbers = new HashMap<>(pass.toNumbers());
+            numbers.put("node", (long) visit.node().value());
+            numbers.put("expected", visit.expected);
+            numbers.put("time", System.currentTimeMillis());
+            saved.ifPresent(scan -> scan.reached(visit.after, numbers));
+        }
     }
 
     private static boolean serves(NodeInfo node) {
@@ -231,7 +271,7 @@ public final class OrphanSweep implements Worker {
         visit.unanswered = 0;
         Found found = orphans(visit, page);
         long bytes = 0;
-        if (freeing) {
+        if (pass.freeing) {
             bytes = resolveUnlocated(visit, found.unlocated);
         } else if (alarm.isEmpty()) {
             countOrFree(visit, found.unlocated, false);
@@ -247,6 +287,7 @@ public final class OrphanSweep implements Worker {
             advancePhaseIfDone();
         } else {
             visit.after = Optional.of(page.get(page.size() - 1));
+            save(visit);
         }
         return new Step.Busy(bytes);
     }
@@ -259,12 +300,12 @@ public final class OrphanSweep implements Worker {
             return found;
         }
         List<CopyStatus> statuses = metadata.read(new Query.ExplainCopies(visit.node(), page));
-        checked += freeing ? 0 : page.size();
+        pass.checked += pass.freeing ? 0 : page.size();
         for (int i = 0; i < page.size(); i++) {
             switch (statuses.get(i)) {
                 case ORPHAN -> found.orphans.add(page.get(i));
                 case UNLOCATED -> found.unlocated.add(page.get(i));
-                case IN_FLIGHT -> inFlight += freeing ? 0 : 1;
+                case IN_FLIGHT -> pass.inFlight += pass.freeing ? 0 : 1;
                 case UNKNOWN_SESSION ->
                     stop("node " + visit.node() + " has chunk " + page.get(i)
                             + " from an unknown session; the disk belongs to another cluster, or metadata was lost");
@@ -299,19 +340,19 @@ public final class OrphanSweep implements Worker {
         }
         long expected = Math.min(visit.expected, found.size());
         visit.expected -= expected;
-        long inPass = (isLimited ? found.size() - expected : 0) + (freeing ? freedInPass : unexpected);
+        long inPass = (isLimited ? found.size() - expected : 0) + (pass.freeing ? pass.freed : pass.unexpected);
         long limit = Math.max(settings.orphanStopCount(), (long) (settings.orphanStopShare() * copies));
         if (!limitLifted && inPass > limit) {
             stop("found more than " + Plurals.count(limit, "orphan") + ", most recently on node " + visit.node()
                     + "; if they can be deleted, run 'flare repair resume --orphans'");
-        } else if (freeing) {
+        } else if (pass.freeing) {
             freed += metadata.submit(new Command.FreeOrphans(visit.node(), found, term))
                     .size();
-            freedInPass = inPass;
+            pass.freed = inPass;
             CrashPoint.FREED_COMMITTED.reached();
         } else {
-            orphans += found.size();
-            unexpected = inPass;
+            pass.orphans += found.size();
+            pass.unexpected = inPass;
             if (!withOrphans.contains(visit.usage)) {
                 withOrphans.add(visit.usage);
             }
@@ -319,6 +360,7 @@ public final class OrphanSweep implements Worker {
     }
 
     private void stop(String reason) {
+        saved.ifPresent(SavedScan::end);
         alarm = Optional.of(reason);
         node = null;
         nodesLeft.clear();
@@ -347,13 +389,18 @@ public final class OrphanSweep implements Worker {
         if (!nodesLeft.isEmpty()) {
             return;
         }
-        if (!freeing && !withOrphans.isEmpty()) {
-            freeing = true;
+        if (!pass.freeing && !withOrphans.isEmpty()) {
+            pass.freeing = true;
             withOrphans.forEach(usage -> nodesLeft.add(new Visit(usage)));
             return;
         }
+        saved.ifPresent(SavedScan::end);
+        long tookNanos = nanoTime.getAsLong() - passBeganNanos;
+        if (settings.hasDiskBudgets() && tookNanos > LONG_PASS.toNanos()) {
+            nextPassNanos = passBeganNanos + Math.max(settings.orphanInterval().toNanos(), PERIOD_FACTOR * tookNanos);
+        }
         limitLifted = false;
-        lastPass = Optional.of(new Findings(checked, orphans, inFlight, List.copyOf(skipped)));
+        lastPass = Optional.of(new Findings(pass.checked, pass.orphans, pass.inFlight, List.copyOf(skipped)));
     }
 
     long adopted() {

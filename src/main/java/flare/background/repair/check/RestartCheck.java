@@ -3,6 +3,7 @@ package flare.background.repair.check;
 import flare.background.repair.check.RestartScan.Visit;
 import flare.background.repair.copies.BadCopyHandler;
 import flare.background.worker.BlockingMetadata;
+import flare.background.worker.SavedScan;
 import flare.background.worker.Worker;
 import flare.data.DataNode;
 import flare.data.DataNode.NodeHealth;
@@ -22,6 +23,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -55,6 +57,7 @@ public final class RestartCheck implements Worker {
     private final Duration interval;
     private final int batch;
     private final long term;
+    private final SavedScan saved;
 
     /** For each node, the process id at its last complete check, or an empty string if it was never checked. */
     private final Map<NodeId, String> checked = new HashMap<>();
@@ -77,6 +80,7 @@ public final class RestartCheck implements Worker {
             BadCopyHandler badCopies,
             Duration interval,
             int batch,
+            LongSupplier nanoTime,
             long term) {
         this.metadata = metadata;
         this.dataNodes = dataNodes;
@@ -84,6 +88,7 @@ public final class RestartCheck implements Worker {
         this.interval = interval;
         this.batch = batch;
         this.term = term;
+        this.saved = new SavedScan(metadata, NAME, nanoTime, term);
     }
 
     @Override
@@ -100,13 +105,14 @@ public final class RestartCheck implements Worker {
                 releaseTrash();
                 return waits.isEmpty() && allResponded ? Step.Idle.untilChange(interval) : new Step.Idle(interval);
             }
-            walk = new RestartScan(metadata, badCopies, started, batch);
+            walk = new RestartScan(metadata, badCopies, started, saved, batch);
             return new Step.Busy(0);
         }
         if (!now.hasEnded()) {
             return now.step(interval);
         }
         end(now.visits());
+        saved.end();
         walk = null;
         return new Step.Busy(0);
     }

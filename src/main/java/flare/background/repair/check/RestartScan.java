@@ -3,6 +3,7 @@ package flare.background.repair.check;
 import flare.background.repair.copies.BadCopyHandler;
 import flare.background.repair.copies.ScrubPass;
 import flare.background.worker.BlockingMetadata;
+import flare.background.worker.SavedScan;
 import flare.background.worker.Worker;
 import flare.data.DataNode;
 import flare.data.DataNodeException;
@@ -23,6 +24,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -91,15 +93,26 @@ final class RestartScan {
     private final Map<NodeId, Visit> visits;
     private final int batch;
 
-    private Optional<ChunkId> after = Optional.empty();
+    private final SavedScan saved;
+    private Optional<ChunkId> after;
     private boolean atEnd;
     private List<ChunkRecord> page = List.of();
 
-    RestartScan(BlockingMetadata metadata, BadCopyHandler badCopies, Map<NodeId, Visit> visits, int batch) {
+    RestartScan(
+            BlockingMetadata metadata,
+            BadCopyHandler badCopies,
+            Map<NodeId, Visit> visits,
+            SavedScan saved,
+            int batch) {
         this.metadata = metadata;
         this.badCopies = badCopies;
         this.visits = new TreeMap<>(visits);
         this.batch = batch;
+        this.saved = saved;
+        this.after = saved.begin(this.visits.entrySet().stream()
+                        .map(visit -> visit.getKey() + "=" + visit.getValue().start)
+                        .collect(Collectors.joining(" ")))
+                .map(SavedScan.Position::after);
     }
 
     Map<NodeId, Visit> visits() {
@@ -138,6 +151,10 @@ final class RestartScan {
     }
 
     private void readPage() {
+        // Findings are not saved, so the next leader must repeat the scan from before the first one.
+        if (visits.values().stream().noneMatch(visit -> visit.incomplete || visit.damaged > 0)) {
+            saved.reached(after, Map.of());
+        }
         page = metadata.read(new Query.ScanChunks(after, batch));
         visits.forEach((id, visit) -> {
             if (after.isPresent() && !visit.hasReadTo(after.get())) {

@@ -4,6 +4,8 @@ import flare.background.repair.copies.ScrubPass;
 import flare.config.RepairSettings;
 import flare.config.ScrubSettings;
 import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
 
 /** Computes the start time and the rate of scrub passes. Times are wall-clock milliseconds. */
 final class ScrubPace {
@@ -16,6 +18,9 @@ final class ScrubPace {
     static final int MAX_CATCH_UP = 4;
     /** A timestamp that is more than this far in the future is ignored, because it came from a wrong clock. */
     private static final long MAX_AHEAD_MILLIS = Duration.ofHours(1).toMillis();
+
+    private static final int PAUSE_FACTOR = 3;
+    private static final Duration MAX_PAUSE = Duration.ofSeconds(20);
 
     private final ScrubSettings settings;
     private final RepairSettings repair;
@@ -47,6 +52,17 @@ final class ScrubPace {
         double needed = leftMillis <= 0 ? maxRate : Math.min(maxRate, perSecond(leftBytes, leftMillis));
         long minimum = (state.manual() ? repair.rate() : settings.floor()).bytes();
         return Math.max(minimum, (long) Math.ceil(Math.max(evenly, needed)));
+    }
+
+    /**
+     * Returns the minimum pause after a step. It grows with the step's duration, so a scheduled pass slows down if clients
+     * or seeks keep the disks busy.
+     */
+    Duration minimumPause(ScrubState state, Duration took, boolean isRebuilding, long nowMillis) {
+        if (!repair.hasDiskBudgets() || state.manual() || (isLate(state, nowMillis) && !isRebuilding)) {
+            return Duration.ZERO;
+        }
+        return isRebuilding ? MAX_PAUSE : Collections.min(List.of(took.multipliedBy(PAUSE_FACTOR), MAX_PAUSE));
     }
 
     /**

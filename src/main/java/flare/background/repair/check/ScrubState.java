@@ -2,7 +2,6 @@ package flare.background.repair.check;
 
 import flare.background.repair.copies.ScrubPass;
 import flare.metadata.WorkerCursor;
-import flare.model.BlobId;
 import flare.model.ChunkId;
 import java.util.Map;
 import java.util.Optional;
@@ -49,14 +48,9 @@ record ScrubState(
                 cursor.number("running") == 1,
                 cursor.number("by-hand") == 1,
                 cursor.number("order"),
-                cursor.position().isEmpty() ? Optional.empty() : Optional.of(chunk(cursor.position())),
+                cursor.position().isEmpty() ? Optional.empty() : Optional.of(ChunkId.parse(cursor.position())),
                 ScrubPass.of(cursor, ""),
                 ScrubPass.of(cursor, LAST));
-    }
-
-    private static ChunkId chunk(String text) {
-        int slash = text.indexOf('/');
-        return new ChunkId(BlobId.parse(text.substring(0, slash)), Integer.parseInt(text.substring(slash + 1)));
     }
 
     WorkerCursor cursor() {

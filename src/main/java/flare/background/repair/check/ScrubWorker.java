@@ -56,6 +56,7 @@ final class ScrubWorker implements Worker {
     private final Deque<ChunkRecord> page = new ArrayDeque<>();
     private boolean lastPage;
     private long savedNanos;
+    private long leavingBefore;
     private long done;
     private long left = -1;
     private String note = "";
@@ -175,7 +176,9 @@ final class ScrubWorker implements Worker {
         }
         long tookNanos = clocks.nanoTime().getAsLong() - beganNanos;
         long pauseNanos = (long) (1e9 * found.bytes() / rate) - tookNanos;
-        return new Step.Paced(Duration.ofNanos(Math.max(0, pauseNanos)));
+        Duration minimum = pace.minimumPause(now, Duration.ofNanos(tookNanos), held.leaving < leavingBefore, nowMillis);
+        leavingBefore = held.leaving;
+        return new Step.Paced(Duration.ofNanos(Math.max(minimum.toNanos(), pauseNanos)));
     }
 
     private void end(ScrubState now) {
@@ -201,14 +204,16 @@ final class ScrubWorker implements Worker {
         savedNanos = clocks.nanoTime().getAsLong();
     }
 
-    /** The total bytes and copies to scrub, and the set of LOST nodes, which are not scrubbed. */
-    private record Held(long bytes, long copies, Set<NodeId> lost) {}
+    /** The total bytes and copies to scrub, the copies on nodes that are not ACTIVE, and the LOST nodes, which are skipped. */
+    private record Held(long bytes, long copies, long leaving, Set<NodeId> lost) {}
 
     private Held held() {
         long bytes = 0;
         long copies = 0;
+        long leaving = 0;
         Set<NodeId> lost = new HashSet<>();
         for (Query.NodeUsage usage : metadata.read(new Query.ListNodes())) {
+            leaving += usage.node().state() == NodeState.ACTIVE ? 0 : usage.copies();
             if (usage.node().state() == NodeState.LOST) {
                 lost.add(usage.node().id());
             } else {
@@ -216,7 +221,7 @@ final class ScrubWorker implements Worker {
                 copies += usage.copies();
             }
         }
-        return new Held(bytes, copies, lost);
+        return new Held(bytes, copies, leaving, lost);
     }
 
     /** Returns the next chunks whose copies total about {@code bytes}, or an empty list at the end of the pass. */

@@ -141,7 +141,7 @@ public final class Copier {
         this.removal = new CopyRemoval(metadata);
         this.pullTargets = new PullTargets(sources.healthy, settings.pullTimeout());
         CopyVerifier verifier = new CopyVerifier(dataNodes, node -> true, 1, settings.callTimeout());
-        this.pulls = new Pulls(pullTargets, sources, new Reconstructions(pullTargets, sources, verifier), settings);
+        this.pulls = new Pulls(pullTargets, sources, new Reconstructions(pullTargets, sources, verifier));
         this.targets = new CopyTargets(metadata, dataNodes, placement, pullTargets);
         this.planner = new CopyPlanner(metadata, targets, removal, term);
         this.checks = new CopyChecks(metadata, dataNodes);
@@ -191,13 +191,14 @@ public final class Copier {
             List<Planned> planned, Function<Planned, Optional<PlannedPull>> elsewhere, Map<NodeId, NodeInfo> nodes) {
         List<Result> results = new ArrayList<>();
         List<Started> started = new ArrayList<>();
+        TransferQueue queue = new TransferQueue(settings);
         Optional<FlareException> unknown = Optional.empty();
         for (Planned one : planned) {
             try {
                 Optional<PlannedPull> plan = planner.awaitPlan(one).or(() -> elsewhere.apply(one));
                 if (plan.isPresent()) {
                     CrashPoint.COPY_PLANNED.reached();
-                    started.add(pulls.begin(plan.get(), started, nodes));
+                    started.add(pulls.begin(plan.get(), queue, nodes));
                 } else {
                     results.add(Result.failure(one.chunk(), HealTargets.noTarget(one.chunk())));
                 }
@@ -326,6 +327,10 @@ public final class Copier {
         if (!suspects.isEmpty()) {
             badCopies.check(suspects, badCopies.lostNodes());
         }
+    }
+
+    long term() {
+        return term;
     }
 
     BadCopyHandler badCopies() {

@@ -2,6 +2,7 @@ package flare.background.repair.heal;
 
 import flare.background.repair.copies.CopyRemoval;
 import flare.background.worker.BlockingMetadata;
+import flare.background.worker.SavedScan;
 import flare.config.RepairSettings;
 import flare.metadata.Query;
 import flare.model.ChunkId;
@@ -18,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -38,12 +40,15 @@ final class Evacuation {
     /** Minimum backoff after a scan that could not move some copies, as a multiple of the repair interval. */
     private static final int BLOCKED_INTERVALS = 5;
 
+    private static final String URGENT = "urgent";
+
     private final BlockingMetadata metadata;
     private final Copier copier;
     private final UnrecoverableShards unrecoverableShards;
     private final SourceSearch search;
     private final RepairSettings settings;
     private final WalkBackoff<NodeSnapshot> backoff;
+    private final SavedScan saved;
     private Optional<ChunkId> after = Optional.empty();
     private boolean urgentOnly = true;
     private Set<NodeId> lost = Set.of();
@@ -69,6 +74,7 @@ final class Evacuation {
         this.copier = copier;
         this.unrecoverableShards = unrecoverableShards;
         this.search = search;
+        this.saved = new SavedScan(metadata, HealWorker.NAME, nanoTime, copier.term());
         this.settings = settings;
         this.backoff = new WalkBackoff<>(settings.interval().multipliedBy(BLOCKED_INTERVALS), nanoTime);
     }
@@ -112,7 +118,14 @@ final class Evacuation {
             backoff.startWalk(snapshot);
             unreachableSources.clear();
             urgentOnly &= !lost.isEmpty();
+            saved.begin(new TreeSet<>(lost).toString()).ifPresent(position -> {
+                after = Optional.of(position.after());
+                urgentOnly = position.number(URGENT) == 1;
+                // Avoid a backoff before the next scan, which covers the skipped part.
+                changedInWalk++;
+            });
         }
+        saved.reached(after, Map.of(URGENT, urgentOnly ? 1L : 0L));
         int enough = trimming ? wantedCopies() : Integer.MAX_VALUE;
         Moved moved = backoff.timed(() -> scanPage(snapshot, enough));
         if (atEnd) {
@@ -142,7 +155,7 @@ final class Evacuation {
     /** Processes one page. Skips chunks that already have {@code enough} copies on ACTIVE nodes. */
     private Moved scanPage(NodeSnapshot snapshot, int enough) {
         Map<NodeId, NodeInfo> nodes = snapshot.nodes;
-        List<ChunkRecord> page = metadata.read(new Query.ScanChunks(after, settings.batch()));
+        List<ChunkRecord> page = metadata.read(new Query.ScanChunks(after, StepBudget.pageSize(settings)));
         atEnd = false;
         List<ChunkRecord> due = new ArrayList<>();
         StepBudget budget = new StepBudget(settings);
@@ -168,7 +181,7 @@ final class Evacuation {
                 return move(due, nodes, true);
             }
         }
-        atEnd = page.size() < settings.batch();
+        atEnd = page.size() < StepBudget.pageSize(settings);
         return move(due, nodes, !atEnd || urgentOnly);
     }
 
@@ -197,6 +210,7 @@ final class Evacuation {
     }
 
     private void beginWalk(boolean urgent) {
+        saved.end();
         after = Optional.empty();
         urgentOnly = urgent;
         unrecoverableInWalk = false;

@@ -169,7 +169,9 @@ public final class HealWorker implements Worker {
             return queue.isAtEnd() ? Optional.empty() : Optional.of(new Step.Busy(0));
         }
         return Optional.of(
-                new Step.Busy(ExcessCopies.hasExcess(due.get(0)) ? trim(due, usages) : copy(due, nodes(usages))));
+                ExcessCopies.hasExcess(due.get(0))
+                        ? new Step.Busy(trim(due, usages))
+                        : StepBudget.copied(settings, copy(due, nodes(usages))));
     }
 
     private Optional<Step> evacuate(List<Query.NodeUsage> usages, HealTargets targets) {
@@ -178,7 +180,9 @@ public final class HealWorker implements Worker {
         done += moved.changed();
         evacuatedCopies += moved.changed();
         moved.copied().forEach(chunk -> onCopied.accept(chunk, nodes(usages)));
-        return moved.more() || moved.bytes() > 0 ? Optional.of(new Step.Busy(moved.bytes())) : Optional.empty();
+        return moved.more() || moved.bytes() > 0
+                ? Optional.of(StepBudget.copied(settings, moved.bytes()))
+                : Optional.empty();
     }
 
     private Duration pause() {

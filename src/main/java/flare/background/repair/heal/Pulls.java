@@ -1,6 +1,5 @@
 package flare.background.repair.heal;
 
-import flare.config.RepairSettings;
 import flare.data.DataNode;
 import flare.data.DataNode.CopyReceipt;
 import flare.model.Fault;
@@ -15,7 +14,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -60,41 +58,23 @@ final class Pulls {
     private final PullTargets targets;
     private final Copier.Sources sources;
     private final Reconstructions reconstructions;
-    private final RepairSettings settings;
 
-    Pulls(PullTargets targets, Copier.Sources sources, Reconstructions reconstructions, RepairSettings settings) {
+    Pulls(PullTargets targets, Copier.Sources sources, Reconstructions reconstructions) {
         this.targets = targets;
         this.sources = sources;
         this.reconstructions = reconstructions;
-        this.settings = settings;
     }
 
-    /**
-     * Schedules a pull, subject to the limit on parallel pulls. Pulls are spread over time, because a steady flow
-     * disturbs clients less than bursts do. The pace is twice the configured repair rate, so that it never becomes the
-     * bottleneck.
-     *
-     * @param before the earlier pulls of this step
-     * @param nodes the node map, for the sources' ids and addresses
-     */
-    Started begin(PlannedPull plan, List<Started> before, Map<NodeId, NodeInfo> nodes) {
-        int previous = before.size() - settings.parallel();
-        CompletionStage<Void> slot = previous < 0
-                ? CompletableFuture.completedStage(null)
-                : before.get(previous).pull.handle((pulled, failure) -> null);
-        long bytesBefore =
-                before.stream().mapToLong(one -> one.plan.chunk.length()).sum();
+    /** Schedules a pull. It counts against the budgets of the sources that it tries first. */
+    Started begin(PlannedPull plan, TransferQueue queue, Map<NodeId, NodeInfo> nodes) {
+        List<NodeId> firstSources = plan.chunk.nodes().stream()
+                .filter(sources.healthy())
+                .min(sources.bestFirst())
+                .map(List::of)
+                .or(() -> plan.stripe.map(stripe -> reconstructions.firstSources(plan.chunk.id(), stripe, nodes)))
+                .orElse(List.of());
         return new Started(
-                plan,
-                slot.thenCombine(spread(bytesBefore), (free, due) -> plan.chunk)
-                        .thenCompose(chunk -> transfer(plan, nodes)));
-    }
-
-    private CompletionStage<Void> spread(long bytes) {
-        long millis = bytes * 500 / settings.rate().bytes();
-        return millis == 0
-                ? CompletableFuture.completedStage(null)
-                : new CompletableFuture<Void>().completeOnTimeout(null, millis, TimeUnit.MILLISECONDS);
+                plan, queue.submit(plan.target, firstSources, plan.chunk.length(), () -> transfer(plan, nodes)));
     }
 
     /**

@@ -2,6 +2,7 @@ package flare.background.repair.heal;
 
 import flare.background.repair.copies.CopyRemoval;
 import flare.background.worker.BlockingMetadata;
+import flare.background.worker.SavedScan;
 import flare.background.worker.Worker;
 import flare.config.PlacementSettings.Strategy;
 import flare.config.RepairSettings;
@@ -32,8 +33,7 @@ import java.util.stream.Collectors;
 
 /**
  * Moves copies after the node map changes. Scans all chunks until a scan finds no misplaced copy, and then records that
- * the cluster is balanced. The old copy is dropped after the new one is verified and committed (invariant I15). The
- * scan position is not saved, so an interrupted scan starts over and skips the copies that were already moved.
+ * the cluster is balanced. The old copy is dropped after the new one is verified and committed (invariant I15).
  */
 public final class RebalanceWorker implements Worker {
 
@@ -60,6 +60,7 @@ public final class RebalanceWorker implements Worker {
 
     private final LongSupplier nanoTime;
 
+    private final SavedScan saved;
     private long evacuated;
     private long stuckSinceNanos;
     private boolean noneWasLeaving;
@@ -92,6 +93,7 @@ public final class RebalanceWorker implements Worker {
         this.conditions = conditions;
         this.settings = settings;
         this.term = term;
+        this.saved = new SavedScan(metadata, WorkerCursor.REBALANCE, nanoTime, term);
         this.nanoTime = nanoTime;
         this.stuckSinceNanos = nanoTime.getAsLong();
         this.nextReturnNanos = stuckSinceNanos;
@@ -148,14 +150,18 @@ public final class RebalanceWorker implements Worker {
             // scan from ever finishing.
             returns = returnsNow;
             backoff.startWalk(usableNodes);
+            after = saved.begin(Long.toString(wanted)).map(SavedScan.Position::after);
+            // Only a whole scan without a move proves the balance.
+            movedInWalk += after.isPresent() ? 1 : 0;
         }
+        saved.reached(after, Map.of());
         if (!leaving.isEmpty()) {
             blocked = "node " + leaving.get(0).node().id() + " still has copies that cannot be moved now";
         }
         RebalancePlan plan = Rebalance.plan(strategy.get(), usages, usableNodes::contains);
         CodingPolicy coding = cluster.orElseThrow().settings().coding();
         long bytes = backoff.timed(() -> walk(plan, coding, usages));
-        return atEnd ? endWalk(plan, bytes) : new Step.Busy(bytes);
+        return atEnd ? endWalk(plan, bytes) : StepBudget.copied(settings, bytes);
     }
 
     /**
@@ -195,6 +201,7 @@ public final class RebalanceWorker implements Worker {
     }
 
     private void beginWalk() {
+        saved.end();
         after = Optional.empty();
         movedInWalk = 0;
         blocked = "";
@@ -203,7 +210,7 @@ public final class RebalanceWorker implements Worker {
     /** Scans one page and returns the bytes moved. */
     private long walk(RebalancePlan plan, CodingPolicy coding, List<Query.NodeUsage> usages) {
         atEnd = false;
-        List<ChunkRecord> page = metadata.read(new Query.ScanChunks(after, settings.batch()));
+        List<ChunkRecord> page = metadata.read(new Query.ScanChunks(after, StepBudget.pageSize(settings)));
         left = plan.surplusCopies(
                 usages.stream().mapToLong(Query.NodeUsage::copies).sum());
         List<Move> moves = new ArrayList<>();
@@ -229,7 +236,7 @@ public final class RebalanceWorker implements Worker {
                 return move(moves, usages);
             }
         }
-        atEnd = page.size() < settings.batch();
+        atEnd = page.size() < StepBudget.pageSize(settings);
         return move(moves, usages);
     }
 
@@ -254,7 +261,7 @@ public final class RebalanceWorker implements Worker {
             return new Step.Idle(settings.interval());
         }
         if (moved) {
-            return new Step.Busy(bytes);
+            return StepBudget.copied(settings, bytes);
         }
         nextReturnNanos = nanoTime.getAsLong()
                 + backoff.worked().multipliedBy(WalkBackoff.DURATION_FACTOR).toNanos();

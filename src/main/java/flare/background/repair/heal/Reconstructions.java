@@ -75,6 +75,13 @@ final class Reconstructions {
                         : CompletableFuture.failedStage(failure));
     }
 
+    List<NodeId> firstSources(ChunkId wanted, Stripe stripe, Map<NodeId, NodeInfo> nodes) {
+        return candidates(wanted, stripe, nodes).stream()
+                .limit(stripe.dataShards())
+                .map(location -> location.node.id())
+                .toList();
+    }
+
     /** Returns the locations of the other shards, best first. Data shards come before parity, which costs more CPU. */
     private List<Location> candidates(ChunkId wanted, Stripe stripe, Map<NodeId, NodeInfo> nodes) {
         List<Location> candidates = new ArrayList<>();

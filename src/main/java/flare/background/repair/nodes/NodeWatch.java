@@ -21,6 +21,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -60,14 +61,15 @@ public final class NodeWatch implements Worker {
             Predicate<NodeId> diskFailed,
             Predicate<NodeId> healthy,
             Predicate<NodeId> trusted,
-            Predicate<NodeId> reopens) {
+            Predicate<NodeId> reopens,
+            Function<NodeId, String> names) {
 
         public NodeChecks(
                 Predicate<NodeId> responding,
                 Predicate<NodeId> diskFailed,
                 Predicate<NodeId> healthy,
                 Predicate<NodeId> trusted) {
-            this(responding, diskFailed, healthy, trusted, node -> false);
+            this(responding, diskFailed, healthy, trusted, node -> false, NodeId::toString);
         }
     }
 
@@ -162,6 +164,10 @@ public final class NodeWatch implements Worker {
         return settled ? Step.Idle.untilChange(pollInterval) : new Step.Idle(pollInterval);
     }
 
+    private String nameOf(NodeId node) {
+        return checks.names().apply(node);
+    }
+
     private static List<NodeInfo> in(NodeState state, List<NodeInfo> nodes) {
         return nodes.stream().filter(node -> node.state() == state).toList();
     }
@@ -207,11 +213,11 @@ public final class NodeWatch implements Worker {
     }
 
     private void markLost(NodeId node, Duration silentFor) {
-        String rejectionPrefix = "node " + node + " does not respond but was not marked LOST: ";
+        String rejectionPrefix = "node " + nameOf(node) + " does not respond but was not marked LOST: ";
         if (takeOutOfService(new Command.MarkLost(node, OptionalLong.of(term)), rejectionPrefix)) {
             LOG.warn(
                     "Marked node {} LOST after no response for {}. Its copies will be rebuilt on other nodes.",
-                    node,
+                    nameOf(node),
                     Durations.format(silentFor));
             silentNanos.remove(node);
         }
@@ -233,7 +239,7 @@ public final class NodeWatch implements Worker {
     }
 
     private boolean drain(NodeId node, Duration failedFor) {
-        String rejectionPrefix = "the disk of node " + node
+        String rejectionPrefix = "the disk of node " + nameOf(node)
                 + " has failed, but its copies will not be rebuilt until you run 'flare node drain " + node + "': ";
         Command<Command.Done> command = new Command.DrainNode(node, term);
         boolean drained = takeOutOfService(command, rejectionPrefix);
@@ -241,7 +247,7 @@ public final class NodeWatch implements Worker {
             LOG.warn(
                     "Marked node {} DRAINING after it reported a failed disk for {}. Its copies will be "
                             + "rebuilt on other nodes.",
-                    node,
+                    nameOf(node),
                     Durations.format(failedFor));
         }
         return drained;
@@ -291,7 +297,7 @@ public final class NodeWatch implements Worker {
     private void reactivate(NodeInfo node) {
         try {
             metadata.submit(new Command.ReturnNode(node.id(), node.incarnation(), term));
-            LOG.info("Node {} is responding again and is now ACTIVE", node.id());
+            LOG.info("Node {} is responding again and is now ACTIVE", nameOf(node.id()));
             reactivationErrors.remove(node.id());
             done++;
         } catch (FlareException e) {
@@ -306,9 +312,9 @@ public final class NodeWatch implements Worker {
     public Stats stats() {
         List<String> notes = new ArrayList<>();
         partitionNote.ifPresent(notes::add);
-        silentNanos.forEach((node, nanos) -> notes.add("node " + node + " has not responded for "
+        silentNanos.forEach((node, nanos) -> notes.add("node " + nameOf(node) + " has not responded for "
                 + Duration.ofNanos(nanos).toSeconds() + " s"));
-        failedSinceNanos.forEach((node, since) -> notes.add("node " + node + " has reported a failed disk for "
+        failedSinceNanos.forEach((node, since) -> notes.add("node " + nameOf(node) + " has reported a failed disk for "
                 + Duration.ofNanos(lastCheckNanos - since).toSeconds() + " s"));
         notes.addAll(reactivationErrors.values());
         List<String> alarms = new ArrayList<>(rejections);

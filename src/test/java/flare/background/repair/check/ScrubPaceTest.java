@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import flare.background.repair.World;
 import flare.background.repair.copies.ScrubPass;
 import flare.config.ScrubSettings;
+import flare.config.Settings;
 import flare.metadata.WorkerCursor;
 import flare.model.BlobId;
 import flare.model.ByteSize;
@@ -42,6 +43,20 @@ class ScrubPaceTest {
     void finishesInFourFifthsOfThePeriod() {
         long rate = pace.bytesPerSecond(begun, 50 * TEBIBYTE, START);
         assertThat(rate * (PLANNED / 1000)).isBetween(50 * TEBIBYTE, 51 * TEBIBYTE);
+    }
+
+    @Test
+    void withBudgetsPerDiskAScheduledPassYieldsUntilItIsLate() {
+        Settings settings = Settings.load("flare.disks = /mnt/d1, flare.scrub.period = 7d");
+        ScrubPace yielding = new ScrubPace(settings.scrub(), settings.repair());
+        Duration took = Duration.ofSeconds(1);
+
+        assertThat(yielding.minimumPause(begun, took, false, START)).hasSeconds(3);
+        assertThat(yielding.minimumPause(begun, took, true, START + PERIOD)).hasSeconds(20);
+        assertThat(yielding.minimumPause(begun, took, false, START + PERIOD)).isZero();
+        assertThat(yielding.minimumPause(fresh.begin(START, 7), took, true, START))
+                .isZero();
+        assertThat(pace.minimumPause(begun, took, true, START)).isZero();
     }
 
     @Test

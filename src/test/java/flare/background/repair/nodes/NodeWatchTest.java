@@ -38,7 +38,7 @@ class NodeWatchTest {
                         id -> world.node(id.value()).up && sick.contains(id),
                         id -> world.node(id.value()).up && !sick.contains(id),
                         id -> !distrusted.contains(id),
-                        listed::contains),
+                        listed::contains, NodeId::toString),
                 Set::of,
                 World.SETTINGS,
                 () -> world.nowNanos,
