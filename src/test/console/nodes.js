@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import { mkdirSync, mkdtempSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { assertFitsAndIsAccessible } from './accessibility.js';
 import { seededBytes } from './bytes.js';
 import { Server } from './server.js';
 import { newBucket, open, openLoaded, server, visit, visitLong } from './world.js';
@@ -250,4 +251,23 @@ visit('runs doctor and both kinds of fsck', async (page) => {
   await checks.getByText(/All copies are present|missing/).waitFor({ timeout: 60_000 });
   await checks.getByRole('button', { name: 'Run doctor' }).click();
   await checks.getByText(/finding|checks? passed/).waitFor({ timeout: 60_000 });
+});
+
+visit('traces the requests to one bucket, and charts latency and errors', async (page) => {
+  const bucket = await newBucket();
+  await open(page, 'trace');
+  const filtered = page.waitForResponse((response) => response.url().includes(`bucket=${bucket}`));
+  await page.getByRole('searchbox', { name: 'Bucket' }).fill(` ${bucket}`);
+  await page.keyboard.press('Enter');
+  await filtered;
+
+  await newBucket();
+  await server.s3('PUT', `${bucket}/%3Cb%3E${'long'.repeat(60)}`, new Uint8Array(1));
+  await page.getByText(`PutObject ${bucket}/<b>long`).waitFor();
+  assert.equal(await page.getByRole('rowheader').count(), 1);
+  await assertFitsAndIsAccessible(page, 'trace');
+
+  await open(page, '');
+  await page.getByRole('img', { name: /^Mean request time/ }).waitFor({ timeout: 30_000 });
+  await page.getByRole('img', { name: /^Server errors/ }).waitFor();
 });

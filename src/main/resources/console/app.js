@@ -109,8 +109,9 @@ const SCREENS = {
   work: {
     load: () => import('./screens/work.js'),
     show: () => html`<flare-work></flare-work>`,
-    place: 'work',
-  },
+    place: 'work', },
+trace: {
+load: () => import('./screens/trace.js'), show: () => html`<flare-trace></flare-trace>`, place: 'trace' },
 };
 
 /** @type {{ name: string, label: string, icon: import('./parts/icon.js').IconName, needs?: "administrator" | "ownKeys" }[]} */
@@ -121,7 +122,8 @@ const PLACES = [
   { name: 'notifications', label: 'Events', icon: 'send', needs: 'administrator' },
   { name: 'nodes', label: 'Nodes', icon: 'nodes', needs: 'administrator' },
   { name: 'work', label: 'Jobs', icon: 'work', needs: 'administrator' },
-  { name: 'keys', label: 'My keys', icon: 'key', needs: 'ownKeys' },
+  { name: 'trace', label: 'Trace', icon: 'search', needs: 'administrator' },
+{ name: 'keys', label: 'My keys', icon: 'key', needs: 'ownKeys' },
 ];
 
 const THEMES = /** @type {const} */ ([

@@ -1,4 +1,5 @@
 /** Extracts the problems that need an operator's attention from the cluster status, most severe first. */
+import { place } from './disks.js';
 import { count, duration } from './format.js';
 
 /** @typedef {{ kind: "bad" | "warn" | "", title: string, description: string, href?: string }} Concern */
@@ -95,7 +96,7 @@ export function healsNothing(heal) {
 /** @param {any} node @param {boolean} coded @param {boolean} damaged @returns {Concern[]} */
 function ofNode(node, coded, damaged) {
   const href = '#/nodes';
-  const name = `Data node ${node.id}${node.directory ? ` (${node.directory})` : ''}`;
+  const name = `Data node ${node.id}${place(node) ? ` (${place(node)})` : ''}`;
   if (node.state === 'lost' && node.copies > 0) {
     const outlook = damaged
       ? 'If you can, bring its disk back with its data.'
@@ -125,7 +126,7 @@ export function repair(status) {
     return '';
   }
   const heal = healWorker(status);
-  const left = heal?.secondsLeft === null || heal === undefined ? '' : `, about ${duration(heal.secondsLeft)} left`;
+  const left = status.rebuild?.secondsLeft || heal?.secondsLeft === null || heal === undefined ? '' : `, about ${duration(heal.secondsLeft)} left`;
   const healing = healsNothing(heal) ? 'Healing is waiting.' : `Healing is in progress${left}.`;
   const shards = status.stripes?.missingShards ?? 0;
   if (hasStripes(status)) {

@@ -8,15 +8,17 @@ import { duration, number, size } from './format.js';
 /** Maximum number of points in a sparkline. */
 const POINTS = 120;
 
+/** @param {number} value */
+const rounded = (value) => (value > 0 && value < 10 ? value.toFixed(1) : number(Math.round(value)));
+
 /** The name, title and formatter of each metric. */
 export const RATES = /** @type {const} */ ([
-  [
-    'requestsPerSecond',
-    'Requests per second',
-    (/** @type {number} */ value) => (value > 0 && value < 10 ? value.toFixed(1) : number(Math.round(value))),
-  ],
+  ['requestsPerSecond', 'Requests per second', rounded],
   ['bytesInPerSecond', 'Received per second', (/** @type {number} */ value) => size(Math.round(value))],
   ['bytesOutPerSecond', 'Sent per second', (/** @type {number} */ value) => size(Math.round(value))],
+['requestMillis', 'Mean request time', (/** @type {number} */ value) => `${rounded(value)} ms`],
+['refusedPerSecond', 'Client errors per second', rounded],
+['failedPerSecond', 'Server errors per second', rounded],
 ]);
 
 /** @param {MetricsHistory | null | undefined} known @returns {Rate[]} empty if the server has no metrics history */
@@ -27,9 +29,8 @@ export function rates(known) {
   return RATES.flatMap(([name, title, shown]) => {
     const values = known.figures[name] ?? [];
     const last = values.findLast((value) => value !== null);
-    return last === undefined || last === null
-      ? []
-      : [{ title, now: shown(last), span: duration(values.length * known.stepSeconds), values: downsample(values) }];
+    return values.length === 0 ? []
+      : [{ title, now: last === undefined || last === null ? 'None' : shown(last), span: duration(values.length * known.stepSeconds), values: downsample(values) }];
   });
 }
 

@@ -1,6 +1,6 @@
 /** The overview's disk tiles, and the progress of a rebuild or a recode. */
 import { html, nothing } from 'lit';
-import { sharedDisk } from '../disks.js';
+import { byMachine, machine, place, sharedDisk } from '../disks.js';
 import { date, duration, size } from '../format.js';
 import { badge, bar } from './blocks.js';
 
@@ -9,22 +9,19 @@ export function hasListedDisks(status) {
   return status.nodes.some((/** @type {any} */ node) => node.directory);
 }
 
-/** Renders a tile for each data node. @param {any} status the response of /admin/status */
+/** Renders a tile for each data node, grouped by machine. @param {any} status the response of /admin/status */
 export function diskTiles(status) {
-  const nodes = status.nodes
-    .filter((/** @type {any} */ node) => node.state !== 'removed')
-    .sort((/** @type {any} */ one, /** @type {any} */ other) => place(one).localeCompare(place(other), 'en', { numeric: true }));
-  return html`<section class="card" aria-label="Disks">
-    <header><h2>Disks</h2><a href="#/nodes">Manage</a></header>
-    <ul class="disks">${nodes.map((/** @type {any} */ node) => tile(node, nodes, status.nodesWithVoters.includes(node.id)))}</ul>
-  </section>`;
+const nodes = byMachine(status.nodes);
+const machines = [...new Set(nodes.map(machine))];
+return machines.map((name) => {
+  const title = machines.length > 1 ? `Disks of ${name}` : 'Disks';
+  const own = nodes.filter((node) => machine(node) === name);
+  return html`<section class="card" aria-label=${title}>
+      <header><h2>${title}</h2><a href="#/nodes">Manage</a></header>
+      <ul class="disks">${own.map((node) => tile(node, nodes, status.nodesWithVoters.includes(node.id)))}</ul>
+    </section>`;
+});
 }
-
-/** @param {any} node */
-const machine = (node) => new URL(node.url).hostname;
-
-/** @param {any} node */
-const place = (node) => `${machine(node)} ${node.directory ?? node.id}`;
 
 /** @param {any} node @param {any[]} nodes @param {boolean} voter */
 function tile(node, nodes, voter) {
@@ -51,7 +48,7 @@ function tile(node, nodes, voter) {
 /** @param {any} node @param {any[]} nodes */
 function state(node, nodes) {
   if (!node.readable) {
-    const replaced = nodes.some((other) => other.readable && place(other) === place(node));
+    const replaced = nodes.some((other) => other.readable && other.directory && place(other) === place(node));
     return replaced ? badge('Replaced', 'warn') : badge('Failed', 'bad');
   }
   if (node.state === 'draining') {

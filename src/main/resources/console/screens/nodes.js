@@ -1,6 +1,6 @@
 import { html, nothing } from 'lit';
 import { admin } from '../api.js';
-import { sharedDisk } from '../disks.js';
+import { byMachine, place, sharedDisk } from '../disks.js';
 import { Eta } from '../eta.js';
 import { count, duration, number, sentence, size } from '../format.js';
 import { badge, bar, errorNote, heading, ifMayChange, waitingRows } from '../parts/blocks.js';
@@ -59,7 +59,7 @@ class Nodes extends Part {
   }
 
   render() {
-    const nodes = this.nodes.value?.filter((node) => node.state !== 'removed');
+    const nodes = this.nodes.value && byMachine(this.nodes.value);
     return html`${heading('Nodes', ifMayChange(html`<button class="button primary" @click=${() => this.refreshed(new NodePlaceDialog().ask())}>${icon('plus')}Add node</button>`))}
       <div class="stack wide">
         ${errorNote(this.nodes.failure)}
@@ -82,7 +82,7 @@ class Nodes extends Part {
       Boolean,
     );
     return html`<tr>
-      <th scope="row">Node ${node.id}${node.zone ? html` <span class="muted">in ${node.zone}</span>` : nothing}<span class="extra small muted"><br />${node.url}</span></th>
+      <th scope="row">Node ${node.id}${node.zone ? html` <span class="muted">in ${node.zone}</span>` : nothing}<span class="extra small muted"><br />${node.directory ? place(node) : node.url}</span></th>
       <td>${nodeState(node)} ${this.progress(node)} ${trouble.map((description) => html`<div class="small">${sentence(description)}</div>`)}</td>
       <td class="number">${size(node.bytes)}<span class="extra small muted"><br />${count(node.copies, 'chunk')}${
         share ? `, target ${size(share.shareBytes)}` : nothing

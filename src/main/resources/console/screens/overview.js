@@ -102,15 +102,15 @@ class Overview extends Part {
     );
   }
 
-  /** Renders this server's request and transfer rates for the last hour. */
+  /** Renders this server's requests, transfers, latency and errors for the last hour. */
   load() {
     if (has('figures') && this.history.value === undefined) {
-      return html`<div class="metrics">${RATES.map(([, title]) => this.metric(title, '', waiting(4)))}</div>`;
+      return html`<div class="metrics charts">${RATES.map(([, title]) => this.metric(title, '', waiting(4)))}</div>`;
     }
     const metrics = rates(this.history.value);
     return metrics.length === 0
       ? nothing
-      : html`<div class="metrics">${metrics.map((rate) =>
+      : html`<div class="metrics charts">${metrics.map((rate) =>
           this.metric(rate.title, rate.now, html`${line(rate.values, `${rate.title} over the last ${rate.span}`)}<p>last ${rate.span}</p>`),
         )}</div>`;
   }
