@@ -9,7 +9,6 @@ import flare.cli.common.CommandGroup;
 import flare.cli.common.ExitCode;
 import flare.cli.common.ProgressLine;
 import flare.cli.common.Text;
-import flare.config.DiskList;
 import flare.config.InvalidSettingException;
 import flare.metadata.FsckRepair;
 import flare.metadata.backup.BackupException;
@@ -42,7 +41,7 @@ import picocli.CommandLine.Parameters;
         name = "metadata",
         mixinStandardHelpOptions = true,
         description = "Back up and restore the metadata (not the object data).",
-        subcommands = RecoverCommand.class,
+        subcommands = {RecoverCommand.class, SetAsideCommand.class},
         footerHeading = "%nExamples:%n",
         footer = {
             "  flare metadata export metadata-2026-01-31.tar",
@@ -50,7 +49,7 @@ import picocli.CommandLine.Parameters;
             "  flare metadata verify metadata-2026-01-31.tar",
             "  flare metadata import metadata-2026-01-31.tar --dir /var/lib/flare",
             "  flare metadata import metadata-2026-01-31.tar --dir /var/lib/flare --repair",
-            "  flare metadata import metadata-2026-01-31.tar /mnt/disk{1...6}",
+            "  flare metadata import latest /mnt/disk{1...6}",
             "  flare metadata import metadata-2026-01-31.tar --peers 'node{1...3}' /mnt/disk{1...4}",
             "  flare metadata export --dir /mnt/disk2/meta metadata.tar",
             "  flare metadata recover /mnt/disk{1...6}",
@@ -197,11 +196,7 @@ final class MetadataCommand extends CommandGroup {
             })
     void restore(
             @Option(names = "--json", description = "Print the output as JSON.") boolean json,
-            @Option(
-                            names = "--dir",
-                            paramLabel = "DIR",
-                            description = "The new peer's flare.data-dir. It must not contain metadata.")
-                    @Nullable
+            @Option(names = "--dir", paramLabel = "DIR", description = "The new peer's flare.data-dir.") @Nullable
                     Path dataDir,
             @Mixin RestoredPeerOptions naming,
             @Option(
@@ -221,9 +216,14 @@ final class MetadataCommand extends CommandGroup {
             @Option(
                             names = "--replace",
                             description = "Import even though the disks hold metadata. The writes made after the"
-                                    + " backup are lost. Not allowed with --dir.")
+                                    + " backup are lost.")
                     boolean replace,
-            @Parameters(index = "0", paramLabel = "FILE", description = "Backup file.") Path file,
+            @Parameters(
+                            index = "0",
+                            paramLabel = "FILE",
+                            description =
+                                    "Backup file, a directory with scheduled backups, or 'latest' for the server's newest scheduled backup.")
+                    Path file,
             @Parameters(
                             index = "1..*",
                             paramLabel = "DIR",
@@ -234,13 +234,10 @@ final class MetadataCommand extends CommandGroup {
         CommandSpec command = subcommand("import");
         List<Path> disks = dataDir != null && directories == null
                 ? List.of()
-                : disks(directories == null ? List.of() : directories);
+                : OfflinePaths.disks(directories == null ? List.of() : directories);
         if ((dataDir == null) == disks.isEmpty()) {
             throw new ParameterException(
                     command.commandLine(), "Pass either --dir with the data directory, or the server's disks.");
-        }
-        if (replace && dataDir != null) {
-            throw new ParameterException(command.commandLine(), "--replace requires the server's disks, not --dir.");
         }
         if (lowerCounts && !repair) {
             throw new ParameterException(command.commandLine(), "--lower-counts requires --repair.");
@@ -249,8 +246,10 @@ final class MetadataCommand extends CommandGroup {
         FsckRepair repairs = !repair ? FsckRepair.NONE : lowerCounts ? FsckRepair.ALL : FsckRepair.KEEP_REFERENCES;
         String peer = naming.resolve();
         StoppedDisks.Replaced result;
-        try (InputStream in = Files.newInputStream(file);
-                StoppedDisks stopped = StoppedDisks.lock(disks)) {
+        List<Path> places = dataDir == null ? disks : List.of(dataDir);
+        boolean replacesDataDir = replace && dataDir != null && Files.isDirectory(dataDir);
+        try (InputStream in = Files.newInputStream(OfflinePaths.backup(file, places));
+                StoppedDisks stopped = StoppedDisks.lock(replacesDataDir ? places : disks)) {
             List<Path> used = stopped.usedPeerDirectories();
             if (!replace && !used.isEmpty()) {
                 throw new CommandFailedException(
@@ -259,7 +258,7 @@ final class MetadataCommand extends CommandGroup {
                                 + " backup. Start the server, or try 'flare metadata recover'. To replace that metadata"
                                 + " and lose the writes made after the backup, add --replace.");
             }
-            result = dataDir == null
+            result = dataDir == null || replacesDataDir
                     ? stopped.restore(in, peer, repairs)
                     : new StoppedDisks.Replaced(
                             MetadataImport.run(in, dataDir, peer, repairs), dataDir, List.of(), List.of());
@@ -280,16 +279,6 @@ final class MetadataCommand extends CommandGroup {
         result.warnings().forEach(warning -> err.println("warning   " + warning));
         err.flush();
         printImported(out, json, result);
-    }
-
-    /** Returns the directories in the arguments, or else those in {@code FLARE_DISKS}. */
-    static List<Path> disks(List<String> arguments) {
-        try {
-            return DiskList.expand(
-                    arguments.isEmpty() ? DiskList.split(System.getenv().getOrDefault("FLARE_DISKS", "")) : arguments);
-        } catch (InvalidSettingException e) {
-            throw new CommandFailedException(ExitCode.USAGE, String.valueOf(e.getMessage()));
-        }
     }
 
     private static void printImported(PrintWriter out, boolean json, StoppedDisks.Replaced result) {

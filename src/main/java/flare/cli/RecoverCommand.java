@@ -37,7 +37,7 @@ final class RecoverCommand implements Runnable {
             "The last writes may be missing, because only the lost voters may have stored them.";
 
     private static final String OTHER_MACHINES =
-            "In a cluster, first rename every meta/ directory on the other machines (docs/backup.md).";
+            "In a cluster, first run 'flare metadata set-aside' on the other machines (docs/backup.md).";
 
     @Spec
     @SuppressWarnings("NullAway.Init") // set by picocli
@@ -60,11 +60,11 @@ final class RecoverCommand implements Runnable {
 
     @Override
     public void run() {
-        if (MetadataCommand.disks(directories).isEmpty()) {
+        if (OfflinePaths.disks(directories).isEmpty()) {
             throw new ParameterException(spec.commandLine(), "Pass the server's directories, or set FLARE_DISKS.");
         }
         PrintWriter out = spec.commandLine().getOut();
-        try (StoppedDisks disks = StoppedDisks.lock(MetadataCommand.disks(directories))) {
+        try (StoppedDisks disks = StoppedDisks.lock(OfflinePaths.disks(directories))) {
             recover(MetadataRecovery.inspect(disks, findDataDir(out)), out);
             recordInDataDir(disks, out);
             printNextSteps(out);

@@ -140,7 +140,9 @@ final class StatusCommand implements Callable<Integer> {
         }
         if (!status.nodes().isEmpty()) {
             out.println();
-            Text.nodes(out, status.nodes());
+            Text.nodes(
+                    out,
+                    status.nodes().stream().filter(node -> !node.wasRemoved()).toList());
         }
         if (!status.workers().isEmpty()) {
             out.println();

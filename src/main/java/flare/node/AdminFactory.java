@@ -86,7 +86,8 @@ final class AdminFactory {
                         parts.keys(),
                         https::status,
                         localReasons,
-                        known -> Stream.concat(parts.startupWarnings().stream(), disks.warnings(known).stream())
+                        known -> Stream.of(parts.startupWarnings(), opened.directoryProblems(), disks.warnings(known))
+                                .flatMap(List::stream)
                                 .toList(),
                         !settings.node().disks().isEmpty(),
                         servingCheck(opened.metadata(), localReasons, disks)),

@@ -19,7 +19,6 @@ import java.util.concurrent.TimeUnit;
 
 /** Starts the scheduled metadata backups of an API node. */
 record BackupFactory(Settings settings, Optional<DiskSet> disks, OpenedMetadata opened) {
-    private static final String DIRECTORY = "meta.backups";
 
     /** The delay of the first check, and the time between checks. */
     private static final Duration CHECK_INTERVAL = Duration.ofMinutes(10);
@@ -69,9 +68,9 @@ record BackupFactory(Settings settings, Optional<DiskSet> disks, OpenedMetadata 
                 .map(dir -> List.of(dir.toAbsolutePath()))
                 .or(() -> disks.map(set -> set.healthy().stream()
                         .filter(set::isMounted)
-                        .map(disk -> disk.directory().resolve(DIRECTORY))
+                        .map(disk -> disk.directory().resolve(BackupSchedule.DIRECTORY))
                         .toList()))
                 .orElseGet(
-                        () -> List.of(settings.node().dataDir().toAbsolutePath().resolve(DIRECTORY)));
+                        () -> List.of(settings.node().dataDir().toAbsolutePath().resolve(BackupSchedule.DIRECTORY)));
     }
 }

@@ -222,6 +222,7 @@ final class DoctorFactory {
                 : Optional.of(view.reason().isEmpty() ? "the node is not active" : view.reason());
         return new DataNodeReport.Node(
                 view.node(),
+                view.space().directory(),
                 unusable,
                 () -> queryHealth(view, dataNodes),
                 dataNodes.isLocal(view.node().id())

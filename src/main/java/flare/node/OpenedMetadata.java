@@ -17,6 +17,7 @@ import flare.metadata.peer.RetiredDirectories;
 import flare.model.Fault;
 import flare.model.FlareException;
 import flare.model.layout.CodingChoice;
+import flare.node.disks.MetadataDisks;
 import flare.telemetry.Metrics;
 import flare.util.io.DiskSet;
 import flare.util.io.IoReason;
@@ -62,6 +63,7 @@ final class OpenedMetadata {
     private final ShutdownStack shutdown;
     private volatile Supplier<String> step = () -> "is opening its metadata";
     private volatile @Nullable RaftSupervisor raft;
+    private volatile Supplier<List<String>> directoryProblems = List::of;
     private @Nullable Metadata metadata;
 
     private boolean createdCluster;
@@ -206,7 +208,7 @@ final class OpenedMetadata {
                     system,
                     options,
                     disks.map(set -> new RaftMetadata.Disks(
-                            set,
+                            withMetadataDirs(set, known.isEmpty()),
                             known,
                             otherPorts(),
                             this::setStep,
@@ -222,6 +224,20 @@ final class OpenedMetadata {
         } catch (IOException e) {
             throw new StartFailedException("Cannot open the metadata: " + IoReason.of(e), e);
         }
+    }
+
+    private DiskSet withMetadataDirs(DiskSet data, boolean isFirstStart) {
+        MetadataDisks all = new MetadataDisks(data, settings.node().metadataDirs(), settings.data());
+        shutdown.add("metadata directories", all);
+        directoryProblems = all::problems;
+        if (isFirstStart && !all.problems().isEmpty()) {
+            throw new StartFailedException(String.join(" ", all.problems()));
+        }
+        return all;
+    }
+
+    List<String> directoryProblems() {
+        return directoryProblems.get();
     }
 
     /** With {@code flare.disks}, the monitor of each disk does this instead. */

@@ -31,6 +31,7 @@ final class RequiredFiles {
     private static final List<Setting> CRITICAL = List.of(
             new Setting("flare.data-dir", settings -> settings.node().dataDir()),
             new Setting("flare.disks", settings -> settings.node().disks()),
+            new Setting("flare.metadata-dirs", settings -> settings.node().metadataDirs()),
             new Setting("flare.data.dirs", settings -> settings.data().dirs()),
             new Setting("flare.data.nodes", settings -> settings.data().nodes()),
             new Setting("flare.raft.peer", settings -> settings.raft().peer()),

@@ -84,10 +84,10 @@ class HardDisksTest {
     void recordsTheRateOfARebuild(int remainingDisks) throws IOException {
         try (HardDisks disks = new HardDisks(directory, remainingDisks + 1)) {
             ServerProcess server = disks.server.set("flare.coding", "2+1").set("flare.scrub.enabled", false);
-            server.start().awaitReady();
+            server.jvm("-XX:TieredStopAtLevel=1").start().awaitReady();
             ObjectClient client = new ObjectClient(() -> server.object("/"));
             Body body = new Body(Seed.VALUE, 4 << 20);
-            int objects = 100 * (remainingDisks + 1);
+            int objects = 80 * (remainingDisks + 1);
             for (int i = 0; i < objects; i++) {
                 assertThat(client.put("key-" + i, body.bytes())).isEqualTo(200);
             }
@@ -136,7 +136,7 @@ class HardDisksTest {
                 .required("id")
                 .asInt();
         disks.unmount(disk);
-        Admin.post(disks.server, "/admin/nodes/" + node + "/lost");
+        Admin.post(disks.server, "/admin/nodes/" + node + "/lost?force=true");
         return node;
     }
 

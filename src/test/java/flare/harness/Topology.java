@@ -23,7 +23,7 @@ final class Topology implements AutoCloseable {
     private final List<ServerProcess> apis = new ArrayList<>();
     private final List<ServerProcess> datas = new ArrayList<>();
 
-    private Topology(List<ServerProcess> servers) {
+    Topology(List<ServerProcess> servers) {
         apis.addAll(servers);
     }
 
@@ -98,7 +98,7 @@ final class Topology implements AutoCloseable {
         });
     }
 
-    private void joinPeers() {
+    void joinPeers() {
         String[] peers = apis.stream()
                 .map(api -> api.name() + "@127.0.0.1:" + api.ports().raft())
                 .toArray(String[]::new);

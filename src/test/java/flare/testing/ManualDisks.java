@@ -5,6 +5,7 @@ import flare.util.io.DiskSet.Disk;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -25,6 +26,7 @@ public final class ManualDisks implements DiskSet {
     private final List<Path> opening = new CopyOnWriteArrayList<>();
     private final List<Disk> readOnly = new CopyOnWriteArrayList<>();
     private final AtomicLong generations = new AtomicLong();
+    private volatile Duration gracePeriod = Duration.ZERO;
 
     /** Creates empty directories below {@code root} as the disks. */
     public static ManualDisks create(Path root, int count) throws IOException {
@@ -40,6 +42,20 @@ public final class ManualDisks implements DiskSet {
         for (int index = 0; index < directories.size(); index++) {
             restore(index);
         }
+    }
+
+    public void setGracePeriod(Duration period) {
+        gracePeriod = period;
+    }
+
+    @Override
+    public Duration gracePeriod() {
+        return gracePeriod;
+    }
+
+    public void restoreForMetadata(int index) {
+        healthy.put(
+                index, new Disk(index, directories.get(index), "volume-" + index, generations.incrementAndGet(), true));
     }
 
     public void fail(int index) {

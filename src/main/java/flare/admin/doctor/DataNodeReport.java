@@ -23,11 +23,13 @@ public record DataNodeReport(long clockMillis, String disk, long quarantined) {
     /**
      * A data node in the node map.
      *
+     * @param directory the path in {@code flare.disks}, or an empty string
      * @param unusable the reason why the node cannot accept new copies, or empty if it can
      * @param measure measures the fsync latency; empty for a local node, because {@link DiskCheck} measures local disks
      */
     public record Node(
             NodeInfo info,
+            String directory,
             Optional<String> unusable,
             Supplier<CompletionStage<DataNodeReport>> health,
             Optional<Supplier<CompletionStage<SyncTimes>>> measure) {}

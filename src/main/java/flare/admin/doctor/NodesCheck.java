@@ -137,7 +137,8 @@ public final class NodesCheck implements Check {
     }
 
     private CompletionStage<List<Finding>> checkNode(DataNodeReport.Node node, boolean measureSyncs) {
-        String subject = node.info().id() + " at " + node.info().url();
+        String subject = node.info().id() + " at " + node.info().url()
+                + (node.directory().isEmpty() ? "" : " (" + node.directory() + ")");
         if (node.info().state() == NodeState.LOST) {
             return metadata.read(new Query.GetWorker(WorkerCursor.REPLACED_DISKS))
                     .thenApply(replaced -> List.of(

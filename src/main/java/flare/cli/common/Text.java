@@ -13,6 +13,7 @@ import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Collectors;
@@ -44,7 +45,11 @@ public final class Text {
         }
     }
 
-    public static void nodes(PrintWriter out, List<NodeStatus> nodes) {
+    /** Prints the nodes, grouped by machine. */
+    public static void nodes(PrintWriter out, List<NodeStatus> unsorted) {
+        List<NodeStatus> nodes = unsorted.stream()
+                .sorted(Comparator.comparing(NodeStatus::machine))
+                .toList();
         List<String> header =
                 new ArrayList<>(List.of("NODE", "STATE", "USABLE", "ZONE", "WEIGHT", "COPIES", "BYTES", "FREE", "URL"));
         boolean listed = nodes.stream().anyMatch(node -> node.directory() != null);

@@ -39,6 +39,10 @@ public final class BackupSchedule {
     private static final Logger LOG = LoggerFactory.getLogger(BackupSchedule.class);
     private static final DateTimeFormatter TIME =
             DateTimeFormatter.ofPattern("uuuuMMdd'T'HHmmss'Z'", Locale.ROOT).withZone(ZoneOffset.UTC);
+
+    /** The default directory, on each disk. */
+    public static final String DIRECTORY = "meta.backups";
+
     private static final String SUFFIX = ".tar";
 
     public record Stored(Path file, Instant time) {}

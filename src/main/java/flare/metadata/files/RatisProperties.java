@@ -50,7 +50,8 @@ public final class RatisProperties {
     /** Each peer keeps two log segments on the heap. */
     private static final long LOCAL_SEGMENT_BYTES = 2 << 20;
 
-    private static final SizeInBytes LOCAL_SNAPSHOT_CHUNK = SizeInBytes.ONE_MB;
+    /** Small, because one piece that times out restarts the whole transfer. */
+    private static final SizeInBytes SNAPSHOT_CHUNK = SizeInBytes.ONE_MB;
 
     private RatisProperties() {}
 
@@ -85,7 +86,6 @@ public final class RatisProperties {
         Log.setSegmentCacheSizeMax(properties, size(segment));
         Log.setWriteBufferSize(properties, size(appendBytes(settings) + ENTRY_BYTES));
         Log.setQueueByteLimit(properties, size(2 * appendBytes(settings)));
-        Log.Appender.setSnapshotChunkSizeMax(properties, LOCAL_SNAPSHOT_CHUNK);
         return properties;
     }
 
@@ -179,6 +179,7 @@ public final class RatisProperties {
         // Take a snapshot at shutdown, so that the next start has nothing to replay.
         Snapshot.setTriggerWhenStopEnabled(properties, true);
         Snapshot.setCreationGap(properties, 1);
+        Log.Appender.setSnapshotChunkSizeMax(properties, SNAPSHOT_CHUNK);
     }
 
     private static TimeDuration duration(Duration duration) {

@@ -57,6 +57,8 @@ public final class Snapshots implements StateMachineStorage {
         }
     }
 
+    public record Unfinished(ReplicatedState state, Path directory, Position position, long beganNanos) {}
+
     private static final Logger LOG = LoggerFactory.getLogger(Snapshots.class);
     private static final String PREFIX = "snapshot.";
     private static final String TEMPORARY = "unfinished.";
@@ -113,27 +115,43 @@ public final class Snapshots implements StateMachineStorage {
         }
     }
 
-    /**
-     * Takes a snapshot of the state, which must not change meanwhile. The snapshot is verified before it gets its final
-     * name, because the log may be purged after that. Files shared with the previous snapshot are only partly re-read
-     * (docs/development/decisions/0014-snapshot-integrity.md). Throws {@link DamagedStateException} if a file is
-     * corrupt, because the live state shares the file through a hard link.
-     */
+    /** Takes a snapshot of the state on the caller's thread. */
     public void take(ReplicatedState state) throws IOException {
+        Unfinished unfinished = begin(state);
+        publish(unfinished, verify(unfinished));
+    }
+
+    /** Creates a checkpoint of the state, which must not change during this call. Only one may be unfinished at a time. */
+    public Unfinished begin(ReplicatedState state) throws IOException {
         long beganNanos = System.nanoTime();
         Position position = state.applied();
-        String suffix = position.term() + "_" + position.index();
-        Path temporary = directory().resolve(TEMPORARY + suffix);
+        Path temporary = directory().resolve(TEMPORARY + position.term() + "_" + position.index());
         DurableFiles.ensureDirectory(directory());
         // Delete any unfinished snapshot, because its hard links keep obsolete RocksDB files on disk.
         removeUnfinished();
         state.checkpoint(temporary);
-        Snapshot before = latest;
-        SnapshotDigests.Written written =
-                SnapshotDigests.write(temporary, before == null ? Optional.empty() : Optional.of(before));
-        state.check(temporary, position, written.files());
+        return new Unfinished(state, temporary, position, beganNanos);
+    }
+
+    /**
+     * Syncs and verifies a checkpoint, on any thread. Files shared with the previous snapshot are only partly re-read
+     * (docs/development/decisions/0014-snapshot-integrity.md). Throws {@link DamagedStateException} if a file is
+     * corrupt, because the live state shares the file through a hard link.
+     */
+    public SnapshotDigests verify(Unfinished unfinished) throws IOException {
+        Path temporary = unfinished.directory;
+        SnapshotDigests.Written written = SnapshotDigests.write(temporary, Optional.ofNullable(latest));
+        unfinished.state.check(temporary, unfinished.position, written.files());
         rereadSome(temporary, written);
-        DurableFiles.sync(temporary);
+        DurableFiles.syncTree(temporary);
+        return written.digests();
+    }
+
+    /** Gives a verified snapshot its final name. The log may be purged after that. */
+    public void publish(Unfinished unfinished, SnapshotDigests digests) throws IOException {
+        Path temporary = unfinished.directory;
+        Position position = unfinished.position;
+        String suffix = position.term() + "_" + position.index();
         CrashPoint.SNAPSHOT_WRITTEN.reached();
         // Remove an unreadable snapshot at the same position.
         DurableFiles.deleteTree(directory().resolve(PREFIX + suffix));
@@ -141,11 +159,11 @@ public final class Snapshots implements StateMachineStorage {
         DurableFiles.sync(Objects.requireNonNull(directory().getParent()));
         CrashPoint.SNAPSHOT_RENAMED.reached();
         // Do not rescan: a read error would select an older snapshot, whose later log entries Ratis then purges.
-        setLatest(new Snapshot(directory().resolve(PREFIX + suffix), position, written.digests()));
+        setLatest(new Snapshot(directory().resolve(PREFIX + suffix), position, digests));
         LOG.info(
                 "Took a snapshot of the metadata at index {} in {} ms",
                 position.index(),
-                TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - beganNanos));
+                TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - unfinished.beganNanos));
     }
 
     private void rereadSome(Path directory, SnapshotDigests.Written written) throws IOException {

@@ -136,8 +136,8 @@ public final class GroupBeacon implements AutoCloseable {
                     markAndReport(target.host() + " runs metadata that was restored at "
                             + Instant.ofEpochMilli(restoredMillis)
                             + ", but this machine still has the old metadata. To join the restored metadata"
-                            + " and lose the writes that only the old metadata has, rename meta/"
-                            + " on all disks of this machine, as in \"Restore\" in docs/backup.md. To keep the old metadata,"
+                            + " and lose the writes that only the old metadata has, run 'flare metadata set-aside'"
+                            + " on this machine, as in \"Restore\" in docs/backup.md. To keep the old metadata,"
                             + " stop that machine, and see \"Old and restored metadata\" in docs/disks.md.");
                 }
             }

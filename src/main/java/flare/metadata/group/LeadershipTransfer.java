@@ -9,7 +9,7 @@ import org.apache.ratis.protocol.RaftPeerId;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Transfers leadership away from this peer when it is about to stop or cannot make progress. */
+/** Transfers leadership away from this peer when it is about to stop. */
 public final class LeadershipTransfer {
 
     private static final Logger LOG = LoggerFactory.getLogger(LeadershipTransfer.class);
@@ -26,7 +26,7 @@ public final class LeadershipTransfer {
     }
 
     /** Completes when the transfer has succeeded or failed. */
-    public CompletionStage<Void> begin() {
+    private CompletionStage<Void> begin() {
         return peers.transferAwayFrom(own).exceptionally(failure -> {
             LOG.warn("Cannot transfer Raft leadership to another peer: {}", FlareException.rootMessage(failure));
             return null;

@@ -40,12 +40,18 @@ public record Membership(Identity identity, Member own, List<RaftPeer> initialPe
     }
 
     /**
+     * @param newId the id from {@link #chooseId}, which is used if the directory is empty
      * @param bind the address on which this process listens
      * @param limit timeout for finding the group when joining
      * @throws IOException if this process must not use the directory, or there is no group to join
      */
     public static Membership of(
-            MetaDirectory directory, RaftMembers members, String bind, Duration limit, RaftTransport transport)
+            MetaDirectory directory,
+            RaftMembers members,
+            String newId,
+            String bind,
+            Duration limit,
+            RaftTransport transport)
             throws IOException {
         Optional<Identity> known = directory.identity(members.own().id());
         if (known.isPresent()) {
@@ -54,7 +60,7 @@ public record Membership(Identity identity, Member own, List<RaftPeer> initialPe
         }
         try (PeerRpc rpc = new PeerRpc(QUERY_TIMEOUT, transport)) {
             if (members.joins()) {
-                Member own = members.own().withId(members.own().id() + "-" + randomSuffix());
+                Member own = members.own().withId(newId);
                 return join(directory, members, own, Optional.empty(), rpc, Optional.of(limit));
             }
             UUID group = Bootstrap.await(directory, members, bind, rpc, transport);
@@ -202,8 +208,9 @@ public record Membership(Identity identity, Member own, List<RaftPeer> initialPe
         return Optional.empty();
     }
 
-    private static String randomSuffix() {
-        return String.format("%08x", new SecureRandom().nextInt());
+    /** Returns the id for the first peer of a process. */
+    public static String chooseId(RaftMembers members) {
+        return members.own().id() + (members.joins() ? String.format("-%08x", new SecureRandom().nextInt()) : "");
     }
 
     private static List<RaftPeer> peers(RaftMembers members, Member own) {

@@ -41,7 +41,7 @@ final class LinearizableReads {
 
     private <R> CompletionStage<R> read(Query<R> query, int movesLeft) {
         OpenPeer serving = peers.serving();
-        if (serving.node().failed() && !peers.replacesPeers()) {
+        if (peers.hasStopped()) {
             return CompletableFuture.failedFuture(Unavailable.because("The metadata state machine has failed"));
         }
         if (serving.node().confirmed()) {
@@ -59,7 +59,7 @@ final class LinearizableReads {
 
     private <R> CompletionStage<R> moveOnFailure(
             CompletionStage<R> result, OpenPeer peer, Query<R> query, int movesLeft) {
-        if (!peers.replacesPeers() || movesLeft == 0) {
+        if (movesLeft == 0) {
             return result;
         }
         return result.exceptionallyCompose(failure -> FlareException.unwrap(failure) instanceof FlareException error

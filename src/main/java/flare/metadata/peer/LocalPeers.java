@@ -23,7 +23,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The Raft peers of a process with {@code flare.disks}, each on its own disk. One of them serves the process at a time.
+ * The Raft peers of a process: one in its data directory, or several on its disks. One of them serves the process at a time.
  * A peer that fails is closed and replaced while the others continue (decision 0059).
  *
  * <p>The monitor thread closes and restarts peers, and never waits for a disk or for the group. {@link PeerManager}
@@ -72,7 +72,7 @@ final class LocalPeers implements Peers {
                                 .map(peer -> peer.node().directory().root())
                                 .toList()),
                 launcher.transport(),
-                this::stop);
+                this::stopOutdated);
     }
 
     /**
@@ -93,7 +93,9 @@ final class LocalPeers implements Peers {
             LocalPeers peers = new LocalPeers(slots, startup, options.raft().reserve(), replicated.clock(), onFailure);
             var unused =
                     peers.monitor.scheduleWithFixedDelay(peers::check, 0, PERIOD.toMillis(), TimeUnit.MILLISECONDS);
-            peers.manager.start();
+            if (slots.hasDisks()) {
+                peers.manager.start();
+            }
             peers.beacon.start();
             return peers;
         } catch (IOException | RuntimeException | Error e) {
@@ -105,9 +107,15 @@ final class LocalPeers implements Peers {
     private void check() {
         try {
             slots.update();
+            if (!slots.hasDisks()) {
+                slots.all()
+                        .forEach(slot -> slot.lastFailure()
+                                .ifPresent(failure -> stop(PeerRemedy.addTo(failure, process(), slot.directory()))));
+                return;
+            }
             Optional<RestoreRecord> restore = manager.origin().flatMap(slots::findLaterRestore);
             if (restore.isPresent()) {
-                stop("The metadata in use was replaced by a restore at "
+                stopOutdated("The metadata in use was replaced by a restore at "
                         + restore.get().time() + ", as "
                         + restore.get().file()
                         + " shows. The server started before that disk was present. The writes that it has"
@@ -140,11 +148,13 @@ final class LocalPeers implements Peers {
         }
     }
 
-    private void stop(String reason) {
-        stop(new IllegalStateException(reason));
+    private void stopOutdated(String reason) {
+        IllegalStateException failure = new IllegalStateException(reason);
+        stop(failure);
+        slots.running().forEach(peer -> peer.node().fail(failure));
     }
 
-    private void stop(IllegalStateException failure) {
+    private void stop(Throwable failure) {
         if (!closed && stopping.compareAndSet(false, true)) {
             monitor.shutdown();
             onFailure.accept(failure);
@@ -186,7 +196,8 @@ final class LocalPeers implements Peers {
         }
         Map<OpenPeer, PeerCondition> conditions = new HashMap<>();
         slots.running().forEach(peer -> conditions.put(peer, peer.node().condition()));
-        OpenPeer chosen = PeerChoice.of(conditions, current).orElse(current);
+        OpenPeer chosen =
+                PeerChoice.of(conditions, current, slots::isMetadataOnly).orElse(current);
         synchronized (this) {
             if (!chosen.equals(current) && serving.equals(current)) {
                 serving = chosen;
@@ -204,7 +215,10 @@ final class LocalPeers implements Peers {
 
     /** Returns the median free fraction of the local voters' disks, so that one full disk does not stop writes. */
     @Override
-    public double freeShare() {
+    public double freeShare() throws IOException {
+        if (!slots.hasDisks()) {
+            return LogDiskReserve.freeShare(serving.node().directory().root());
+        }
         List<String> voters = serving.node().members().voterIds();
         double[] shares = slots.states().stream()
                 .filter(slot -> slot.id().filter(voters::contains).isPresent())
@@ -215,13 +229,13 @@ final class LocalPeers implements Peers {
     }
 
     @Override
-    public boolean replacesPeers() {
-        return true;
+    public boolean hasStopped() {
+        return stopping.get();
     }
 
     @Override
     public boolean hasSettled() {
-        return manager.hasSettled();
+        return !slots.hasDisks() || manager.hasSettled();
     }
 
     @Override

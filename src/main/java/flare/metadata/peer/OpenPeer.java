@@ -38,14 +38,14 @@ final class OpenPeer implements Closeable {
             Query.OpenObject.class);
 
     private final RatisNode node;
-    private final boolean replaceable;
+    private final boolean mayBlockCallers;
     private final ExecutorService readers = QueryThreads.start();
     private final Map<Object, CompletableFuture<?>> inFlight = new ConcurrentHashMap<>();
 
-    /** @param replaceable true if other local peers can take over, so that no caller may get stuck on this peer */
-    OpenPeer(RatisNode node, boolean replaceable) {
+    /** @param mayBlockCallers false if other local peers can take over, so that no caller may get stuck on this peer */
+    OpenPeer(RatisNode node, boolean mayBlockCallers) {
         this.node = node;
-        this.replaceable = replaceable;
+        this.mayBlockCallers = mayBlockCallers;
     }
 
     RatisNode node() {
@@ -76,7 +76,7 @@ final class OpenPeer implements Closeable {
 
     /** Runs a query on this peer's state, on the caller's thread if that is quick. */
     <R> CompletionStage<R> queryNow(Query<R> query) {
-        return query(query, !replaceable);
+        return query(query, mayBlockCallers);
     }
 
     /** Runs a query on this peer's state, on the caller's thread if that needs no disk access. */
@@ -86,9 +86,9 @@ final class OpenPeer implements Closeable {
 
     /** Runs a query on this peer's state, on the caller's thread unless another peer could replace a hung disk. */
     <R> CompletionStage<R> queryBlocking(Query<R> query) {
-        return replaceable
-                ? queryWithoutBlocking(query)
-                : CompletableFuture.completedFuture(query).thenApply(this::query);
+        return mayBlockCallers
+                ? CompletableFuture.completedFuture(query).thenApply(this::query)
+                : queryWithoutBlocking(query);
     }
 
     private <R> CompletionStage<R> query(Query<R> query, boolean mayBlock) {
@@ -120,9 +120,6 @@ final class OpenPeer implements Closeable {
     }
 
     private <T> CompletionStage<T> track(Supplier<CompletionStage<T>> call) {
-        if (!replaceable) {
-            return call.get();
-        }
         CompletableFuture<T> result = new CompletableFuture<>();
         // Register before the check, so that either the check or a concurrent abortCalls fails the call.
         Object key = new Object();

@@ -4,6 +4,7 @@ import flare.metadata.raft.PeerCondition;
 import java.util.Comparator;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /** Chooses the local peer that serves this process. Does no I/O. */
 final class PeerChoice {
@@ -15,9 +16,9 @@ final class PeerChoice {
 
     /**
      * Prefers the leader of the highest term, and then a follower that keeps up with a leader. Keeps the current peer
-     * unless another is better in that sense, because a change aborts the calls in flight.
+     * unless another is better in that sense or has a faster disk, because a change aborts the calls in flight.
      */
-    static <P> Optional<P> of(Map<P, PeerCondition> peers, P current) {
+    static <P> Optional<P> of(Map<P, PeerCondition> peers, P current, Predicate<P> hasFastDisk) {
         long applied = peers.values().stream()
                 .mapToLong(PeerCondition::appliedIndex)
                 .max()
@@ -29,6 +30,7 @@ final class PeerChoice {
                 .orElse(0);
         return peers.entrySet().stream()
                 .max(Comparator.comparingInt((Map.Entry<P, PeerCondition> peer) -> rank(peer.getValue(), term, applied))
+                        .thenComparing(peer -> hasFastDisk.test(peer.getKey()))
                         .thenComparing(peer -> peer.getKey().equals(current))
                         .thenComparingLong(peer -> peer.getValue().appliedIndex()))
                 .map(Map.Entry::getKey);

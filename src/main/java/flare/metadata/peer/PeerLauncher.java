@@ -44,6 +44,7 @@ final class PeerLauncher implements Closeable {
     private final RaftSettings settings;
     private final String bind;
     private final RaftMembers configured;
+    private final LocalGroup group;
     private final String process;
     private final PeerPorts ports;
     private final MovedPeers remote;
@@ -57,6 +58,7 @@ final class PeerLauncher implements Closeable {
         this.settings = options.raft();
         this.bind = options.bind();
         this.configured = RaftMembers.of(settings, bind, disks.advertise());
+        this.group = group;
         this.process = group.process();
         Set<Integer> reserved = new HashSet<>(disks.otherPorts());
         if (!isStandalone()) {
@@ -71,7 +73,6 @@ final class PeerLauncher implements Closeable {
                 replicated
                         .transport()
                         .withAddresses(peer -> ports.of(peer).map(this::address).or(() -> remote.addressOf(peer))),
-                Optional.of(group),
                 replicated.changes());
     }
 
@@ -96,8 +97,8 @@ final class PeerLauncher implements Closeable {
     }
 
     /** Keeps later peers from joining any other group, whose metadata the running process would mistake for its own. */
-    void restrictTo(UUID group) {
-        servedGroup = Optional.of(group);
+    void restrictTo(UUID id) {
+        servedGroup = Optional.of(id);
     }
 
     /** Returns true if other processes are configured, through which this one can find its group. */
@@ -148,10 +149,23 @@ final class PeerLauncher implements Closeable {
             RaftMembers members = isStandalone() ? new RaftMembers(own, List.of(own), false) : configured;
             return start(slot, onFailure, directory -> {
                 new PeerRecord(own.port(), Optional.empty()).write(directory.root());
-                Membership first = Membership.of(directory, members, bind, PeerStart.JOIN_TIMEOUT, transport());
+                Membership first =
+                        Membership.of(directory, members, process, bind, PeerStart.JOIN_TIMEOUT, transport());
                 return isStandalone() ? first.inUniqueGroup() : first;
             });
         });
+    }
+
+    /** Starts the peer that the settings name, at the configured address. It resumes, founds or joins as they say. */
+    void startConfigured(PeerSlot slot) {
+        slot.start(
+                process,
+                false,
+                onFailure -> start(
+                        slot,
+                        onFailure,
+                        directory -> Membership.of(
+                                directory, configured, process, bind, PeerStart.JOIN_TIMEOUT, transport())));
     }
 
     void resume(PeerSlot slot, FoundPeer found) {
@@ -221,7 +235,7 @@ final class PeerLauncher implements Closeable {
                 .toList();
         Supplier<List<Member>> moved =
                 () -> Stream.concat(local.stream(), remote.all().stream()).toList();
-        return new PeerStart(settings, bind, replicated, moved, onFailure)
+        return new PeerStart(settings, bind, replicated, group, moved, onFailure)
                 .start(slot.directory(), configured, enrollment);
     }
 

@@ -4,6 +4,7 @@ import flare.metadata.ClusterState;
 import flare.metadata.FeatureLevel;
 import flare.metadata.PeerIds;
 import flare.metadata.Query;
+import flare.metadata.RaftChange;
 import flare.metadata.files.FoundPeer;
 import flare.metadata.files.PeerRecord.Origin;
 import flare.metadata.group.AddressChange;
@@ -51,6 +52,12 @@ final class PeerManager implements Closeable {
     private static final Duration READ_LIMIT = Duration.ofSeconds(5);
     private static final Duration CHANGE_LIMIT = Duration.ofMinutes(1);
 
+    /** The time that a joining machine gets to add its next peer, before the number of voters may fall. */
+    private static final Duration JOIN_GRACE = Duration.ofSeconds(30);
+
+    /** The minimum time between attempts to move the leader to a metadata directory. */
+    private static final Duration TRANSFER_INTERVAL = Duration.ofMinutes(10);
+
     private final Supplier<OpenPeer> serving;
     private final PeerSlots slots;
     private final PeerLauncher launcher;
@@ -68,6 +75,11 @@ final class PeerManager implements Closeable {
     /** The last peer in each directory that has confirmed a read. */
     private final Map<Path, String> confirmed = new HashMap<>();
 
+    /** The peers that this process has started, or has tried to start. */
+    private final Set<String> present = new HashSet<>();
+
+    private long changedNanos = System.nanoTime();
+    private long nextTransferNanos = System.nanoTime();
     private Optional<Settled> settled = Optional.empty();
     private long settledNanos;
     private Set<String> seen = Set.of();
@@ -121,7 +133,13 @@ final class PeerManager implements Closeable {
     }
 
     private void round() throws ExecutionException, TimeoutException, InterruptedException, IOException {
+        // Read this first, so that a disk that appears in between is not missed.
+        boolean awaitsDisks = slots.awaitsLateDisks();
         List<SlotState> before = slots.states();
+        before.stream()
+                .filter(slot -> slot.isActive() || slot.failures() > 0)
+                .forEach(slot ->
+                        slot.id().or(() -> slot.found().flatMap(FoundPeer::id)).ifPresent(present::add));
         OpenPeer peer = await(serving.get().confirm(), READ_LIMIT);
         GroupMembers members = peer.node().members();
         Optional<ClusterState> cluster = await(peer.queryAsync(new Query.GetCluster()), READ_LIMIT)
@@ -143,10 +161,19 @@ final class PeerManager implements Closeable {
         if (cluster.get().featureLevel() < FeatureLevel.LOCAL_PEERS) {
             // The level of a new single server rises at once. In a cluster, that depends on the other processes.
             forming = forming && startup.founded() && !launcher.canRejoin();
-        } else if (before.stream()
-                .noneMatch(slot -> slot.isBusy() && slot.found().isEmpty())) {
-            change(peer.node(), plan, members, current);
+        } else if (before.stream().noneMatch(slot -> mayResume(slot, members))) {
+            change(peer.node(), plan, members, current, awaitsDisks);
         }
+    }
+
+    /** Returns true if a disk has just appeared, and its peer is about to be started. */
+    private boolean mayResume(SlotState slot, GroupMembers members) {
+        return (slot.isBusy() && slot.found().isEmpty())
+                || slot.idle()
+                        .filter(found -> PeerRestarts.isIntact(found, origin))
+                        .flatMap(FoundPeer::id)
+                        .filter(id -> members.ids().contains(id) && !present.contains(id))
+                        .isPresent();
     }
 
     /** Returns true once the origin is recorded, which must happen before the group gets a second directory. */
@@ -166,6 +193,7 @@ final class PeerManager implements Closeable {
         if (!now.equals(seen)) {
             busyRounds = BUSY_ROUNDS;
             seen = now;
+            changedNanos = System.nanoTime();
         }
         states.stream()
                 .flatMap(slot -> slot.idle().stream())
@@ -207,7 +235,7 @@ final class PeerManager implements Closeable {
         launcher.ports().retain(needed);
     }
 
-    private void change(RatisNode node, PeerPlan plan, GroupMembers members, Origin current)
+    private void change(RatisNode node, PeerPlan plan, GroupMembers members, Origin current, boolean awaitsDisks)
             throws ExecutionException, TimeoutException, InterruptedException, IOException {
         if (plan.isJoining()) {
             return;
@@ -221,12 +249,17 @@ final class PeerManager implements Closeable {
             await(VoterChanges.step(node.peers(), former.get(), Set.of(), Set.of()), CHANGE_LIMIT);
             return;
         }
+        if ((awaitsDisks && plan.lacksOnlyUnseenVoters(present))
+                || (plan.retiresTooEarly() && System.nanoTime() - changedNanos < JOIN_GRACE.toNanos())) {
+            return;
+        }
         // Remove dead members first, because that restores fault tolerance sooner than a new peer does.
         if (plan.hasDeadMembers() || (plan.next().isEmpty() && !plan.expectsPeer())) {
             if (changeVotes(node, plan, members)) {
                 forming = false;
                 hasSettled = true;
                 recordAddresses(node, node.members());
+                moveLeader(node, plan);
             }
             if (!node.members().ids().equals(members.ids())) {
                 return;
@@ -252,6 +285,16 @@ final class PeerManager implements Closeable {
             }
         }
         return settled.isPresent();
+    }
+
+    /** A local leader serves the reads of its process, so it should have the fastest disk. */
+    private void moveLeader(RatisNode node, PeerPlan plan)
+            throws ExecutionException, TimeoutException, InterruptedException {
+        Optional<String> better = plan.betterLeader(node.peer());
+        if (better.isPresent() && node.condition().leads() && System.nanoTime() - nextTransferNanos >= 0) {
+            nextTransferNanos = System.nanoTime() + TRANSFER_INTERVAL.toNanos();
+            await(node.peers().change(new RaftChange.Transfer(better)), CHANGE_LIMIT);
+        }
     }
 
     private void recordAddresses(RatisNode node, GroupMembers members) throws IOException {

@@ -81,8 +81,34 @@ final class PeerPlan {
     }
 
     boolean hasDeadMembers() {
+        return !deadMembers().isEmpty();
+    }
+
+    /** Returns true if members are down, but all of them are voters that no present disk has held. */
+    boolean lacksOnlyUnseenVoters(Set<String> seen) {
+        return hasDeadMembers() && deadMembers().stream().allMatch(id -> voters.contains(id) && !seen.contains(id));
+    }
+
+    /** Returns true if retiring peers now would cost votes, which the joining machines may soon have peers for. */
+    boolean retiresTooEarly() {
+        return limit() < VoterPlan.peerLimit(1)
+                && !hasDeadMembers()
+                && members.size() - retiring().size() < voters.size();
+    }
+
+    /** Returns a voter in a metadata directory that should take over from a leader on a data disk. */
+    Optional<String> betterLeader(String leader) {
+        Set<String> fast = ids(filter(slot -> slot.isMetadataOnly() && slot.phase() == SlotState.Phase.RUNNING));
+        return fast.contains(leader)
+                ? Optional.empty()
+                : voters.stream().filter(fast::contains).findFirst();
+    }
+
+    private List<String> deadMembers() {
         Set<String> active = ids(filter(SlotState::isActive));
-        return members.stream().anyMatch(id -> PeerIds.processOf(id).equals(process) && !active.contains(id));
+        return members.stream()
+                .filter(id -> PeerIds.processOf(id).equals(process) && !active.contains(id))
+                .toList();
     }
 
     /** Returns true while a new peer joins. Ratis handles only one membership change at a time. */
@@ -92,10 +118,18 @@ final class PeerPlan {
 
     /** Returns the slot in which to start a new peer now. */
     Optional<SlotState> next() {
-        if (onDisks().size() >= limit() || isJoining()) {
+        if (onDisks().size() > limit() || isJoining()) {
             return Optional.empty();
         }
-        return best(slots, reserve);
+        if (onDisks().size() < limit()) {
+            return best(slots, reserve);
+        }
+        // One extra peer may start in a metadata directory. A peer on a data disk then retires.
+        return onDisks().stream().allMatch(SlotState::isMetadataOnly)
+                ? Optional.empty()
+                : best(
+                        filter(slot -> slot.isMetadataOnly() && slot.freeShare() >= reserve && slot.failures() <= 1),
+                        reserve);
     }
 
     /** Returns the unused slot that is best suited for a new peer. */
@@ -109,6 +143,7 @@ final class PeerPlan {
                 .filter(slot -> slot.acceptsNewPeer() && slot.mayRetry())
                 .min(Comparator.comparing((SlotState slot) -> slot.freeShare() < reserve)
                         .thenComparingInt(SlotState::failures)
+                        .thenComparing(slot -> !slot.isMetadataOnly())
                         .thenComparing(slot ->
                                 volumes.contains(slot.disk().orElseThrow().volume()))
                         .thenComparingInt(PeerPlan::index));
@@ -128,8 +163,8 @@ final class PeerPlan {
     Set<String> retiring() {
         List<SlotState> onDisks = onDisks();
         Stream<SlotState> surplus = onDisks.stream()
-                .sorted(Comparator.comparing(
-                                (SlotState slot) -> !voters.contains(slot.id().orElseThrow()))
+                .sorted(Comparator.comparing((SlotState slot) -> !slot.isMetadataOnly())
+                        .thenComparing(slot -> !voters.contains(slot.id().orElseThrow()))
                         .thenComparingInt(PeerPlan::index))
                 .skip(limit());
         Stream<SlotState> former =

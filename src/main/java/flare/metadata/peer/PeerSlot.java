@@ -150,8 +150,8 @@ final class PeerSlot {
             if (!isMounted()) {
                 throw new IOException("The disk " + parent() + " is missing or no longer mounted");
             }
-            started(new OpenPeer(starter.start(cause -> reported = cause), true));
-        } catch (IOException | RuntimeException | LinkageError e) {
+            started(new OpenPeer(starter.start(cause -> reported = cause), isOnlySlot()));
+        } catch (IOException | RuntimeException | Error e) {
             synchronized (this) {
                 failed(e);
                 change(() -> {});
@@ -185,7 +185,9 @@ final class PeerSlot {
         long backoff = FIRST_BACKOFF.toNanos() << Math.min(failures - 1, Byte.SIZE);
         retryNanos = System.nanoTime() + Math.min(backoff, MAX_BACKOFF.toNanos());
         lastFailure = Optional.of(cause);
-        if (cause instanceof RemovedPeerException) {
+        if (isOnlySlot()) {
+            LOG.debug("The only peer has failed. The process reports the cause.", cause);
+        } else if (cause instanceof RemovedPeerException) {
             LOG.info("{}. Closing {}.", cause.getMessage(), directory);
         } else if (!dropped && !(cause instanceof GroupExistsException)) {
             LOG.error("Cannot use the metadata in {}: {}", directory, describe(cause));
@@ -214,6 +216,10 @@ final class PeerSlot {
                         closing.node().directory(), closing.node().group());
             }
         }
+    }
+
+    private boolean isOnlySlot() {
+        return disks.directories().isEmpty();
     }
 
     private boolean isMounted() {

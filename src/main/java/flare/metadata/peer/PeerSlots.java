@@ -11,15 +11,17 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The {@link PeerSlot} of each healthy disk, and that of the directory that was used before {@code flare.disks}. */
+/** The {@link PeerSlot} of each healthy disk, and that of the data directory. */
 final class PeerSlots {
 
     private static final Logger LOG = LoggerFactory.getLogger(PeerSlots.class);
@@ -31,17 +33,32 @@ final class PeerSlots {
     /** The slots of failed disks that may still hold the lock on their directory. */
     private final List<PeerSlot> dropped = new ArrayList<>();
 
+    /** The disks that have been in use since the start. */
+    private final Set<Path> seen = new HashSet<>();
+
+    private final long startedNanos = System.nanoTime();
     private boolean closed;
 
     PeerSlots(DiskSet disks, Path former) {
         this.disks = disks;
         Path absolute = former.toAbsolutePath().normalize();
         // A data directory that cannot be created or reached must not count as damaged metadata.
-        if (Files.isDirectory(absolute.resolve("..").normalize())
+        if ((!hasDisks() || Files.isDirectory(absolute.resolve("..").normalize()))
                 && disks.directories().stream()
                         .noneMatch(disk -> disk.resolve(META).normalize().equals(absolute))) {
             slots.add(PeerSlot.open(absolute, Optional.empty(), disks));
         }
+    }
+
+    /** Returns false if the data directory is the only slot. The operator then assigns the votes and replaces peers. */
+    boolean hasDisks() {
+        return !disks.directories().isEmpty();
+    }
+
+    /** Returns true during the grace period after the start, if a disk has not been present yet. */
+    synchronized boolean awaitsLateDisks() {
+        return System.nanoTime() - startedNanos < disks.gracePeriod().toNanos()
+                && !seen.containsAll(disks.directories());
     }
 
     List<PeerSlot> all() {
@@ -57,6 +74,12 @@ final class PeerSlots {
                 .filter(slot -> slot.directory().equals(state.directory())
                         && slot.disk().equals(state.disk()))
                 .findAny();
+    }
+
+    boolean isMetadataOnly(OpenPeer peer) {
+        return slots.stream()
+                .anyMatch(slot -> slot.peer().equals(Optional.of(peer))
+                        && slot.disk().filter(Disk::metadataOnly).isPresent());
     }
 
     List<OpenPeer> running() {
@@ -166,6 +189,7 @@ final class PeerSlots {
         // The wait is limited, because a thread that hangs on the old disk must not block its replacement.
         dropped.removeIf(slot -> !slot.isClosing(CLOSE_LIMIT));
         for (Disk disk : healthy) {
+            seen.add(disk.directory());
             Path directory = disk.directory().resolve(META);
             if (dropped.stream().anyMatch(slot -> slot.directory().equals(directory))) {
                 continue;

@@ -7,6 +7,7 @@ import flare.metadata.files.RestoreRecord;
 import flare.metadata.files.SupersededMarker;
 import flare.metadata.group.GroupExistsException;
 import flare.metadata.group.GrowthCheck;
+import flare.metadata.group.Membership;
 import flare.metadata.group.RaftMembers;
 import flare.metadata.raft.LocalGroup;
 import flare.metadata.raft.RatisNode;
@@ -56,6 +57,9 @@ final class PeerStartup {
 
     /** Returns once a peer is running. Waits indefinitely while a missing disk may hold the metadata. */
     Result run() throws IOException {
+        if (!slots.hasDisks()) {
+            return startOnlySlot();
+        }
         while (true) {
             Optional<Result> started = attempt(readDirectories());
             if (started.isPresent()) {
@@ -69,6 +73,46 @@ final class PeerStartup {
                 reportWaiting();
                 pause();
             } while (slots.missingDisks().equals(missing));
+        }
+    }
+
+    /** With one directory, there is nothing to choose from or to fall back on, so any failure ends the start. */
+    private Result startOnlySlot() throws IOException {
+        SupersededMarker.requireAbsent(options.directory());
+        PeerSlot slot = slots.all().get(0);
+        awaitEnd(slot, SlotState.Phase.BUSY);
+        String id = slot.state().found().flatMap(FoundPeer::id).orElseGet(() -> Membership.chooseId(configured()));
+        PeerLauncher launcher = launcher(PeerIds.processOf(id), Optional.empty());
+        launcher.startConfigured(slot);
+        awaitEnd(slot, SlotState.Phase.STARTING);
+        Optional<OpenPeer> peer = slot.peer();
+        if (peer.isPresent()) {
+            return new Result(launcher, peer.get(), Optional.empty(), Optional.empty(), false, false);
+        }
+        Throwable failure = PeerRemedy.addTo(slot.lastFailure().orElseThrow(), id, slot.directory());
+        if (failure instanceof RuntimeException unchecked) {
+            throw unchecked;
+        }
+        throw failure instanceof IOException known ? known : new IOException(failure);
+    }
+
+    private RaftMembers configured() {
+        return RaftMembers.of(options.raft(), options.bind(), disks.advertise());
+    }
+
+    private PeerLauncher launcher(String process, Optional<Origin> origin) {
+        Path dataDir = options.directory().toAbsolutePath().resolveSibling("");
+        return new PeerLauncher(
+                options,
+                disks,
+                replicated,
+                new LocalGroup(
+                        process, replicated.clock(), dataDir, slots.hasDisks(), () -> slots.commitRecords(origin)));
+    }
+
+    private void awaitEnd(PeerSlot slot, SlotState.Phase phase) throws IOException {
+        while (slot.state().phase() == phase) {
+            pause();
         }
     }
 
@@ -97,15 +141,7 @@ final class PeerStartup {
         if (origin.isPresent() && !own.isEmpty()) {
             DivergedMetadata.reject(used, origin.get());
         }
-        PeerLauncher launcher = new PeerLauncher(
-                options,
-                disks,
-                replicated,
-                new LocalGroup(
-                        ProcessName.of(own, RaftMembers.of(options.raft(), options.bind(), disks.advertise())),
-                        replicated.clock(),
-                        options.directory().toAbsolutePath().resolveSibling(""),
-                        () -> slots.commitRecords(origin)));
+        PeerLauncher launcher = launcher(ProcessName.of(own, configured()), origin);
         if (ProcessName.isGrowing(own, launcher.configured())) {
             GrowthCheck.awaitEmptyMachines(launcher.configured(), replicated.transport());
         }
@@ -139,9 +175,7 @@ final class PeerStartup {
                 .orElseThrow(
                         () -> new IOException("No disk can hold the metadata: " + String.join("; ", slots.problems())));
         launcher.found(slot);
-        while (slot.state().phase() == SlotState.Phase.STARTING) {
-            pause();
-        }
+        awaitEnd(slot, SlotState.Phase.STARTING);
         Optional<Throwable> failure = slot.lastFailure();
         if (failure.isPresent() && !(failure.get() instanceof GroupExistsException)) {
             throw new IOException(PeerSlot.describe(failure.get()), failure.get());

@@ -25,8 +25,8 @@ interface Peers extends CommandLog, Closeable {
     /** Returns the fraction of the metadata disk that is free. */
     double freeShare() throws IOException;
 
-    /** Returns true if a failed peer can be replaced while the process runs. */
-    boolean replacesPeers();
+    /** Returns true once no peer can or may run any more. */
+    boolean hasStopped();
 
     List<String> notReadyReasons();
 

@@ -15,12 +15,9 @@ import flare.metadata.Referent;
 import flare.metadata.Session;
 import flare.metadata.backup.BackupSource;
 import flare.metadata.files.MetaDirectory;
-import flare.metadata.files.SupersededMarker;
-import flare.metadata.group.RaftMembers;
 import flare.metadata.group.RaftTransport;
 import flare.metadata.group.VoterPlan;
 import flare.metadata.raft.LiveState;
-import flare.metadata.raft.PeerStart;
 import flare.metadata.raft.RatisNode;
 import flare.metadata.rows.Store;
 import flare.metadata.state.RocksState;
@@ -89,6 +86,8 @@ public final class RaftMetadata implements Metadata, AutoCloseable {
             Set<Integer> otherPorts,
             Consumer<String> onStep,
             Optional<String> advertise) {
+
+        static final Disks NONE = new Disks(DiskSet.NONE, Optional.empty(), Set.of(), step -> {});
 
         public Disks(DiskSet set, Optional<UUID> cluster, Set<Integer> otherPorts, Consumer<String> onStep) {
             this(set, cluster, otherPorts, onStep, Optional.empty());
@@ -192,34 +191,13 @@ public final class RaftMetadata implements Metadata, AutoCloseable {
      */
     public static RaftMetadata start(ActorSystem<?> system, Options options, Clock clock, Consumer<Throwable> onFailure)
             throws IOException {
-        return start(system, options, clock, new ChangeSignal(System::nanoTime), onFailure);
-    }
-
-    static RaftMetadata start(
-            ActorSystem<?> system, Options options, Clock clock, ChangeSignal changes, Consumer<Throwable> onFailure)
-            throws IOException {
-        LiveState.Opener opener = directory -> {
-            RocksLibrary.load(options.directory.resolve("native"));
-            return RocksState.open(
-                    directory,
-                    new Store.Memory(
-                            Store.Memory.orDefault(options.raft.stateWriteBuffer()),
-                            Store.Memory.orDefault(options.raft.stateBlockCache())));
-        };
-        return start(
-                system,
-                options,
-                new RatisNode.Replicated(opener, clock, options.transport, Optional.empty(), changes),
-                onFailure);
+        return start(system, options, Disks.NONE, clock, new ChangeSignal(System::nanoTime), onFailure);
     }
 
     static RaftMetadata start(
             ActorSystem<?> system, Options options, RatisNode.Replicated replicated, Consumer<Throwable> onFailure)
             throws IOException {
-        SupersededMarker.requireAbsent(options.directory);
-        RatisNode node = PeerStart.start(options.raft, options.directory, options.bind, replicated, onFailure);
-        SinglePeer peer = new SinglePeer(node, RaftMembers.of(options.raft, options.bind), replicated.transport());
-        return create(system, options, peer, new Store.SharedCache(), replicated);
+        return start(system, options, Disks.NONE, replicated, new Store.SharedCache(), onFailure);
     }
 
     /**
@@ -236,16 +214,24 @@ public final class RaftMetadata implements Metadata, AutoCloseable {
             ChangeSignal changes,
             Consumer<Throwable> onFailure)
             throws IOException {
-        RocksLibrary.load(options.directory.resolveSibling("native"));
+        int listed = disks.set.directories().size();
+        if (listed > 0) {
+            RocksLibrary.load(options.directory.resolveSibling("native"));
+        }
         Store.SharedCache cache = new Store.SharedCache();
         long total = Store.Memory.orDefault(options.raft.stateWriteBuffer());
-        long share = total / Math.min(disks.set.directories().size(), MAX_LOCAL_PEERS);
+        long share = total / Math.min(Math.max(listed, 1), MAX_LOCAL_PEERS);
         Store.Memory memory = new Store.Memory(
                 Math.max(share, Math.min(total, MIN_WRITE_BUFFER_BYTES)),
                 Store.Memory.orDefault(options.raft.stateBlockCache()),
                 Optional.of(cache));
-        RatisNode.Replicated replicated = new RatisNode.Replicated(
-                directory -> RocksState.open(directory, memory), clock, options.transport, Optional.empty(), changes);
+        LiveState.Opener opener = directory -> {
+            if (listed == 0) {
+                RocksLibrary.load(options.directory.resolve("native"));
+            }
+            return RocksState.open(directory, memory);
+        };
+        RatisNode.Replicated replicated = new RatisNode.Replicated(opener, clock, options.transport, changes);
         return start(system, options, disks, replicated, cache, onFailure);
     }
 
@@ -257,16 +243,7 @@ public final class RaftMetadata implements Metadata, AutoCloseable {
             Store.SharedCache cache,
             Consumer<Throwable> onFailure)
             throws IOException {
-        return create(system, options, LocalPeers.start(options, disks, replicated, onFailure), cache, replicated);
-    }
-
-    private static RaftMetadata create(
-            ActorSystem<?> system,
-            Options options,
-            Peers peers,
-            Store.SharedCache cache,
-            RatisNode.Replicated replicated)
-            throws IOException {
+        Peers peers = LocalPeers.start(options, disks, replicated, onFailure);
         try {
             return new RaftMetadata(system, options, peers, cache, replicated);
         } catch (RuntimeException | Error e) {

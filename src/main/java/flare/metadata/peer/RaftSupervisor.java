@@ -280,9 +280,8 @@ public final class RaftSupervisor implements AutoCloseable {
             failure.complete(cause);
             wakeUps.release();
         };
-        RaftMetadata raft = disks.isPresent()
-                ? RaftMetadata.start(system, options, disks.get(), clock, changes, report)
-                : RaftMetadata.start(system, options, clock, changes, report);
+        RaftMetadata raft =
+                RaftMetadata.start(system, options, disks.orElse(RaftMetadata.Disks.NONE), clock, changes, report);
         run = Optional.of(new Run(raft, failure));
         return raft;
     }

@@ -8,7 +8,7 @@ import java.util.Optional;
 /**
  * The state of a {@link PeerSlot} at one moment.
  *
- * @param disk empty for the directory in {@code flare.data-dir} that was used before {@code flare.disks} was set
+ * @param disk empty for the directory in {@code flare.data-dir}
  * @param found the directory's contents when it was last read; present if the slot is idle
  * @param id the peer that is starting or running
  * @param joining true if this process has created the peer, and the group has not accepted it yet
@@ -48,6 +48,10 @@ record SlotState(
     /** Returns true if a peer is running or is about to. */
     boolean isActive() {
         return phase == Phase.RUNNING || (phase == Phase.STARTING && !overdue);
+    }
+
+    boolean isMetadataOnly() {
+        return disk.filter(Disk::metadataOnly).isPresent();
     }
 
     boolean acceptsNewPeer() {

@@ -20,6 +20,8 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /**
  * The locked disks of a stopped server with {@code flare.disks}, whose peers are to be replaced by one restored peer.
@@ -96,6 +98,13 @@ public final class StoppedDisks implements Closeable {
                 .toList();
     }
 
+    /** Renames all peers' directories, so that the server joins another machine's metadata. Reports each new name. */
+    public void retireAll(Consumer<Path> onRetired) throws IOException {
+        for (Path disk : disks) {
+            retire(disk).ifPresent(onRetired);
+        }
+    }
+
     /** Restores a backup as the server's only peer. See {@link MetadataImport#run} for the parameters. */
     public Replaced restore(InputStream backup, String peer, FsckRepair repair) throws IOException {
         return restore(backup, chooseTarget(Optional.empty()), peer, repair);
@@ -106,7 +115,11 @@ public final class StoppedDisks implements Closeable {
         DurableFiles.deleteTree(unpublished);
         MetadataImport.Imported imported;
         try {
-            imported = MetadataImport.run(backup, unpublished, disks, peer, repair);
+            // A data directory has its nodes in subdirectories.
+            List<Path> nodes = disks.stream()
+                    .flatMap(disk -> Stream.of(disk, disk.resolve("data-1")))
+                    .toList();
+            imported = MetadataImport.run(backup, unpublished, nodes, peer, repair);
         } catch (IOException | RuntimeException e) {
             DurableFiles.deleteTree(unpublished);
             throw e;
@@ -216,7 +229,7 @@ public final class StoppedDisks implements Closeable {
         return List.copyOf(disks);
     }
 
-    List<String> warnings() {
+    public List<String> warnings() {
         return List.copyOf(warnings);
     }
 

@@ -30,7 +30,7 @@ final class CommitRecorder {
 
     private final Identity identity;
     private final LocalDivision division;
-    private final Optional<LocalGroup> local;
+    private final LocalGroup local;
     private final boolean isNew;
     private final Path inPeer;
     private final Path inDataDir;
@@ -38,16 +38,13 @@ final class CommitRecorder {
     private final ScheduledExecutorService timer = DaemonThreads.scheduler("raft-commit-record");
     private volatile Map<String, Long> indexes = Map.of();
 
-    CommitRecorder(MetaDirectory directory, Identity identity, LocalDivision division, Optional<LocalGroup> local) {
+    CommitRecorder(MetaDirectory directory, Identity identity, LocalDivision division, LocalGroup local) {
         this.identity = identity;
         this.division = division;
         this.local = local;
         this.isNew = directory.unidentified();
         this.inPeer = CommitRecord.inPeer(directory.root());
-        this.inDataDir = CommitRecord.inDataDir(
-                local.map(LocalGroup::dataDir)
-                        .orElse(directory.root().toAbsolutePath().resolveSibling("")),
-                identity);
+        this.inDataDir = CommitRecord.inDataDir(local.dataDir(), identity);
     }
 
     /** Deletes the records of an earlier cluster, whose ids a founder reuses if {@code flare.raft.peers} is the same. */
@@ -65,9 +62,7 @@ final class CommitRecorder {
             CommitRecord.check(
                     identity,
                     last,
-                    Stream.concat(
-                            CommitRecord.read(inDataDir).stream(),
-                            local.stream().flatMap(group -> group.commitRecords().stream())));
+                    Stream.concat(CommitRecord.read(inDataDir).stream(), local.commitRecords().stream()));
             CommitRecord.read(inPeer)
                     .filter(found -> found.group().equals(identity.group()))
                     .ifPresent(found -> indexes = found.indexes());

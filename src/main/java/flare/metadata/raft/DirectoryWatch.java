@@ -62,12 +62,13 @@ final class DirectoryWatch implements Closeable {
     DirectoryWatch(
             MetaDirectory directory,
             OpenPeerFiles files,
+            SpaceReserve reserve,
             LocalDivision division,
             MetadataStateMachine stateMachine,
             PeerFailure failure) {
         this.directory = directory;
         this.files = files;
-        this.reserve = directory.reserve(failure.isReplaceable());
+        this.reserve = reserve;
         this.division = division;
         this.stateMachine = stateMachine;
         this.failure = failure;
@@ -120,11 +121,13 @@ final class DirectoryWatch implements Closeable {
     private void stop(Loss found) throws IOException {
         try {
             // Keep the peer from being restarted with a log that lacks acknowledged entries.
-            if (failure.isReplaceable() && !found.stateOnly()) {
+            if (!found.stateOnly()) {
                 directory.recordExpectedIndex(division.flushed());
             }
         } finally {
-            failure.lostFiles(found.cause(), found.stateOnly());
+            failure.report(new StoppedPeerException(
+                    found.cause(),
+                    found.stateOnly() ? StoppedPeerException.Lost.STATE : StoppedPeerException.Lost.LOG));
         }
     }
 

@@ -19,7 +19,7 @@ import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
 
 /** The local peer's current role and view of the Raft group (a "division" in Ratis). */
-final class LocalDivision implements LogDiskWatch.Log {
+final class LocalDivision {
 
     /**
      * A leader that is silent for this long is considered inactive. This is much longer than the heartbeat interval.
@@ -153,18 +153,15 @@ final class LocalDivision implements LogDiskWatch.Log {
     }
 
     /** Returns true if this peer is the leader and there are other voters that could take over. */
-    @Override
-    public boolean leads() {
+    boolean leads() {
         return info().isLeader() && !isSoleVoter();
     }
 
-    @Override
-    public long appended() {
+    long appended() {
         return get().getRaftLog().getNextIndex() - 1;
     }
 
-    @Override
-    public long flushed() {
+    long flushed() {
         return get().getRaftLog().getFlushIndex();
     }
 }

@@ -28,6 +28,7 @@ public final class LocalGroup {
     private final String process;
     private final LogClock clock;
     private final Path dataDir;
+    private final boolean hasDisks;
     private final Supplier<List<CommitRecord>> commitRecords;
     private final AtomicLong highestLeaderTerm = new AtomicLong();
     private final AtomicLong changedIndex = new AtomicLong(-1);
@@ -35,7 +36,9 @@ public final class LocalGroup {
     private volatile @Nullable Checked last;
 
     /** @param commitRecords returns the records of the local peers without accessing a disk */
-    public LocalGroup(String process, Clock clock, Path dataDir, Supplier<List<CommitRecord>> commitRecords) {
+    public LocalGroup(
+            String process, Clock clock, Path dataDir, boolean hasDisks, Supplier<List<CommitRecord>> commitRecords) {
+        this.hasDisks = hasDisks;
         this.dataDir = dataDir;
         this.commitRecords = commitRecords;
         this.process = process;
@@ -44,6 +47,11 @@ public final class LocalGroup {
 
     public String process() {
         return process;
+    }
+
+    /** Returns false if the data directory is the only place for a peer, so that a failed peer cannot be replaced. */
+    boolean hasDisks() {
+        return hasDisks;
     }
 
     void add(RatisNode started) {

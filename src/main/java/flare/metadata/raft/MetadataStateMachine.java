@@ -105,8 +105,7 @@ final class MetadataStateMachine extends BaseStateMachine {
         /** Called when the state can no longer be trusted. */
         void failed(Throwable cause);
 
-        /** Returns true if the process replaces a failed peer, and then logs the cause that {@link #failed} received. */
-        default boolean isReplaceable() {
+        default boolean isStopping() {
             return false;
         }
     }
@@ -117,6 +116,7 @@ final class MetadataStateMachine extends BaseStateMachine {
     private final LogClock clock;
     private final Host host;
     private final SnapshotPace pace;
+    private final SnapshotTaker taker;
     private final LateCalls lateCalls = new LateCalls(RatisProperties.REQUEST_TIMEOUT, System::nanoTime);
     private final Snapshots snapshots = new Snapshots();
     private final AppliedIndex applied = new AppliedIndex();
@@ -127,6 +127,7 @@ final class MetadataStateMachine extends BaseStateMachine {
         this.clock = clock;
         this.pace = pace;
         this.host = host;
+        this.taker = new SnapshotTaker(snapshots, host::snapshotDue);
     }
 
     long appliedIndex() {
@@ -188,21 +189,20 @@ final class MetadataStateMachine extends BaseStateMachine {
     public long takeSnapshot() throws IOException {
         Position position = live.state().applied();
         long replayed = getLastAppliedTermIndex().getIndex();
-        Snapshots.Snapshot latest = snapshots.latest();
         boolean stillReplaying = position.index() > replayed;
-        if (applied.isStopped() || stillReplaying || position.index() <= 0 || !host.allowsSnapshot()) {
-            return latest == null ? -1 : latest.position().index();
-        }
-        if (latest == null || latest.position().index() < position.index()) {
+        if (!applied.isStopped() && !stillReplaying && position.index() > 0 && host.allowsSnapshot()) {
             takeSnapshot(position);
         }
-        pace.taken();
-        return position.index();
+        return snapshotIndex();
     }
 
     private void takeSnapshot(Position position) throws IOException {
         try {
-            snapshots.take(live.state());
+            if (host.isStopping()) {
+                taker.finish(live.state());
+            } else if (taker.advance(live.state())) {
+                pace.taken();
+            }
         } catch (DamagedStateException e) {
             throw fail(e);
         } catch (UncheckedIOException e) {
@@ -245,6 +245,7 @@ final class MetadataStateMachine extends BaseStateMachine {
     public void reinitialize() throws IOException {
         snapshots.restoring(true);
         try {
+            taker.discard();
             snapshots.reload();
             Snapshots.Snapshot installed = Objects.requireNonNull(snapshots.latest(), "No snapshot was installed");
             LOG.info("Installing the leader's snapshot at {}", installed.position());
@@ -302,6 +303,7 @@ final class MetadataStateMachine extends BaseStateMachine {
 
     @Override
     public void close() {
+        taker.discard();
         live.close();
         applied.failWaiting();
         host.closed();
@@ -417,8 +419,8 @@ final class MetadataStateMachine extends BaseStateMachine {
 
     private IllegalStateException fail(Throwable cause) {
         applied.stop();
-        boolean diskFailure = host.isReplaceable() && cause instanceof IOException;
-        LOG.atLevel(diskFailure ? Level.DEBUG : Level.ERROR)
+        // The host reports a disk failure, which needs no stack trace.
+        LOG.atLevel(cause instanceof IOException ? Level.DEBUG : Level.ERROR)
                 .setCause(cause)
                 .log("The metadata state machine failed at log index {}. Stopping this Raft peer.", applied.get());
         applied.failWaiting();

@@ -35,6 +35,7 @@ public final class PeerStart {
 
     private final RaftSettings settings;
     private final String bind;
+    private final LocalGroup local;
     private final RatisNode.Replicated replicated;
     private final Consumer<Throwable> onFailure;
     private final Supplier<List<RaftMembers.Member>> moved;
@@ -47,8 +48,10 @@ public final class PeerStart {
             RaftSettings settings,
             String bind,
             RatisNode.Replicated replicated,
+            LocalGroup local,
             Supplier<List<RaftMembers.Member>> moved,
             Consumer<Throwable> onFailure) {
+        this.local = local;
         this.moved = moved;
         this.settings = settings;
         this.bind = bind;
@@ -59,33 +62,14 @@ public final class PeerStart {
     /**
      * Starts the peer, which may not have a leader yet. Only the wait for other peers can be interrupted.
      *
-     * @param onFailure called once if the state can no longer be trusted; the process must then stop
      * @throws IOException with a message for the operator, if the directory cannot be used
      */
-    public static RatisNode start(
-            RaftSettings settings,
-            Path metaDir,
-            String bind,
-            RatisNode.Replicated replicated,
-            Consumer<Throwable> onFailure)
-            throws IOException {
-        rejectInsecure(settings, bind, replicated.transport());
-        RaftMembers members = RaftMembers.of(settings, bind);
-        return new PeerStart(settings, bind, replicated, List::of, onFailure)
-                .start(
-                        metaDir,
-                        members,
-                        directory -> Membership.of(directory, members, bind, JOIN_TIMEOUT, replicated.transport()));
-    }
-
     public RatisNode start(Path metaDir, RaftMembers members, Enrollment enrollment) throws IOException {
-        if (replicated.local().isPresent()) {
-            // Ratis would otherwise exit the JVM if another program takes the port of one peer.
-            ExitUtils.disableSystemExit();
-        }
+        // Ratis would otherwise exit the JVM if another program takes the peer's port.
+        ExitUtils.disableSystemExit();
         MetaDirectory directory = MetaDirectory.open(metaDir);
         try {
-            directory.reserve(replicated.local().isPresent()).releaseIfNeeded();
+            directory.reserve(local.hasDisks()).releaseIfNeeded();
             return openUninterruptibly(directory, members, enrollment.of(directory));
         } catch (IOException | RuntimeException | Error e) {
             directory.close();
@@ -124,10 +108,10 @@ public final class PeerStart {
                 && !PeerIds.isLocal(membership.id())
                 && directory.recordedVoters(membership.identity()).orElse(1) == 1;
         int port = membership.own().port();
-        RaftProperties properties = replicated.local().isPresent()
+        RaftProperties properties = local.hasDisks()
                 ? RatisProperties.ofLocalPeer(settings, alone, directory.raft(), bind, port)
                 : RatisProperties.of(settings, alone, directory.raft(), bind, port);
-        RatisNode node = new RatisNode(settings, properties, membership, directory, replicated, onFailure);
+        RatisNode node = new RatisNode(settings, properties, membership, directory, replicated, local, onFailure);
         try {
             node.open(
                     members,

@@ -6,6 +6,7 @@ import flare.metadata.group.GroupAdmin;
 import flare.metadata.group.LeadershipTransfer;
 import flare.metadata.group.Membership;
 import flare.metadata.group.MembershipWatch;
+import flare.util.io.SpaceReserve;
 import java.io.Closeable;
 import java.io.IOException;
 import java.util.Optional;
@@ -20,7 +21,7 @@ final class PeerWatches implements Closeable {
     private final PeerFailure failure;
     private final MembershipWatch membershipWatch;
     private final LeadershipTransfer transfer;
-    private final LogDiskWatch diskWatch;
+    private final SpaceReserve reserve;
     private final StallWatch stallWatch;
     private final AddressWatch addressWatch;
     private volatile Optional<DirectoryWatch> directoryWatch = Optional.empty();
@@ -32,7 +33,8 @@ final class PeerWatches implements Closeable {
             MetadataStateMachine stateMachine,
             PeerFailure failure,
             GroupAdmin peers,
-            GroupCalls calls) {
+            GroupCalls calls,
+            LocalGroup local) {
         this.membership = membership;
         this.directory = directory;
         this.division = division;
@@ -41,7 +43,7 @@ final class PeerWatches implements Closeable {
         this.membershipWatch = new MembershipWatch(
                 new MembershipWatch.Own(
                         membership.peer(),
-                        membership.own().isRoutable() && !failure.isReplaceable(),
+                        membership.own().isRoutable() && !local.hasDisks(),
                         division::isMember,
                         division::hasActiveLeader,
                         () -> division.info().getCurrentTerm()),
@@ -49,13 +51,14 @@ final class PeerWatches implements Closeable {
                 new MembershipEvents(),
                 membership.joins());
         this.transfer = new LeadershipTransfer(peers, division.own(), division::leads);
-        this.diskWatch = new LogDiskWatch(division, transfer::begin, System::nanoTime);
+        this.reserve = directory.reserve(local.hasDisks());
         this.stallWatch = new StallWatch(
                 membership.id(),
                 () -> division.progress(stateMachine.appliedIndex()),
                 stateMachine::applyCpuNanos,
                 calls::stepDown,
-                failure::report);
+                // A peer that cannot be replaced waits for its disk.
+                local.hasDisks() ? failure::report : hang -> {});
         this.addressWatch =
                 new AddressWatch(division::others, division::leads, AddressWatch::resolve, division::disconnect);
     }
@@ -63,7 +66,7 @@ final class PeerWatches implements Closeable {
     /** Starts the checks of the directory. Ratis must have created its files. */
     void watchDirectory() throws IOException {
         OpenPeerFiles files = new OpenPeerFiles(directory, membership.identity(), System::nanoTime);
-        directoryWatch = Optional.of(new DirectoryWatch(directory, files, division, stateMachine, failure));
+        directoryWatch = Optional.of(new DirectoryWatch(directory, files, reserve, division, stateMachine, failure));
         directoryWatch.get().start();
     }
 
@@ -71,11 +74,7 @@ final class PeerWatches implements Closeable {
     void start() {
         membershipWatch.start();
         addressWatch.start(membership.own().host());
-        if (failure.isReplaceable()) {
-            stallWatch.start();
-        } else {
-            diskWatch.start();
-        }
+        stallWatch.start();
     }
 
     /** Returns the directory's watch, which is absent until the peer has started. */
@@ -101,7 +100,7 @@ final class PeerWatches implements Closeable {
         transfer.finish();
     }
 
-    /** Stops the checks of a replaceable peer that send requests to the group. Does not wait for the disk. */
+    /** Stops the checks that send requests to the group. Does not wait for the disk. */
     void stopGroupChecks() {
         membershipWatch.close();
         stallWatch.close();
@@ -113,7 +112,6 @@ final class PeerWatches implements Closeable {
             directoryWatch.get().close();
         }
         membershipWatch.close();
-        diskWatch.close();
         addressWatch.close();
         stallWatch.close();
     }
@@ -131,12 +129,14 @@ final class PeerWatches implements Closeable {
 
         @Override
         public void removed(boolean committed) {
-            failure.removed(committed);
+            failure.report(new RemovedPeerException(membership.id(), committed));
         }
 
         @Override
         public void broken() {
-            failure.broken();
+            failure.report(new StoppedPeerException(
+                    "Ratis stopped the peer; see the earlier log messages for the cause",
+                    StoppedPeerException.Lost.NOTHING));
         }
     }
 }

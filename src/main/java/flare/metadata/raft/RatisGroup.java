@@ -19,14 +19,14 @@ final class RatisGroup implements ReadIndex.Group {
     private final RaftPeerId own;
     private final Supplier<RaftServer.Division> division;
     private final BiFunction<RaftPeer, Message, CompletionStage<Message>> sender;
-    private final Optional<LocalGroup> local;
+    private final LocalGroup local;
     private final LogAppenders appenders;
 
     RatisGroup(
             RaftPeerId own,
             Supplier<RaftServer.Division> division,
             BiFunction<RaftPeer, Message, CompletionStage<Message>> sender,
-            Optional<LocalGroup> local,
+            LocalGroup local,
             LogAppenders appenders) {
         this.own = own;
         this.division = division;
@@ -83,7 +83,7 @@ final class RatisGroup implements ReadIndex.Group {
     }
 
     private Optional<RatisNode> findLocal(RaftPeer peer) {
-        return local.flatMap(peers -> peers.find(peer.getId()))
+        return local.find(peer.getId())
                 .filter(node -> node.group()
                         .equals(division.get().getMemberId().getGroupId().getUuid()));
     }

@@ -38,20 +38,10 @@ import org.slf4j.LoggerFactory;
 /** The local Raft peer. Connects a Ratis server to the state machine, and starts and stops them. */
 public final class RatisNode implements CommandLog, AutoCloseable {
 
-    /**
-     * The replicated state, the clock that timestamps Raft log entries, and the transport between peers.
-     *
-     * @param local present if the process runs its peers on {@code flare.disks}
-     */
-    public record Replicated(
-            LiveState.Opener opener,
-            Clock clock,
-            RaftTransport transport,
-            Optional<LocalGroup> local,
-            ChangeSignal changes) {
-
+    /** The replicated state, the clock that timestamps Raft log entries, and the transport between peers. */
+    public record Replicated(LiveState.Opener opener, Clock clock, RaftTransport transport, ChangeSignal changes) {
         public Replicated(LiveState.Opener opener, Clock clock, RaftTransport transport) {
-            this(opener, clock, transport, Optional.empty(), new ChangeSignal(System::nanoTime));
+            this(opener, clock, transport, new ChangeSignal(System::nanoTime));
         }
     }
 
@@ -74,7 +64,7 @@ public final class RatisNode implements CommandLog, AutoCloseable {
     private final GroupAdmin peers;
     private final PeerWatches watches;
     private final Proposer proposer;
-    private final Optional<LocalGroup> local;
+    private final LocalGroup local;
     private final GroupCalls calls;
     private volatile boolean closing;
 
@@ -85,6 +75,7 @@ public final class RatisNode implements CommandLog, AutoCloseable {
             Membership membership,
             MetaDirectory directory,
             Replicated replicated,
+            LocalGroup local,
             Consumer<Throwable> onFailure)
             throws IOException {
         this.membership = membership;
@@ -93,17 +84,12 @@ public final class RatisNode implements CommandLog, AutoCloseable {
         RaftGroupId groupId = membership.group();
         RaftPeerId own = membership.peer().getId();
         ClientId clientId = ProposerId.newClientId(own);
-        this.local = replicated.local();
-        LogClock clock = local.map(LocalGroup::clock)
-                .orElseGet(() -> new LogClock(ProposerId.of(own), replicated.clock(), System::nanoTime));
-        this.failure = new PeerFailure(membership.id(), directory.root(), local.isPresent(), onFailure);
-        StateMachineHost host = new StateMachineHost(this, settings, membership, replicated);
-        this.stateMachine = new MetadataStateMachine(
-                live,
-                clock,
-                new SnapshotPace(
-                        settings.snapshotEntries(), settings.snapshotBytes().bytes(), System::nanoTime),
-                host);
+        this.local = local;
+        LogClock clock = local.clock();
+        this.failure = new PeerFailure(onFailure);
+        StateMachineHost host = new StateMachineHost(this, settings, membership, replicated, local);
+        this.stateMachine =
+                new MetadataStateMachine(live, clock, SnapshotPace.staggered(settings, membership.id()), host);
         this.threads = new ThreadGroup("raft-" + membership.id());
         this.votes = new Votes(directory, membership.identity(), this::division, this::allowsVote, failure);
         host.guardStorage(properties);
@@ -140,7 +126,7 @@ public final class RatisNode implements CommandLog, AutoCloseable {
                 ReadIndex.HEDGE_DELAY);
         this.confirmation = new ReadConfirmation(division, stateMachine, failure, local, readIndex, calls, this);
         this.peers = new GroupAdmin(groupId, own.toString(), division::conf, replicated.transport());
-        this.watches = new PeerWatches(membership, directory, division, stateMachine, failure, peers, calls);
+        this.watches = new PeerWatches(membership, directory, division, stateMachine, failure, peers, calls, local);
         this.proposer = new Proposer(division, calls, clock, failure, watches);
     }
 
@@ -162,8 +148,8 @@ public final class RatisNode implements CommandLog, AutoCloseable {
         watches.start();
         commits.start();
         rollbackWatch.start();
-        local.ifPresent(group -> group.add(this));
-        if (local.isEmpty()) {
+        local.add(this);
+        if (!local.hasDisks()) {
             StartupNotes.log(division, members);
         }
     }
@@ -185,11 +171,11 @@ public final class RatisNode implements CommandLog, AutoCloseable {
     /** Stops the peer without closing the directory, which the caller still owns after a failed start. */
     void abandon() throws IOException {
         closing = true;
-        local.ifPresent(group -> group.remove(this));
+        local.remove(this);
         commits.stop();
         rollbackWatch.stop();
         division.find().ifPresent(FailedApplier::watch);
-        if (local.isPresent() && failed()) {
+        if (failed()) {
             // Stop the heartbeats first, because the other steps may wait for the disk.
             watches.stopGroupChecks();
             server.close();
@@ -263,8 +249,8 @@ public final class RatisNode implements CommandLog, AutoCloseable {
 
     /** Describes lost metadata files and the remedy. No write may be acknowledged while files are lost. */
     public Optional<String> lostFiles() {
-        // Do not report lost files of a replaceable local peer. It acknowledges no more entries and is replaced soon.
-        return watches.directory().flatMap(DirectoryWatch::problem).filter(problem -> local.isEmpty() || isSoleVoter());
+        // Any other peer acknowledges no more entries, and stops.
+        return watches.directory().flatMap(DirectoryWatch::problem).filter(problem -> isSoleVoter());
     }
 
     public LiveState live() {
@@ -281,7 +267,7 @@ public final class RatisNode implements CommandLog, AutoCloseable {
 
     /** Returns a committed index that covers every change that a peer of this process has applied. */
     public long processAppliedIndex() {
-        return local.map(group -> group.advanceChangedIndex(appliedIndex())).orElse(appliedIndex());
+        return local.advanceChangedIndex(appliedIndex());
     }
 
     public UUID group() {
@@ -323,8 +309,7 @@ public final class RatisNode implements CommandLog, AutoCloseable {
     /** Takes a final snapshot, so that the next start has nothing to replay. */
     @Override
     public void close() throws IOException {
-        boolean hasSuccessor = local.isEmpty() || (!failed() && !local.get().hasOnlyLocalVoters(division.conf()));
-        if (hasSuccessor) {
+        if (!failed() && !local.hasOnlyLocalVoters(division.conf())) {
             watches.transferLeadership();
         }
         try (directory) {

@@ -2,7 +2,6 @@ package flare.metadata.raft;
 
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
@@ -13,7 +12,7 @@ record ReadConfirmation(
         LocalDivision division,
         MetadataStateMachine stateMachine,
         PeerFailure failure,
-        Optional<LocalGroup> local,
+        LocalGroup local,
         ReadIndex readIndex,
         GroupCalls calls,
         CommandLog log) {
@@ -27,16 +26,11 @@ record ReadConfirmation(
 
     /** Returns true if this peer is the ready leader and knows that there is no newer one. */
     private boolean confirmsAlone() {
-        if (local.isEmpty()) {
-            return !failure.happened()
-                    && division.isSoleVoter()
-                    && division.info().isLeaderReady();
-        }
         DivisionInfo info = division.info();
         long term = info.getCurrentTerm();
         return !failure.happened()
                 && info.isLeaderReady()
-                && local.get().isLatestLeader(term, division.conf(), division.committed());
+                && local.isLatestLeader(term, division.conf(), division.committed());
     }
 
     /**
@@ -49,7 +43,7 @@ record ReadConfirmation(
         if (confirmed()) {
             return CompletableFuture.completedFuture(null);
         }
-        if (local.isPresent() && confirmsAlone()) {
+        if (confirmsAlone()) {
             return stateMachine.applied(division.committed());
         }
         return readIndex

@@ -1,8 +1,11 @@
 package flare.metadata.raft;
 
+import flare.config.RaftSettings;
 import java.time.Duration;
+import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongSupplier;
+import java.util.function.LongUnaryOperator;
 
 /**
  * Decides when to take a snapshot: after a number of entries or bytes, with exponential backoff after failures (the
@@ -29,6 +32,16 @@ final class SnapshotPace {
         this.maxBytes = maxBytes;
         this.nanoTime = nanoTime;
         this.notBeforeNanos = nanoTime.getAsLong();
+    }
+
+    /** Lowers large thresholds by up to a quarter, so that the peers of a group take their snapshots at different times. */
+    static SnapshotPace staggered(RaftSettings settings, String peer) {
+        int perMille = new SplittableRandom(peer.hashCode()).nextInt(250);
+        LongUnaryOperator lower = limit -> limit - limit / 1000 * perMille;
+        return new SnapshotPace(
+                lower.applyAsLong(settings.snapshotEntries()),
+                lower.applyAsLong(settings.snapshotBytes().bytes()),
+                System::nanoTime);
     }
 
     /**

@@ -31,7 +31,7 @@ final class StateMachineHost implements MetadataStateMachine.Host {
     private final Membership membership;
     private final MetaDirectory directory;
     private final PeerFailure failure;
-    private final Optional<LocalGroup> local;
+    private final LocalGroup local;
     private final ChangeSignal changes;
     private final RollbackCheck rollback;
     private final StoredConfiguration configuration;
@@ -40,14 +40,19 @@ final class StateMachineHost implements MetadataStateMachine.Host {
     private final boolean isUsed;
     private final ProposerId.Voters voters = new ProposerId.Voters();
 
-    StateMachineHost(RatisNode node, RaftSettings settings, Membership membership, RatisNode.Replicated replicated) {
+    StateMachineHost(
+            RatisNode node,
+            RaftSettings settings,
+            Membership membership,
+            RatisNode.Replicated replicated,
+            LocalGroup local) {
         this.node = node;
         this.membership = membership;
         this.directory = node.directory();
         this.queries = new QueryResponder(node, settings.peers().isEmpty());
         this.isUsed = !directory.unidentified();
         this.failure = node.failure();
-        this.local = replicated.local();
+        this.local = local;
         this.changes = replicated.changes();
         this.location = PeerLocation.of(directory.root());
         this.rollback = new RollbackCheck(
@@ -91,23 +96,18 @@ final class StateMachineHost implements MetadataStateMachine.Host {
     @Override
     public void configurationApplied(LogEntryProto entry) throws IOException {
         configuration.ensureStored(membership.identity(), entry);
-        if (local.isEmpty() && entry.getConfigurationEntry().getPeersCount() > 1) {
+        if (!local.hasDisks() && entry.getConfigurationEntry().getPeersCount() > 1) {
             configuration.recordOtherVoters();
         }
     }
 
     @Override
     public boolean allowsSnapshot() throws IOException {
-        if (local.isPresent() && failure.happened()) {
+        if (failure.happened()) {
             return false;
         }
-        // Ratis can stop by itself, for example if it cannot rename a deleted segment. That counts as a shutdown.
         return node.watches().directory().isEmpty()
-                || node.watches()
-                        .directory()
-                        .get()
-                        .allowsSnapshot(() ->
-                                node.isClosing() || !node.division().info().isAlive());
+                || node.watches().directory().get().allowsSnapshot(this::isStopping);
     }
 
     @Override
@@ -120,13 +120,13 @@ final class StateMachineHost implements MetadataStateMachine.Host {
     @Override
     public void leaderChanged(RaftPeerId leader) {
         node.votes().leaderChanged(leader);
-        local.ifPresent(group -> group.elected(node.division().info().getCurrentTerm()));
+        local.elected(node.division().info().getCurrentTerm());
         node.leaderClient().leaderChanged(leader);
     }
 
     @Override
     public void changed() {
-        local.ifPresent(group -> group.advanceChangedIndex(node.appliedIndex()));
+        local.advanceChangedIndex(node.appliedIndex());
         changes.raise();
     }
 
@@ -148,7 +148,7 @@ final class StateMachineHost implements MetadataStateMachine.Host {
         }
         if (request.getContent().equals(GroupBeacon.RESTORE_PENDING.getContent())) {
             // Only a process with flare.disks waits for its voters.
-            boolean pending = local.isPresent()
+            boolean pending = local.hasDisks()
                     && node.live()
                             .read(state -> state.query(new Query.GetWorker(WorkerCursor.RESTORED_STORE)))
                             .paused();
@@ -183,8 +183,9 @@ final class StateMachineHost implements MetadataStateMachine.Host {
     }
 
     @Override
-    public boolean isReplaceable() {
-        return failure.isReplaceable();
+    public boolean isStopping() {
+        // Ratis can stop by itself, for example if it cannot rename a deleted segment.
+        return node.isClosing() || !node.division().info().isAlive();
     }
 
     @Override

@@ -60,7 +60,7 @@ public interface ReplicatedState extends AutoCloseable {
         return query(query);
     }
 
-    /** Writes a consistent, fsynced copy of the state to a directory that does not exist yet. */
+    /** Writes a consistent copy of the state to a directory that does not exist yet. The caller syncs it if needed. */
     void checkpoint(Path directory) throws IOException;
 
     /**

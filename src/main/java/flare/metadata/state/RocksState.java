@@ -22,7 +22,6 @@ import flare.metadata.wire.PositionRow;
 import flare.model.BucketId;
 import flare.model.Fault;
 import flare.model.FlareException;
-import flare.util.io.DurableFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -250,7 +249,6 @@ public final class RocksState implements ReplicatedState {
         } finally {
             closeLock.readLock().unlock();
         }
-        DurableFiles.syncTree(directory);
     }
 
     @Override

@@ -169,6 +169,11 @@ public final class ManagedDisks implements DiskSet, AutoCloseable {
                 .toList();
     }
 
+    @Override
+    public Duration gracePeriod() {
+        return settings.repair().lostAfter();
+    }
+
     /** The listener also runs when only the reason for a disk's failure changes. */
     @Override
     public void onChange(Runnable listener) {

@@ -2,6 +2,7 @@ package flare.util.io;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 
 /**
@@ -17,8 +18,32 @@ public interface DiskSet {
      * @param index the position of the directory in {@code flare.disks}, starting at 0
      * @param directory the absolute path
      * @param volume the file system, as returned by {@link Volume#of}
+     * @param metadataOnly true for a directory in {@code flare.metadata-dirs}
      */
-    record Disk(int index, Path directory, String volume, long generation) {}
+    record Disk(int index, Path directory, String volume, long generation, boolean metadataOnly) {
+        public Disk(int index, Path directory, String volume, long generation) {
+            this(index, directory, volume, generation, false);
+        }
+    }
+
+    /** The set of a process without {@code flare.disks}. */
+    DiskSet NONE = new DiskSet() {
+        @Override
+        public List<Path> directories() {
+            return List.of();
+        }
+
+        @Override
+        public List<Disk> healthy() {
+            return List.of();
+        }
+
+        @Override
+        public void onChange(Runnable listener) {}
+
+        @Override
+        public void reportError(Disk disk, Throwable cause) {}
+    };
 
     /** Returns all configured directories, including those that are not in use. */
     List<Path> directories();
@@ -34,6 +59,11 @@ public interface DiskSet {
     /** Returns the directories that are present and are being put into use, which can take minutes after a crash. */
     default List<Path> opening() {
         return List.of();
+    }
+
+    /** Returns the time after the start in which a missing disk may just be mounted late. */
+    default Duration gracePeriod() {
+        return Duration.ZERO;
     }
 
     /** Returns true if the directory exists and is still on the same volume. The result is not cached. */

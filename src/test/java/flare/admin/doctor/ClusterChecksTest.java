@@ -114,7 +114,11 @@ class ClusterChecksTest {
 
     private void node(int id, String zone, NodeState state, Optional<String> unusable, DataNodeReport response) {
         nodes.add(new DataNodeReport.Node(
-                info(id, zone, state), unusable, () -> CompletableFuture.completedStage(response), Optional.empty()));
+                info(id, zone, state),
+                "",
+                unusable,
+                () -> CompletableFuture.completedStage(response),
+                Optional.empty()));
     }
 
     private static NodeInfo info(int id, String zone, NodeState state) {
@@ -315,6 +319,7 @@ class ClusterChecksTest {
     private void healthyOn(String host, int id, String zone) {
         nodes.add(new DataNodeReport.Node(
                 info(id, host, zone, NodeState.ACTIVE),
+                "",
                 Optional.empty(),
                 () -> CompletableFuture.completedStage(new DataNodeReport(NOW, "ok", 0)),
                 Optional.empty()));
@@ -326,11 +331,13 @@ class ClusterChecksTest {
         healthy(1, "");
         nodes.add(new DataNodeReport.Node(
                 info(2, "", NodeState.ACTIVE),
+                "",
                 Optional.of("no answer"),
                 () -> CompletableFuture.failedStage(new IllegalStateException("connection refused")),
                 Optional.of(() -> CompletableFuture.failedStage(new IllegalStateException("connection refused")))));
         nodes.add(new DataNodeReport.Node(
                 info(3, "", NodeState.ACTIVE),
+                "",
                 Optional.of("unknown"),
                 () -> {
                     throw new IllegalStateException("not connected");
@@ -352,6 +359,7 @@ class ClusterChecksTest {
         healthy(1, "");
         nodes.add(new DataNodeReport.Node(
                 info(2, "", NodeState.ACTIVE),
+                "",
                 Optional.of("no answer"),
                 () -> CompletableFuture.failedStage(new FlareException(Fault.ACCESS_DENIED, "401 TOKEN_REFUSED")),
                 Optional.empty()));
@@ -423,6 +431,7 @@ class ClusterChecksTest {
         SyncTimes times = new SyncTimes(millis * 1_000_000, millis * 2_000_000, 50, fileSystem);
         nodes.add(new DataNodeReport.Node(
                 info(1, "", NodeState.ACTIVE),
+                "",
                 Optional.empty(),
                 () -> CompletableFuture.completedStage(new DataNodeReport(NOW, "ok", 0)),
                 Optional.of(() -> CompletableFuture.completedStage(times))));
@@ -439,6 +448,7 @@ class ClusterChecksTest {
         metadata.copies = 1;
         nodes.add(new DataNodeReport.Node(
                 info(1, "", NodeState.ACTIVE),
+                "",
                 Optional.empty(),
                 () -> CompletableFuture.completedStage(new DataNodeReport(NOW, "ok", 0)),
                 Optional.of(() -> CompletableFuture.failedStage(new IllegalStateException("no such route")))));

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import flare.config.Settings;
 import flare.metadata.Query;
 import flare.metadata.group.RaftTransport;
-import flare.metadata.raft.PeerStart;
+import flare.metadata.raft.BarePeer;
 import flare.metadata.raft.RatisNode;
 import flare.metadata.rows.Store;
 import flare.metadata.state.RocksState;
@@ -58,7 +58,7 @@ class LinearizableReadsTest {
                 Clock.systemUTC(),
                 RaftTransport.plain());
         return new OpenPeer(
-                PeerStart.start(
+                BarePeer.start(
                         Settings.load("flare.raft.port = 0").raft(), directory, "127.0.0.1", replicated, failure -> {}),
                 false);
     }
@@ -81,8 +81,8 @@ class LinearizableReadsTest {
         }
 
         @Override
-        public boolean replacesPeers() {
-            return true;
+        public boolean hasStopped() {
+            return false;
         }
 
         @Override

@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -32,6 +33,22 @@ class PeerPlanTest {
         assertThat(plan(List.of("a"), running(0, "a"), unused(2, 1), unused(1, 1))
                         .next())
                 .contains(unused(1, 1));
+    }
+
+    @Test
+    void keepsFiveVotersUntilAJoiningMachineHasEnoughPeers() {
+        SlotState[] slots =
+                IntStream.range(0, 5).mapToObj(disk -> running(disk, id(disk))).toArray(SlotState[]::new);
+        List<Member> voters = IntStream.range(0, 5)
+                .mapToObj(disk -> new Member(id(disk), "a", 1))
+                .toList();
+        List<Member> joined =
+                List.of(new Member(PeerIds.local("b", 1), "b", 1), new Member(PeerIds.local("b", 2), "b", 2));
+
+        assertThat(Stream.of(0, 1, 2)
+                        .map(count -> new GroupMembers(GROUP, voters, joined.subList(0, count), true))
+                        .map(members -> new PeerPlan(List.of(slots), members, "a", ORIGIN, RESERVE).retiresTooEarly()))
+                .containsExactly(false, true, false);
     }
 
     @Test

@@ -262,7 +262,7 @@ class CrashedPromotionTest {
                 new RatisNode.Replicated(LedgerState::open, Clock.systemUTC(), RaftTransport.plain());
         nodes.put(
                 name,
-                PeerStart.start(
+                BarePeer.start(
                         cluster.settings(name), cluster.directory(name), "127.0.0.1", replicated, failures::add));
         return node(name);
     }

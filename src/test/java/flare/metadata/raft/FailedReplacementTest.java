@@ -177,6 +177,7 @@ class FailedReplacementTest {
                 cluster.settings("a"),
                 "127.0.0.1",
                 new RatisNode.Replicated(LedgerState::open, Clock.systemUTC(), RaftTransport.plain()),
+                new LocalGroup("a", Clock.systemUTC(), root, false, List::of),
                 List::of,
                 failure -> {});
         PeerStart.Enrollment hides = directory -> {
@@ -196,7 +197,7 @@ class FailedReplacementTest {
         UUID group = UUID.fromString(group("a").getFileName().toString());
         RatisNode.Replicated replicated =
                 new RatisNode.Replicated(LedgerState::open, Clock.systemUTC(), RaftTransport.plain());
-        try (RatisNode voter = PeerStart.start(
+        try (RatisNode voter = BarePeer.start(
                         cluster.settings("a"),
                         cluster.directory("a"),
                         "127.0.0.1",

@@ -19,7 +19,7 @@ class LocalGroupTest {
     private static final List<RaftPeer> LOCAL = peers("a", PeerIds.local("a", 1), PeerIds.local("a", 2));
     private static final List<RaftPeer> MIXED = peers("a", PeerIds.local("a", 1), "b");
 
-    private final LocalGroup group = new LocalGroup("a", Clock.systemUTC(), Path.of("data"), List::of);
+    private final LocalGroup group = new LocalGroup("a", Clock.systemUTC(), Path.of("data"), true, List::of);
 
     @Test
     void onlyTheLatestLeaderConfirmsReadsAlone() {

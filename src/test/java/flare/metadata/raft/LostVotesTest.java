@@ -179,7 +179,7 @@ class LostVotesTest {
 
     /** Starts the peer on the image, which is mounted at the peer's directory. */
     private static RatisNode start(RaftCluster cluster) throws IOException {
-        return PeerStart.start(
+        return BarePeer.start(
                 cluster.settings(VOTER),
                 cluster.directory(VOTER),
                 "127.0.0.1",

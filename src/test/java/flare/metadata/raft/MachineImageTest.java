@@ -111,7 +111,7 @@ class MachineImageTest {
     }
 
     private static RatisNode start(RaftCluster cluster, String peer) throws IOException {
-        return PeerStart.start(
+        return BarePeer.start(
                 cluster.settings(peer),
                 cluster.directory(peer),
                 "127.0.0.1",

@@ -65,7 +65,7 @@ class StaleLogTimeTest {
 
     private RatisNode start(RaftCluster cluster, String peer) throws IOException {
         LiveState.Opener opener = directory -> RocksState.open(directory, new Store.Memory(16 << 20, 1 << 20));
-        return PeerStart.start(
+        return BarePeer.start(
                 cluster.settings(peer),
                 cluster.directory(peer),
                 "127.0.0.1",

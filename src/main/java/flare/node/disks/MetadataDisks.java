@@ -1,0 +1,138 @@
+package flare.node.disks;
+
+import flare.config.DataSettings;
+import flare.data.disk.Disk;
+import flare.util.DaemonThreads;
+import flare.util.io.DiskSet;
+import flare.util.io.SpaceReserve;
+import flare.util.io.Volume;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The places for Raft peers: the disks in {@code flare.disks}, followed by the directories in {@code flare.metadata-dirs}. */
+public final class MetadataDisks implements DiskSet, AutoCloseable {
+
+    private static final Logger LOG = LoggerFactory.getLogger(MetadataDisks.class);
+
+    private final DiskSet data;
+    private final List<Path> directories;
+    private final Map<Integer, Disk> present = new ConcurrentSkipListMap<>();
+    private final Map<Path, String> problems = new ConcurrentSkipListMap<>();
+    private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
+
+    /** One thread per directory, because its disk may hang. */
+    private final List<ScheduledExecutorService> threads = new ArrayList<>();
+
+    /** Starts to check the directories. It never creates one, because its file system may not be mounted. */
+    public MetadataDisks(DiskSet data, List<Path> metadataDirs, DataSettings settings) {
+        this.data = data;
+        this.directories = Stream.concat(data.directories().stream(), metadataDirs.stream())
+                .toList();
+        long period = settings.diskCheckInterval().toNanos();
+        for (Path directory : metadataDirs) {
+            ScheduledExecutorService thread = DaemonThreads.scheduler("metadata-dir");
+            threads.add(thread);
+            SpaceReserve reserve = new SpaceReserve(directory);
+            Runnable check = () -> check(directory, reserve);
+            DiskStartup.await(thread.submit(check)::isDone, settings.diskCheckTimeout());
+            var unused = thread.scheduleWithFixedDelay(check, period, period, TimeUnit.NANOSECONDS);
+        }
+    }
+
+    private void check(Path directory, SpaceReserve reserve) {
+        int index = directories.indexOf(directory);
+        Disk known = present.get(index);
+        if (known != null && isMounted(known)) {
+            reserve.maintain();
+        } else if (known != null) {
+            present.remove(index);
+            listeners.forEach(Runnable::run);
+        } else if (!Files.isDirectory(directory) || !Files.isWritable(directory)) {
+            report(directory, "is missing or not writable. Mount its disk, or create it for the server's user");
+        } else if (admit(new Disk(index, directory, Volume.of(directory), System.nanoTime(), true))) {
+            problems.remove(directory);
+            reserve.create();
+            listeners.forEach(Runnable::run);
+        } else {
+            report(directory, "shares its file system with another listed directory. Give each its own disk");
+        }
+    }
+
+    /** Two peers on one disk would fail together. That is accepted only in a trial, where the data disks do so too. */
+    private synchronized boolean admit(Disk disk) {
+        List<Disk> dataDisks = data.healthy();
+        boolean isTrial = dataDisks.stream().map(Disk::volume).distinct().count() < dataDisks.size();
+        boolean isAdmitted =
+                isTrial || healthy().stream().noneMatch(other -> other.volume().equals(disk.volume()));
+        if (isAdmitted) {
+            present.put(disk.index(), disk);
+        }
+        return isAdmitted;
+    }
+
+    private void report(Path directory, String reason) {
+        String problem = "The directory " + directory + " in flare.metadata-dirs " + reason + ".";
+        if (!problem.equals(problems.put(directory, problem))) {
+            LOG.warn("{}", problem);
+        }
+    }
+
+    /** Describes each metadata directory that cannot be used. */
+    public List<String> problems() {
+        return List.copyOf(problems.values());
+    }
+
+    @Override
+    public List<Path> directories() {
+        return directories;
+    }
+
+    @Override
+    public List<Disk> healthy() {
+        return Stream.concat(data.healthy().stream(), present.values().stream()).toList();
+    }
+
+    @Override
+    public List<Disk> readOnly() {
+        return data.readOnly();
+    }
+
+    @Override
+    public List<Path> opening() {
+        return data.opening();
+    }
+
+    @Override
+    public Duration gracePeriod() {
+        return data.gracePeriod();
+    }
+
+    @Override
+    public void onChange(Runnable listener) {
+        data.onChange(listener);
+        listeners.add(listener);
+    }
+
+    @Override
+    public void reportError(Disk disk, Throwable cause) {
+        if (!disk.metadataOnly()) {
+            data.reportError(disk, cause);
+        }
+    }
+
+    @Override
+    public void close() {
+        threads.forEach(ScheduledExecutorService::shutdown);
+    }
+}

@@ -1,0 +1,57 @@
+package flare.node.disks;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import flare.config.Settings;
+import flare.testing.ManualDisks;
+import flare.util.io.DiskSet;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class MetadataDisksTest {
+
+    @TempDir
+    Path root;
+
+    @Test
+    void usesADirectoryOnlyWhileItExistsAndHasItsOwnFileSystem() throws IOException {
+        Path first = Files.createDirectory(root.resolve("ssd1"));
+        Path second = root.resolve("ssd2");
+        Settings settings = Settings.load("flare { disks = /mnt/d1, metadata-dirs = \"" + root
+                + "/ssd{1...2}\", data.disk-check-interval = 20ms }");
+        try (MetadataDisks disks =
+                new MetadataDisks(ManualDisks.create(root, 2), settings.node().metadataDirs(), settings.data())) {
+            assertThat(inUse(disks)).containsExactly(first);
+            assertThat(disks.problems().toString()).contains(second + " in flare.metadata-dirs is missing");
+
+            Files.createDirectory(second);
+            await().until(() -> disks.problems().toString().contains("shares its file system"));
+
+            Files.move(first, root.resolve("gone"));
+            await().until(() -> inUse(disks).equals(List.of(second)));
+            assertThat(first).doesNotExist();
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"'', unless flare.disks is set", "flare.disks = /ssd, one is inside the other"})
+    void rejectsADirectoryWithoutDisksOrInsideOne(String disks, String reason) {
+        assertThatThrownBy(() -> Settings.load("flare.metadata-dirs = /ssd/flare\n" + disks))
+                .hasMessageContainingAll("flare.metadata-dirs", reason);
+    }
+
+    private static List<Path> inUse(DiskSet disks) {
+        return disks.healthy().stream()
+                .filter(DiskSet.Disk::metadataOnly)
+                .map(DiskSet.Disk::directory)
+                .toList();
+    }
+}
