@@ -9,6 +9,7 @@ import flare.metadata.backup.BackupSchedule;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -28,15 +29,11 @@ final class OfflinePaths {
 
     private OfflinePaths() {}
 
-    /** Returns the directories in the arguments or else in {@code FLARE_DISKS}, and those in {@code flare.metadata-dirs}. */
+    /** Returns the directories in the arguments, or else those in {@code FLARE_DISKS}. */
     static List<Path> disks(List<String> arguments) {
         try {
-            List<Path> disks = DiskList.expand(
+            return DiskList.expand(
                     arguments.isEmpty() ? DiskList.split(System.getenv().getOrDefault("FLARE_DISKS", "")) : arguments);
-            return disks.isEmpty()
-                    ? disks
-                    : Stream.concat(disks.stream(), UncheckedSettings.load("").metadataDirs().stream())
-                            .toList();
         } catch (InvalidSettingException e) {
             throw new CommandFailedException(ExitCode.USAGE, String.valueOf(e.getMessage()));
         }
@@ -69,7 +66,8 @@ final class OfflinePaths {
             try (Stream<Path> files = Files.list(directory)) {
                 files.forEach(file -> {
                     Matcher name = BACKUP.matcher(String.valueOf(file.getFileName()));
-                    if (name.matches()) {
+                    // Skip backups from a clock that was ahead, as the schedule does.
+                    if (name.matches() && name.group(2).compareTo(BackupSchedule.TIME.format(Instant.now())) <= 0) {
                         clusters.add(name.group(1));
                         byTime.put(name.group(2), file);
                     }

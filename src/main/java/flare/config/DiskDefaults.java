@@ -10,7 +10,6 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
 
 /** Expands {@code flare.disks}, and changes the defaults of the settings that depend on the number of disks. */
 final class DiskDefaults {
@@ -38,7 +37,7 @@ final class DiskDefaults {
     }
 
     /** The list has the syntax of the disks, and must not overlap them. */
-    static List<Path> metadataDirs(Config config, List<Path> disks) {
+    private static List<Path> metadataDirs(Config config, List<Path> disks) {
         try {
             List<Path> directories = DiskList.expand(words(config, METADATA_DIRS));
             directories.forEach(directory -> disks.forEach(disk -> DiskList.requireSeparate(disk, directory)));
@@ -68,8 +67,7 @@ final class DiskDefaults {
         if (disks >= MIN_DISKS_FOR_CODING && enoughCopies) {
             values.put("flare.coding", "auto");
         }
-        if (Stream.of("flare.repair.rate", "flare.repair.parallel", "flare.scrub.floor")
-                .allMatch(key -> isDefault(config, key))) {
+        if (isDefault(config, "flare.repair.rate") && isDefault(config, "flare.repair.parallel")) {
             values.put("flare.repair.disk-rate", "100MiB");
         }
         values.keySet().removeIf(key -> !isDefault(config, key));

@@ -101,8 +101,4 @@ public final class UncheckedSettings {
             throw new InvalidSettingException("Cannot use '" + e.getInput() + "' as a directory: " + e.getReason());
         }
     }
-
-    public List<Path> metadataDirs() {
-        return DiskDefaults.metadataDirs(config, List.of());
-    }
 }

@@ -31,7 +31,8 @@ class Trace extends Part {
   /** The newest requests first. @type {any[]} */
   rows = [];
   dropped = 0;
-  poll = new Poll(this, (signal) => this.follow(signal), 1);
+hasGap = false;
+poll = new Poll(this, (signal) => this.follow(signal), 1);
 
   firstUpdated() {
     document.title = 'Trace – Flare';
@@ -43,13 +44,14 @@ class Trace extends Part {
       return [];
     }
     const query = new URLSearchParams([['reader', READER], ...Object.entries(this.filter).filter(([, value]) => value)]);
-    /** @type {{ machine: string, records: any[], dropped: number, problem: string | null }[]} */
+    /** @type {{ machine: string, records: any[], dropped: number, started: boolean, problem: string | null }[]} */
     const pages = await admin(`trace?${query}`, { method: 'POST', signal });
     if (this.isCollecting) {
       const added = pages.flatMap(({ machine, records }) => records.map((record) => ({ ...record, machine })));
       added.sort((one, other) => Date.parse(other.time) - Date.parse(one.time));
       this.rows = [...added, ...this.rows].slice(0, MAX_ROWS);
       this.dropped += pages.reduce((sum, page) => sum + page.dropped, 0);
+this.hasGap ||= pages.some((page) => page.started);
     }
     this.isCollecting = true;
     return pages.filter((page) => page.problem);
@@ -58,7 +60,7 @@ class Trace extends Part {
   /** @param {string} name @param {string} value */
   setFilter(name, value) {
     this.filter[name] = name === 'status' ? value.trim().toLowerCase() : value.trim();
-    Object.assign(this, { paused: false, isCollecting: false, rows: [], dropped: 0 });
+    Object.assign(this, { paused: false, isCollecting: false, rows: [], dropped: 0, hasGap: false });
     this.requestUpdate();
     this.poll.now();
   }
@@ -75,6 +77,7 @@ class Trace extends Part {
       <div class="stack">
         ${errorNote(this.poll.failure)}
         ${this.poll.value?.map((page) => note(`Cannot trace ${page.machine}: ${page.problem}`, 'warn'))}
+        ${this.hasGap ? note('The trace was interrupted, so some requests may be missing.', 'warn') : nothing}
         ${this.dropped > 0 ? note(`Dropped ${count(this.dropped, 'request')}. Use a filter to see fewer.`, 'warn') : nothing}
         ${this.poll.failure && this.rows.length === 0 ? nothing : html`<section class="card" aria-label="Requests">${this.table()}</section>`}
       </div>`;

@@ -64,8 +64,15 @@ final class HealthLog {
         running.add(id);
         dueNanos.remove(id);
         String name = reported.remove(id);
-        if (name != null && !reported.containsValue(name)) {
-            LOG.info("{} is healthy again", name);
+        if (name != null) {
+            // Any other node of the machine that stays unhealthy is now reported by itself.
+            reported.forEach((other, its) -> {
+                if (its.equals(name)) {
+                    dueNanos.remove(other);
+                }
+            });
+            reported.values().removeIf(name::equals);
+            LOG.info("{} is available again", name);
         }
     }
 

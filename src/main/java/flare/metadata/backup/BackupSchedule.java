@@ -37,7 +37,9 @@ import org.slf4j.LoggerFactory;
  */
 public final class BackupSchedule {
     private static final Logger LOG = LoggerFactory.getLogger(BackupSchedule.class);
-    private static final DateTimeFormatter TIME =
+
+    /** The format of the time in a file name. */
+    public static final DateTimeFormatter TIME =
             DateTimeFormatter.ofPattern("uuuuMMdd'T'HHmmss'Z'", Locale.ROOT).withZone(ZoneOffset.UTC);
 
     /** The default directory, on each disk. */

@@ -140,10 +140,11 @@ public final class Snapshots implements StateMachineStorage {
      */
     public SnapshotDigests verify(Unfinished unfinished) throws IOException {
         Path temporary = unfinished.directory;
+        DurableFiles.syncTree(temporary);
         SnapshotDigests.Written written = SnapshotDigests.write(temporary, Optional.ofNullable(latest));
         unfinished.state.check(temporary, unfinished.position, written.files());
         rereadSome(temporary, written);
-        DurableFiles.syncTree(temporary);
+        DurableFiles.sync(temporary);
         return written.digests();
     }
 

@@ -99,7 +99,12 @@ final class LocalPeers implements Peers {
             peers.beacon.start();
             return peers;
         } catch (IOException | RuntimeException | Error e) {
+            // Wait even after an interrupt, so that the directories are unlocked when this method returns.
+            boolean interrupted = Thread.interrupted();
             slots.close(slot -> true);
+            if (interrupted) {
+                Thread.currentThread().interrupt();
+            }
             throw e;
         }
     }

@@ -208,7 +208,8 @@ final class PeerSlots {
         synchronized (this) {
             closed = true;
         }
-        long deadline = System.nanoTime() + CLOSE_LIMIT.toNanos();
+        // The last snapshot of the only peer may be the only copy of some entries.
+        long deadline = System.nanoTime() + (hasDisks() ? CLOSE_LIMIT.toNanos() : Long.MAX_VALUE / 2);
         List<PeerSlot> closing = slots.stream().filter(which).toList();
         slots.removeAll(closing);
         closing.forEach(PeerSlot::drop);

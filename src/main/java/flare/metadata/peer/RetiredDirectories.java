@@ -22,6 +22,7 @@ public final class RetiredDirectories {
 
     private static final Logger LOG = LoggerFactory.getLogger(RetiredDirectories.class);
     private static final String KEPT = "meta.retired-";
+    static final String BEFORE_RESTORE = KEPT + "before-restore-";
     private static final String LATEST = "meta.removed";
     private static final DateTimeFormatter TIME =
             DateTimeFormatter.ofPattern("yyyyMMdd'T'HHmmss.SSS'Z'", Locale.ROOT).withZone(ZoneOffset.UTC);
@@ -70,7 +71,9 @@ public final class RetiredDirectories {
         }
         try (Stream<Path> siblings = Files.list(parent)) {
             return siblings.anyMatch(
-                    sibling -> String.valueOf(sibling.getFileName()).startsWith(KEPT) && PeerRecord.existsIn(sibling));
+                    sibling -> String.valueOf(sibling.getFileName()).startsWith(KEPT)
+                            && !String.valueOf(sibling.getFileName()).startsWith(BEFORE_RESTORE)
+                            && PeerRecord.existsIn(sibling));
         }
     }
 }

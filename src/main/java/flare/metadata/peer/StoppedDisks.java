@@ -7,6 +7,7 @@ import flare.metadata.files.PeerRecord.Origin;
 import flare.metadata.files.RestoreRecord;
 import flare.util.io.DurableFiles;
 import flare.util.io.IoReason;
+import flare.util.io.MetadataDirsRecord;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;
@@ -50,6 +51,10 @@ public final class StoppedDisks implements Closeable {
     }
 
     private final List<Path> disks = new ArrayList<>();
+
+    /** The metadata directories that may hold a peer of this server, but are not locked. */
+    private final List<Path> unchecked = new ArrayList<>();
+
     private final List<Closeable> locks = new ArrayList<>();
     private final List<String> warnings = new ArrayList<>();
     private Optional<Origin> restored = Optional.empty();
@@ -70,10 +75,43 @@ public final class StoppedDisks implements Closeable {
                     stopped.warn(disk + " is missing or unreadable");
                 }
             }
+            for (Path disk : stopped.disks()) {
+                stopped.addMetadataDirs(disk);
+            }
             return stopped;
         } catch (IOException | RuntimeException e) {
             stopped.close();
             throw e;
+        }
+    }
+
+    private void addMetadataDirs(Path disk) throws IOException {
+        MetadataDirsRecord recorded;
+        Optional<String> cluster;
+        try {
+            recorded = MetadataDirsRecord.read(disk);
+            cluster = MetadataImport.clusterOfDataNode(disk);
+        } catch (IOException e) {
+            warn("Cannot read the records on " + disk + ": " + IoReason.of(e));
+            return;
+        }
+        for (Path directory : recorded.directories()) {
+            boolean isForeign = FoundPeer.in(directory.resolve(META))
+                    .origin()
+                    .flatMap(origin ->
+                            cluster.filter(own -> !own.equals(origin.cluster().toString())))
+                    .isPresent();
+            if (isForeign || disks.contains(directory) || unchecked.contains(directory)) {
+                continue;
+            }
+            // A disk at another path may be a copy, whose restore must not change the original server.
+            if (disks.contains(recorded.disk()) && MetadataDirsRecord.isMarked(directory)) {
+                add(directory);
+            } else {
+                unchecked.add(directory);
+                warn("The server has also kept metadata in " + directory
+                        + ". If that still exists, mount it and list it too.");
+            }
         }
     }
 
@@ -90,11 +128,14 @@ public final class StoppedDisks implements Closeable {
         }
     }
 
-    /** Returns the metadata directories that a restore would retire, except for unused ones. */
+    /** Returns the metadata directories that a restore would supersede, except for those known to be unused. */
     public List<Path> usedPeerDirectories() {
-        return disks.stream()
+        return Stream.concat(
+                        disks.stream()
+                                .filter(disk ->
+                                        !FoundPeer.in(disk.resolve(META)).isUnused()),
+                        unchecked.stream())
                 .map(disk -> disk.resolve(META))
-                .filter(directory -> !FoundPeer.in(directory).isUnused())
                 .toList();
     }
 
@@ -243,7 +284,7 @@ public final class StoppedDisks implements Closeable {
         }
         // Do not use the name for replaced peers, because the server eventually deletes such a directory.
         Path retired =
-                disk.resolve("meta.retired-before-restore-" + Instant.now().toEpochMilli());
+                disk.resolve(RetiredDirectories.BEFORE_RESTORE + Instant.now().toEpochMilli());
         DurableFiles.rename(disk.resolve(META), retired);
         return Optional.of(retired);
     }

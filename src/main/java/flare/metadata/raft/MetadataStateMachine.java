@@ -121,6 +121,7 @@ final class MetadataStateMachine extends BaseStateMachine {
     private final Snapshots snapshots = new Snapshots();
     private final AppliedIndex applied = new AppliedIndex();
     private volatile long applyThreadId;
+    private volatile boolean isTakingSnapshot;
 
     MetadataStateMachine(LiveState live, LogClock clock, SnapshotPace pace, Host host) {
         this.live = live;
@@ -136,6 +137,10 @@ final class MetadataStateMachine extends BaseStateMachine {
 
     /** Returns the CPU time of the apply thread, which stands still while the thread hangs. It is -1 if unknown. */
     long applyCpuNanos() {
+        if (isTakingSnapshot) {
+            // The thread waits for a flush, which may be slow. A hung disk also stalls the log.
+            return System.nanoTime();
+        }
         ThreadMXBean threads = ManagementFactory.getThreadMXBean();
         return applyThreadId > 0 && threads.isThreadCpuTimeSupported() ? threads.getThreadCpuTime(applyThreadId) : -1;
     }
@@ -197,6 +202,7 @@ final class MetadataStateMachine extends BaseStateMachine {
     }
 
     private void takeSnapshot(Position position) throws IOException {
+        isTakingSnapshot = true;
         try {
             if (host.isStopping()) {
                 taker.finish(live.state());
@@ -210,6 +216,8 @@ final class MetadataStateMachine extends BaseStateMachine {
             throw snapshotFailed(position, new IOException(e.getMessage(), e));
         } catch (IOException e) {
             throw snapshotFailed(position, e);
+        } finally {
+            isTakingSnapshot = false;
         }
     }
 

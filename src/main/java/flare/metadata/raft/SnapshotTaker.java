@@ -41,9 +41,7 @@ final class SnapshotTaker {
 
     /** Returns once a snapshot of the current state is published. */
     void finish(ReplicatedState state) throws IOException {
-        if (pending.isPresent()) {
-            publish();
-        }
+        discard();
         if (hasChanged(state)) {
             snapshots.take(state);
         }

@@ -60,8 +60,9 @@ final class StallWatch implements Closeable {
         this.onHang = onHang;
     }
 
-    void start() {
-        var unused = timer.scheduleWithFixedDelay(this::check, 0, PERIOD.toMillis(), TimeUnit.MILLISECONDS);
+    /** @param patience the factor by which all limits are extended */
+    void start(int patience) {
+        var unused = timer.scheduleWithFixedDelay(this::check, 0, patience * PERIOD.toMillis(), TimeUnit.MILLISECONDS);
     }
 
     boolean isStalled() {

@@ -6,6 +6,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import org.rocksdb.BlockBasedTableConfig;
+import org.rocksdb.BloomFilter;
 import org.rocksdb.Options;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.SstFileReader;
@@ -19,7 +21,10 @@ public final class TableCheck {
 
     /** Throws {@link DamagedStateException} if a table file among {@code files} has a block with a wrong checksum. */
     public static void read(Path directory, Collection<String> files) throws IOException {
-        try (Options options = new Options()) {
+        try (BloomFilter filter = new BloomFilter();
+                Options options = new Options()) {
+            // verifyChecksum skips the partitions of a filter. With a filter policy, opening the table reads them.
+            options.setTableFormatConfig(new BlockBasedTableConfig().setFilterPolicy(filter));
             for (String file : files) {
                 if (file.endsWith(TABLE)) {
                     readTable(directory.resolve(file), options);

@@ -4,8 +4,11 @@ import flare.config.DataSettings;
 import flare.data.disk.Disk;
 import flare.util.DaemonThreads;
 import flare.util.io.DiskSet;
+import flare.util.io.IoReason;
+import flare.util.io.MetadataDirsRecord;
 import flare.util.io.SpaceReserve;
 import flare.util.io.Volume;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -25,6 +28,7 @@ public final class MetadataDisks implements DiskSet, AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(MetadataDisks.class);
 
+    private final long startedNanos = System.nanoTime();
     private final DiskSet data;
     private final List<Path> directories;
     private final Map<Integer, Disk> present = new ConcurrentSkipListMap<>();
@@ -60,6 +64,10 @@ public final class MetadataDisks implements DiskSet, AutoCloseable {
             listeners.forEach(Runnable::run);
         } else if (!Files.isDirectory(directory) || !Files.isWritable(directory)) {
             report(directory, "is missing or not writable. Mount its disk, or create it for the server's user");
+        } else if (mayBeMountedLate(directory)) {
+            report(
+                    directory,
+                    "was in use, but is empty now. Mount its disk, or wait until Flare accepts it as a new one");
         } else if (admit(new Disk(index, directory, Volume.of(directory), System.nanoTime(), true))) {
             problems.remove(directory);
             reserve.create();
@@ -76,9 +84,32 @@ public final class MetadataDisks implements DiskSet, AutoCloseable {
         boolean isAdmitted =
                 isTrial || healthy().stream().noneMatch(other -> other.volume().equals(disk.volume()));
         if (isAdmitted) {
+            dataDisks.forEach(dataDisk -> record(dataDisk, disk.directory()));
             present.put(disk.index(), disk);
         }
         return isAdmitted;
+    }
+
+    private boolean mayBeMountedLate(Path directory) {
+        return System.nanoTime() - startedNanos < gracePeriod().toNanos()
+                && !MetadataDirsRecord.isMarked(directory)
+                && data.healthy().stream().anyMatch(disk -> isRecorded(disk, directory));
+    }
+
+    private static boolean isRecorded(Disk dataDisk, Path directory) {
+        try {
+            return MetadataDirsRecord.read(dataDisk.directory()).directories().contains(directory);
+        } catch (IOException e) {
+            return false;
+        }
+    }
+
+    private static void record(Disk dataDisk, Path directory) {
+        try {
+            MetadataDirsRecord.add(dataDisk.directory(), directory);
+        } catch (IOException e) {
+            LOG.warn("Cannot record {} on the disk {}: {}", directory, dataDisk.directory(), IoReason.of(e));
+        }
     }
 
     private void report(Path directory, String reason) {

@@ -65,6 +65,9 @@ public final class World {
     public final List<MemoryNode> nodes = new ArrayList<>();
     public final BlockingMetadata blockingMetadata;
     public long nowNanos;
+
+    /** Data nodes that take the place of those in memory. */
+    final Map<NodeId, DataNode> realNodes = new HashMap<>();
     /** The amount by which the leader's wall clock was set back. */
     public long setBackMillis;
 
@@ -127,6 +130,9 @@ public final class World {
         return new DataNodes() {
             @Override
             public Optional<DataNode> find(NodeId node) {
+                if (realNodes.containsKey(node)) {
+                    return Optional.of(realNodes.get(node));
+                }
                 return node.value() <= nodes.size() ? Optional.of(node(node.value())) : Optional.empty();
             }
 

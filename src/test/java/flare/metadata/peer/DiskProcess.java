@@ -200,7 +200,7 @@ public final class DiskProcess implements AutoCloseable {
                 .orElseThrow();
     }
 
-    private FaultyState state(int disk) {
+    FaultyState state(int disk) {
         return Objects.requireNonNull(states.get(disks.directories().get(disk)));
     }
 

@@ -11,14 +11,18 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /** A state on RocksDB whose disk a test can make fail, hang or lag. */
 final class FaultyState implements ReplicatedState {
 
     private final ReplicatedState state;
     private final CountDownLatch released = new CountDownLatch(1);
+    final AtomicInteger checks = new AtomicInteger();
+    volatile CompletableFuture<Boolean> mayCheck = CompletableFuture.completedFuture(true);
     private volatile boolean broken;
     private volatile boolean hanging;
     private volatile long delayMillis;
@@ -41,6 +45,7 @@ final class FaultyState implements ReplicatedState {
 
     void release() {
         released.countDown();
+        mayCheck.complete(true);
     }
 
     private void access(long waitMillis) throws IOException {
@@ -101,6 +106,8 @@ final class FaultyState implements ReplicatedState {
 
     @Override
     public void check(Path checkpoint, Position position, Collection<String> files) throws IOException {
+        checks.incrementAndGet();
+        mayCheck.join();
         state.check(checkpoint, position, files);
     }
 

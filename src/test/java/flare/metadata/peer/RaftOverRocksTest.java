@@ -2,6 +2,7 @@ package flare.metadata.peer;
 
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import flare.metadata.ClusterSettings;
@@ -127,15 +128,16 @@ class RaftOverRocksTest {
             starting.interrupt();
             return RocksState.open(state, new Store.Memory(1 << 20, 1 << 20));
         };
-        RaftMetadata metadata = RaftMetadata.start(
-                system,
-                options(),
-                new RatisNode.Replicated(opener, Clock.systemUTC(), RaftTransport.plain()),
-                failure -> {
-                    throw new AssertionError(failure);
-                });
+        assertThatThrownBy(() -> RaftMetadata.start(
+                        system,
+                        options(),
+                        new RatisNode.Replicated(opener, Clock.systemUTC(), RaftTransport.plain()),
+                        failure -> {
+                            throw new AssertionError(failure);
+                        }))
+                .hasMessageContaining("Interrupted");
+
         assertThat(Thread.interrupted()).isTrue();
-        metadata.close();
         start().close();
     }
 

@@ -96,7 +96,7 @@ public class SinglePeerTest {
         for (int i = 1; i <= 60; i++) {
             create(metadata, i).get(10, SECONDS);
         }
-        assertThat(snapshots()).hasSizeBetween(1, 2);
+        await().untilAsserted(() -> assertThat(snapshots()).hasSizeBetween(1, 2));
         states().forget();
         cluster.stop(PEER);
 
@@ -234,8 +234,9 @@ public class SinglePeerTest {
         states().damage();
 
         assertThatThrownBy(() -> find(metadata, 1)).hasRootCauseMessage("block checksum mismatch");
-        assertThat(cluster.failures.get(PEER)).hasMessageContaining("block checksum mismatch");
         assertThat(metadata.status().leadingTerm()).isEmpty();
+        await().untilAsserted(
+                        () -> assertThat(cluster.failures.get(PEER)).hasMessageContaining("block checksum mismatch"));
     }
 
     @Test

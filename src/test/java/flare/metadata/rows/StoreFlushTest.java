@@ -1,6 +1,7 @@
 package flare.metadata.rows;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import flare.metadata.Command;
@@ -8,6 +9,7 @@ import flare.metadata.codec.Envelope;
 import flare.metadata.peer.SinglePeerTest;
 import flare.metadata.state.ReplicatedState.Position;
 import flare.metadata.state.RocksState;
+import flare.util.io.DurableFiles;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -41,6 +43,34 @@ class StoreFlushTest {
                     .pollInterval(Duration.ofMillis(200))
                     .ignoreExceptions()
                     .untilAsserted(() -> assertThat(appliedOnDisk(live)).isEqualTo(Store.MAX_ENTRIES_IN_MEMORY));
+        }
+    }
+
+    @Test
+    void theTableCheckFindsDamageInEveryBlock() throws Exception {
+        try (Store store = Store.open(directory, MEMORY);
+                WriteBatchWithIndex batch = new WriteBatchWithIndex()) {
+            for (int row = 0; row < 10_000; row++) {
+                batch.put(
+                        store.writeHandle(Family.META),
+                        ByteBuffer.allocate(4).putInt(row).array(),
+                        new byte[1]);
+            }
+            store.write(batch, Set.of());
+            store.flush();
+        }
+        Path table = DurableFiles.files(directory).stream()
+                .filter(file -> file.toString().endsWith(".sst"))
+                .findAny()
+                .orElseThrow();
+        byte[] intact = Files.readAllBytes(table);
+
+        for (int offset = 0; offset < intact.length - 100; offset += 500) {
+            byte[] damaged = intact.clone();
+            damaged[offset] ^= 1;
+            Files.write(table, damaged);
+            assertThatThrownBy(() -> TableCheck.readAll(directory), "offset %d of %d", offset, intact.length)
+                    .isInstanceOf(DamagedStateException.class);
         }
     }
 

@@ -7,9 +7,11 @@ import static org.awaitility.Awaitility.await;
 import flare.config.Settings;
 import flare.testing.ManualDisks;
 import flare.util.io.DiskSet;
+import flare.util.io.MetadataDirsRecord;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -38,6 +40,22 @@ class MetadataDisksTest {
             Files.move(first, root.resolve("gone"));
             await().until(() -> inUse(disks).equals(List.of(second)));
             assertThat(first).doesNotExist();
+        }
+    }
+
+    @Test
+    void anEmptyMountPointIsNotUsedDuringTheGracePeriod() throws IOException {
+        Path ssd = Files.createDirectory(root.resolve("ssd"));
+        ManualDisks data = ManualDisks.create(root, 2);
+        data.setGracePeriod(Duration.ofHours(1));
+        MetadataDirsRecord.add(data.directories().get(1), ssd);
+        Files.move(ssd, root.resolve("unmounted"));
+        Files.createDirectory(ssd);
+
+        try (MetadataDisks disks =
+                new MetadataDisks(data, List.of(ssd), Settings.load("").data())) {
+            assertThat(disks.problems().toString()).contains("is empty now");
+            assertThat(ssd).isEmptyDirectory();
         }
     }
 

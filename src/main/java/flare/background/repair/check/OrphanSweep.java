@@ -62,9 +62,9 @@ public final class OrphanSweep implements Worker {
     static final int MAX_TIMEOUTS = 40;
 
     private static final Duration RESUME_LIMIT = Duration.ofMinutes(1);
-    private static final Duration LONG_PASS = Duration.ofMinutes(1);
+    private static final Duration DEFAULT_INTERVAL = Duration.ofHours(1);
 
-    /** Long passes start this many times their duration apart. */
+    /** With the default interval, long passes start this many times their duration apart. */
     private static final int PERIOD_FACTOR = 10;
 
     private static final class Visit {
@@ -200,16 +200,16 @@ public final class OrphanSweep implements Worker {
         nodesLeft.clear();
         withOrphans.clear();
         skipped.clear();
-        copies = 0;
         pass = new SweepCounts();
         passBeganNanos = nanoTime.getAsLong();
-        Optional<SavedScan.Position> position = saved.flatMap(scan -> scan.begin(""));
-        for (Query.NodeUsage usage : metadata.read(new Query.ListNodes())) {
-            if (serves(usage.node())) {
-                nodesLeft.add(new Visit(usage));
-                copies += usage.copies();
-            }
-        }
+        List<Visit> visits = metadata.read(new Query.ListNodes()).stream()
+                .filter(usage -> serves(usage.node()))
+                .map(Visit::new)
+                .toList();
+        Optional<SavedScan.Position> position = saved.flatMap(
+                scan -> scan.begin(visits.stream().map(Visit::node).toList().toString()));
+        nodesLeft.addAll(visits);
+        copies = visits.stream().mapToLong(visit -> visit.usage.copies()).sum();
         nextPassNanos = nanoTime.getAsLong() + settings.orphanInterval().toNanos();
         position.filter(this::isRecent).ifPresent(this::resume);
         advancePhaseIfDone();
@@ -238,7 +238,8 @@ public final class OrphanSweep implements Worker {
 
     /** Saves the position if all nodes with lower ids are done. */
     private void save(Visit visit) {
-        if (nodesLeft.stream().allMatch(other -> other.node().compareTo(visit.node()) > 0)) {
+        if (skipped.isEmpty()
+                && nodesLeft.stream().allMatch(other -> other.node().compareTo(visit.node()) > 0)) {
             Map<String, Long> numbers = new HashMap<>(pass.toNumbers());
             numbers.put("node", (long) visit.node().value());
             numbers.put("expected", visit.expected);
@@ -396,7 +397,7 @@ public final class OrphanSweep implements Worker {
         }
         saved.ifPresent(SavedScan::end);
         long tookNanos = nanoTime.getAsLong() - passBeganNanos;
-        if (settings.hasDiskBudgets() && tookNanos > LONG_PASS.toNanos()) {
+        if (settings.hasDiskBudgets() && settings.orphanInterval().equals(DEFAULT_INTERVAL)) {
             nextPassNanos = passBeganNanos + Math.max(settings.orphanInterval().toNanos(), PERIOD_FACTOR * tookNanos);
         }
         limitLifted = false;

@@ -3,6 +3,7 @@ package flare.background.repair.check;
 import flare.background.repair.copies.ScrubPass;
 import flare.config.RepairSettings;
 import flare.config.ScrubSettings;
+import flare.model.ByteSize;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
@@ -18,6 +19,12 @@ final class ScrubPace {
     static final int MAX_CATCH_UP = 4;
     /** A timestamp that is more than this far in the future is ignored, because it came from a wrong clock. */
     private static final long MAX_AHEAD_MILLIS = Duration.ofHours(1).toMillis();
+
+    /** A pass stops yielding if it is this fraction of its work behind schedule. */
+    private static final double ALLOWED_LAG = 0.1;
+
+    /** Any other floor was set by the operator, and must hold. */
+    private static final ByteSize DEFAULT_FLOOR = ByteSize.mebibytes(8);
 
     private static final int PAUSE_FACTOR = 3;
     private static final Duration MAX_PAUSE = Duration.ofSeconds(20);
@@ -58,11 +65,21 @@ final class ScrubPace {
      * Returns the minimum pause after a step. It grows with the step's duration, so a scheduled pass slows down if clients
      * or seeks keep the disks busy.
      */
-    Duration minimumPause(ScrubState state, Duration took, boolean isRebuilding, long nowMillis) {
-        if (!repair.hasDiskBudgets() || state.manual() || (isLate(state, nowMillis) && !isRebuilding)) {
+    Duration minimumPause(ScrubState state, long heldCopies, Duration took, boolean isRebuilding, long nowMillis) {
+        if (!repair.hasDiskBudgets()
+                || !settings.floor().equals(DEFAULT_FLOOR)
+                || state.manual()
+                || isOverdue(state, nowMillis)) {
             return Duration.ZERO;
         }
-        return isRebuilding ? MAX_PAUSE : Collections.min(List.of(took.multipliedBy(PAUSE_FACTOR), MAX_PAUSE));
+        if (isRebuilding) {
+            return MAX_PAUSE;
+        }
+        double workLeft = 1 - (double) state.pass().copies() / Math.max(1, heldCopies);
+        double timeLeft = (double) (state.pass().startedMillis() + plannedMillis() - nowMillis) / plannedMillis();
+        return workLeft > timeLeft + ALLOWED_LAG
+                ? Duration.ZERO
+                : Collections.min(List.of(took.multipliedBy(PAUSE_FACTOR), MAX_PAUSE));
     }
 
     /**

@@ -176,7 +176,8 @@ final class ScrubWorker implements Worker {
         }
         long tookNanos = clocks.nanoTime().getAsLong() - beganNanos;
         long pauseNanos = (long) (1e9 * found.bytes() / rate) - tookNanos;
-        Duration minimum = pace.minimumPause(now, Duration.ofNanos(tookNanos), held.leaving < leavingBefore, nowMillis);
+        Duration minimum = pace.minimumPause(
+                now, held.copies, Duration.ofNanos(tookNanos), held.leaving < leavingBefore, nowMillis);
         leavingBefore = held.leaving;
         return new Step.Paced(Duration.ofNanos(Math.max(minimum.toNanos(), pauseNanos)));
     }

@@ -123,6 +123,7 @@ public final class Copier {
     private final CopyRemoval removal;
     private final PullTargets pullTargets;
     private final Pulls pulls;
+    private final TransferQueue transfers;
     private final CopyTargets targets;
     private final CopyPlanner planner;
     private final CopyChecks checks;
@@ -147,6 +148,7 @@ public final class Copier {
         this.checks = new CopyChecks(metadata, dataNodes);
         this.badCopies =
                 new BadCopyHandler(metadata, new CopyVerifier(dataNodes, sources.healthy, 1, settings.callTimeout()));
+        this.transfers = new TransferQueue(settings);
         this.term = term;
     }
 
@@ -191,14 +193,14 @@ public final class Copier {
             List<Planned> planned, Function<Planned, Optional<PlannedPull>> elsewhere, Map<NodeId, NodeInfo> nodes) {
         List<Result> results = new ArrayList<>();
         List<Started> started = new ArrayList<>();
-        TransferQueue queue = new TransferQueue(settings);
+        transfers.beginStep();
         Optional<FlareException> unknown = Optional.empty();
         for (Planned one : planned) {
             try {
                 Optional<PlannedPull> plan = planner.awaitPlan(one).or(() -> elsewhere.apply(one));
                 if (plan.isPresent()) {
                     CrashPoint.COPY_PLANNED.reached();
-                    started.add(pulls.begin(plan.get(), queue, nodes));
+                    started.add(pulls.begin(plan.get(), transfers, nodes));
                 } else {
                     results.add(Result.failure(one.chunk(), HealTargets.noTarget(one.chunk())));
                 }
@@ -228,6 +230,8 @@ public final class Copier {
                     pulled,
                     metadata.start(new Command.CommitCopy(plan.chunk().id(), plan.target(), plan.generation()))));
         } catch (FlareException | DataNodeException | Reconstructions.RefusedException e) {
+            // After a timeout, the transfer may still be queued. It must not start without its PENDING row.
+            started.pull().toCompletableFuture().cancel(false);
             targets.failed(plan.chunk().id(), plan.target(), e);
             results.add(unrecorded(plan, plan.chunk().nodes(), e));
         }

@@ -40,8 +40,6 @@ final class Evacuation {
     /** Minimum backoff after a scan that could not move some copies, as a multiple of the repair interval. */
     private static final int BLOCKED_INTERVALS = 5;
 
-    private static final String URGENT = "urgent";
-
     private final BlockingMetadata metadata;
     private final Copier copier;
     private final UnrecoverableShards unrecoverableShards;
@@ -118,20 +116,29 @@ final class Evacuation {
             backoff.startWalk(snapshot);
             unreachableSources.clear();
             urgentOnly &= !lost.isEmpty();
-            saved.begin(new TreeSet<>(lost).toString()).ifPresent(position -> {
-                after = Optional.of(position.after());
-                urgentOnly = position.number(URGENT) == 1;
-                // Avoid a backoff before the next scan, which covers the skipped part.
-                changedInWalk++;
-            });
         }
-        saved.reached(after, Map.of(URGENT, urgentOnly ? 1L : 0L));
+        // Each leader repeats the urgent scan, which also finds the data that cannot be rebuilt.
+        if (!urgentOnly) {
+            resumeOrSave();
+        }
         int enough = trimming ? wantedCopies() : Integer.MAX_VALUE;
         Moved moved = backoff.timed(() -> scanPage(snapshot, enough));
         if (atEnd) {
             endWalk();
         }
         return moved;
+    }
+
+    private void resumeOrSave() {
+        if (after.isEmpty()) {
+            saved.begin(new TreeSet<>(lost).toString()).ifPresent(position -> {
+                after = Optional.of(position.after());
+                unrecoverableInWalk = unrecoverable.isPresent();
+                // Avoid a backoff before the next scan, which covers the skipped part.
+                changedInWalk++;
+            });
+        }
+        saved.reached(after, Map.of());
     }
 
     private static Set<NodeId> lost(List<Query.NodeUsage> usages) {

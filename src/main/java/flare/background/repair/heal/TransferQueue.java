@@ -15,7 +15,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 
 /**
- * Starts the transfers of one step within their budgets: one budget per disk, or one for the whole cluster. A transfer
+ * Starts transfers within their budgets: one budget per disk, or one for the whole cluster. A transfer
  * that waits for a busy disk does not delay those between other disks. Thread-safe.
  */
 final class TransferQueue {
@@ -49,18 +49,28 @@ final class TransferQueue {
 
     TransferQueue(RepairSettings settings) {
         this.settings = settings;
-        // The pause after each step enforces the cluster's rate. Here it only spreads the transfers, to avoid bursts.
         this.cluster = new Budget(settings.parallel(), 2.0 * settings.rate().bytes());
     }
 
-    /** Runs a transfer that reads {@code bytes} on each source, and writes as many on the target. */
+    /** The pause after each step enforces the cluster's rate. This class only spreads a step's transfers, to avoid bursts. */
+    synchronized void beginStep() {
+        cluster.nextStartNanos = System.nanoTime();
+    }
+
+    /** Runs a transfer that reads {@code bytes} on each source and writes as many on the target, unless it is canceled first. */
     <T> CompletionStage<T> submit(NodeId target, List<NodeId> sources, long bytes, Supplier<CompletionStage<T>> work) {
         Transfer transfer = enqueue(target, sources, bytes);
-        CompletionStage<T> result = transfer.start
-                .thenCompose(due -> work.get())
+        CompletableFuture<T> result = new CompletableFuture<>();
+        var unused = transfer.start
+                .thenCompose(due -> result.isCancelled() ? result : work.get())
                 .whenComplete((value, failure) -> {
                     release(transfer);
                     startWaiting();
+                    if (failure == null) {
+                        result.complete(value);
+                    } else {
+                        result.completeExceptionally(failure);
+                    }
                 });
         startWaiting();
         return result;

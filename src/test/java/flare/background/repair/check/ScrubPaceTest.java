@@ -46,17 +46,19 @@ class ScrubPaceTest {
     }
 
     @Test
-    void withBudgetsPerDiskAScheduledPassYieldsUntilItIsLate() {
+    void withBudgetsPerDiskAScheduledPassYieldsUntilItFallsBehind() {
         Settings settings = Settings.load("flare.disks = /mnt/d1, flare.scrub.period = 7d");
         ScrubPace yielding = new ScrubPace(settings.scrub(), settings.repair());
         Duration took = Duration.ofSeconds(1);
 
-        assertThat(yielding.minimumPause(begun, took, false, START)).hasSeconds(3);
-        assertThat(yielding.minimumPause(begun, took, true, START + PERIOD)).hasSeconds(20);
-        assertThat(yielding.minimumPause(begun, took, false, START + PERIOD)).isZero();
-        assertThat(yielding.minimumPause(fresh.begin(START, 7), took, true, START))
+        assertThat(yielding.minimumPause(begun, 100, took, false, START)).hasSeconds(3);
+        assertThat(yielding.minimumPause(begun, 100, took, true, START + PERIOD))
+                .hasSeconds(20);
+        assertThat(yielding.minimumPause(begun, 100, took, false, START + PERIOD / 4))
                 .isZero();
-        assertThat(pace.minimumPause(begun, took, true, START)).isZero();
+        assertThat(yielding.minimumPause(fresh.begin(START, 7), 100, took, true, START))
+                .isZero();
+        assertThat(pace.minimumPause(begun, 100, took, true, START)).isZero();
     }
 
     @Test

@@ -6,6 +6,7 @@ import flare.config.Settings;
 import flare.model.NodeId;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -35,6 +36,19 @@ class TransferQueueTest {
     }
 
     @Test
+    void aCanceledTransferNeverStarts() {
+        TransferQueue queue = queue("flare.repair.parallel = 1");
+        submit(queue, 1, 2, 0);
+        submit(queue, 1, 2, 0).toCompletableFuture().cancel(false);
+
+        started.get(0).complete(true);
+
+        assertThat(started).hasSize(1);
+        submit(queue, 1, 2, 0);
+        assertThat(started).hasSize(2);
+    }
+
+    @Test
     void eachDiskHasItsOwnRate() {
         TransferQueue queue = queue("flare.repair.disk-rate = 1KiB");
         submit(queue, 1, 2, LARGE);
@@ -57,8 +71,8 @@ class TransferQueueTest {
         return new TransferQueue(Settings.load(DISKS + settings).repair());
     }
 
-    private void submit(TransferQueue queue, int target, int source, long bytes) {
-        var unused = queue.submit(new NodeId(target), List.of(new NodeId(source)), bytes, () -> {
+    private CompletionStage<Boolean> submit(TransferQueue queue, int target, int source, long bytes) {
+        return queue.submit(new NodeId(target), List.of(new NodeId(source)), bytes, () -> {
             CompletableFuture<Boolean> running = new CompletableFuture<>();
             started.add(running);
             return running;
