@@ -109,9 +109,13 @@ const SCREENS = {
   work: {
     load: () => import('./screens/work.js'),
     show: () => html`<flare-work></flare-work>`,
-    place: 'work', },
-trace: {
-load: () => import('./screens/trace.js'), show: () => html`<flare-trace></flare-trace>`, place: 'trace' },
+    place: 'work',
+  },
+  trace: {
+    load: () => import('./screens/trace.js'),
+    show: () => html`<flare-trace></flare-trace>`,
+    place: 'trace',
+  },
 };
 
 /** @type {{ name: string, label: string, icon: import('./parts/icon.js').IconName, needs?: "administrator" | "ownKeys" }[]} */
@@ -123,7 +127,7 @@ const PLACES = [
   { name: 'nodes', label: 'Nodes', icon: 'nodes', needs: 'administrator' },
   { name: 'work', label: 'Jobs', icon: 'work', needs: 'administrator' },
   { name: 'trace', label: 'Trace', icon: 'search', needs: 'administrator' },
-{ name: 'keys', label: 'My keys', icon: 'key', needs: 'ownKeys' },
+  { name: 'keys', label: 'My keys', icon: 'key', needs: 'ownKeys' },
 ];
 
 const THEMES = /** @type {const} */ ([

@@ -126,7 +126,8 @@ export function repair(status) {
     return '';
   }
   const heal = healWorker(status);
-  const left = status.rebuild?.secondsLeft || heal?.secondsLeft === null || heal === undefined ? '' : `, about ${duration(heal.secondsLeft)} left`;
+  const left =
+    status.rebuild?.secondsLeft || heal?.secondsLeft === null || heal === undefined ? '' : `, about ${duration(heal.secondsLeft)} left`;
   const healing = healsNothing(heal) ? 'Healing is waiting.' : `Healing is in progress${left}.`;
   const shards = status.stripes?.missingShards ?? 0;
   if (hasStripes(status)) {

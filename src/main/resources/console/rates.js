@@ -16,9 +16,9 @@ export const RATES = /** @type {const} */ ([
   ['requestsPerSecond', 'Requests per second', rounded],
   ['bytesInPerSecond', 'Received per second', (/** @type {number} */ value) => size(Math.round(value))],
   ['bytesOutPerSecond', 'Sent per second', (/** @type {number} */ value) => size(Math.round(value))],
-['requestMillis', 'Mean request time', (/** @type {number} */ value) => `${rounded(value)} ms`],
-['refusedPerSecond', 'Client errors per second', rounded],
-['failedPerSecond', 'Server errors per second', rounded],
+  ['requestMillis', 'Mean request time', (/** @type {number} */ value) => `${rounded(value)} ms`],
+  ['refusedPerSecond', 'Client errors per second', rounded],
+  ['failedPerSecond', 'Server errors per second', rounded],
 ]);
 
 /** @param {MetricsHistory | null | undefined} known @returns {Rate[]} empty if the server has no metrics history */
@@ -29,8 +29,16 @@ export function rates(known) {
   return RATES.flatMap(([name, title, shown]) => {
     const values = known.figures[name] ?? [];
     const last = values.findLast((value) => value !== null);
-    return values.length === 0 ? []
-      : [{ title, now: last === undefined || last === null ? 'None' : shown(last), span: duration(values.length * known.stepSeconds), values: downsample(values) }];
+    return values.length === 0
+      ? []
+      : [
+          {
+            title,
+            now: last === undefined || last === null ? 'None' : shown(last),
+            span: duration(values.length * known.stepSeconds),
+            values: downsample(values),
+          },
+        ];
   });
 }
 

@@ -68,10 +68,7 @@ public final class Logging {
         ConsoleAppender<ILoggingEvent> log = appender(context, "log", encoder(context, settings), target);
         log.addFilter(new WithoutUnlogged());
         if (settings.level() != LogSettings.Level.DEBUG) {
-            log.addFilter(new LocalPeerNoise());
-            if (hasDisks) {
-                log.addFilter(new DiskFailureNoise());
-            }
+            log.addFilter(new RaftNoise(hasDisks));
             log.addFilter(new LogRateLimiter(REPEAT_AFTER));
         }
         context.getLogger(Logger.ROOT_LOGGER_NAME).addAppender(log);

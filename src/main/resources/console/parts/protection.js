@@ -11,16 +11,16 @@ export function hasListedDisks(status) {
 
 /** Renders a tile for each data node, grouped by machine. @param {any} status the response of /admin/status */
 export function diskTiles(status) {
-const nodes = byMachine(status.nodes);
-const machines = [...new Set(nodes.map(machine))];
-return machines.map((name) => {
-  const title = machines.length > 1 ? `Disks of ${name}` : 'Disks';
-  const own = nodes.filter((node) => machine(node) === name);
-  return html`<section class="card" aria-label=${title}>
+  const nodes = byMachine(status.nodes);
+  const machines = [...new Set(nodes.map(machine))];
+  return machines.map((name) => {
+    const title = machines.length > 1 ? `Disks of ${name}` : 'Disks';
+    const own = nodes.filter((node) => machine(node) === name);
+    return html`<section class="card" aria-label=${title}>
       <header><h2>${title}</h2><a href="#/nodes">Manage</a></header>
       <ul class="disks">${own.map((node) => tile(node, nodes, status.nodesWithVoters.includes(node.id)))}</ul>
     </section>`;
-});
+  });
 }
 
 /** @param {any} node @param {any[]} nodes @param {boolean} voter */

@@ -31,8 +31,8 @@ class Trace extends Part {
   /** The newest requests first. @type {any[]} */
   rows = [];
   dropped = 0;
-hasGap = false;
-poll = new Poll(this, (signal) => this.follow(signal), 1);
+  hasGap = false;
+  poll = new Poll(this, (signal) => this.follow(signal), 1);
 
   firstUpdated() {
     document.title = 'Trace – Flare';
@@ -51,7 +51,7 @@ poll = new Poll(this, (signal) => this.follow(signal), 1);
       added.sort((one, other) => Date.parse(other.time) - Date.parse(one.time));
       this.rows = [...added, ...this.rows].slice(0, MAX_ROWS);
       this.dropped += pages.reduce((sum, page) => sum + page.dropped, 0);
-this.hasGap ||= pages.some((page) => page.started);
+      this.hasGap ||= pages.some((page) => page.started);
     }
     this.isCollecting = true;
     return pages.filter((page) => page.problem);

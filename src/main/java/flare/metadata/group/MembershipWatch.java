@@ -45,6 +45,7 @@ public final class MembershipWatch implements Closeable {
     private static final Logger LOG = LoggerFactory.getLogger(MembershipWatch.class);
     private static final Duration PERIOD = Duration.ofMillis(500);
     private static final int SILENT_PERIODS = 10;
+    private static final Duration QUIET_TIME = Duration.ofSeconds(15);
     /** The time to wait for a leader that can tell whether this peer was removed from the group. */
     private static final Duration REMOVAL_CHECK_TIMEOUT = Duration.ofSeconds(5);
 
@@ -56,6 +57,7 @@ public final class MembershipWatch implements Closeable {
     private volatile boolean joining;
     private boolean addressRecorded;
     private int silent;
+    private long succeededNanos = System.nanoTime();
     private String lastProblem = "";
 
     public MembershipWatch(Own own, GroupAdmin group, Events events, boolean joining) {
@@ -90,13 +92,16 @@ public final class MembershipWatch implements Closeable {
                 silent = 0;
                 checkMembership();
             }
+            succeededNanos = System.nanoTime();
         } catch (IOException | RuntimeException e) {
             String problem = e instanceof FlareException ? String.valueOf(e.getMessage()) : e.toString();
-            // Closing the peer makes a running check fail.
-            if (!timer.isShutdown() && !problem.equals(lastProblem)) {
+            // A check also fails if the peer is closing, and a join if it meets an election or another join.
+            boolean isExpected =
+                    timer.isShutdown() || (joining && System.nanoTime() - succeededNanos < QUIET_TIME.toNanos());
+            if (!isExpected && !problem.equals(lastProblem)) {
                 LOG.warn("Cannot check the Raft group's membership, retrying: {}", problem);
+                lastProblem = problem;
             }
-            lastProblem = problem;
         }
     }
 

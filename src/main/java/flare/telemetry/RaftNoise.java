@@ -6,12 +6,13 @@ import ch.qos.logback.core.filter.Filter;
 import ch.qos.logback.core.spi.FilterReply;
 import java.util.List;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
- * Drops the messages that follow from the failure of a disk in {@code flare.disks}, or from the replacement of its Raft
- * peer. Flare logs one line for the disk and one for the peer itself. Messages that match no rule are kept.
+ * Drops the warnings that Ratis logs for routine events, and those that follow from a failure that Flare logs itself.
+ * Messages that match no rule are kept.
  */
-final class DiskFailureNoise extends Filter<ILoggingEvent> {
+final class RaftNoise extends Filter<ILoggingEvent> {
 
     /**
      * @param logger a prefix of the logger's name
@@ -25,12 +26,24 @@ final class DiskFailureNoise extends Filter<ILoggingEvent> {
 
     private static final String RATIS = "org.apache.ratis.";
     private static final String GRPC = RATIS + "grpc.";
-    private static final String SAME_PROCESS = "^([^~@\\s]+)(~\\p{XDigit}{8})?@group-\\w+->\\1(~\\p{XDigit}{8})?";
 
-    private static final List<Rule> RULES = List.of(
-            // A peer has stopped.
-            new Rule(GRPC, "CANCELLED: client cancelled|is already CLOSED"),
-            new Rule(GRPC, SAME_PROCESS + "-AppendLogResponseHandler: Failed appendEntries.*Connection refused"),
+    private static final List<Rule> ROUTINE = List.of(
+            // A stream has ended, because the leader has changed or a peer is closing.
+            new Rule(
+                    GRPC,
+                    "CANCELLED|is interrupted|is already CLOSED|Follower failed \\(request=null|Timed out gracefully"),
+            // A follower is catching up.
+            new Rule(GRPC, "received INCONSISTENCY reply"),
+            // While a listener is promoted, Ratis 3.3 lists it twice and fails requests for the group's status.
+            new Rule(GRPC, "^Failed to groupInfo: .*Found duplicated element"),
+            // The caller gets this error too, and retries or reports it.
+            new Rule(GRPC, "^Failed to setConfiguration: "));
+
+    /** With {@code flare.disks}, Flare logs one line for a failed disk or machine, and one for a replaced peer. */
+    private static final List<Rule> WITH_DISKS = List.of(
+            // A peer has stopped, or its machine is down.
+            new Rule(GRPC, "Failed appendEntries.*([Cc]onnection (refused|reset|timed out)|No route|Network closed)"),
+            new Rule(GRPC, "Timed out (HEARTBEAT )?appendEntries"),
             new Rule(RATIS, "is not in \\[STARTING, RUNNING]: current state is CLOS"),
             // The leadership has moved to another disk.
             new Rule(RATIS, "received NOT_LEADER reply|Failed to recognize \\S+ as leader"),
@@ -45,9 +58,15 @@ final class DiskFailureNoise extends Filter<ILoggingEvent> {
             // The disk's monitor has found this failure, and logs it with the remedy.
             new Rule("flare.data.disk.FailStopDisk", "files are missing$|removed, replaced or unmounted$"));
 
+    private final List<Rule> rules;
+
+    RaftNoise(boolean hasDisks) {
+        rules = hasDisks ? Stream.concat(ROUTINE.stream(), WITH_DISKS.stream()).toList() : ROUTINE;
+    }
+
     @Override
     public FilterReply decide(ILoggingEvent event) {
-        boolean noise = RULES.stream()
+        boolean noise = rules.stream()
                 .anyMatch(rule -> event.getLoggerName().startsWith(rule.logger)
                         && rule.text.matcher(text(event)).find());
         return noise ? FilterReply.DENY : FilterReply.NEUTRAL;
