@@ -105,7 +105,7 @@ class DeploymentFaultsTest {
         return topology.set("flare.cluster-secret", Topology.SECRET);
     }
 
-    /** The disk vanishes while the server runs, and returns later. */
+    /** The disk vanishes while the server runs. A data disk then counts as replaced, and is rebuilt. */
     private void loseTheLeadersDisk(Topology topology, Deployment deployment) throws IOException {
         awaitVoters(topology, 5);
         Path disk = await().atMost(LIMIT)
@@ -120,15 +120,15 @@ class DeploymentFaultsTest {
                                         .asText())
                                 .resolveSibling(""),
                         found -> deployment != Deployment.METADATA_DIRS || found.endsWith("ssd"));
-        Path away = Files.move(disk, directory.resolve("away"));
+        Files.move(disk, directory.resolve("away"));
         ledger.awaitMore(100);
         awaitVoters(topology, 5);
-        Files.move(away, disk);
         await().atMost(LIMIT)
+                .pollInterval(Duration.ofSeconds(1))
                 .ignoreExceptions()
-                .until(() -> Admin.status(topology.api(1)).findValues("usable").stream()
-                                .allMatch(JsonNode::asBoolean)
-                        && Admin.status(topology.api(1)).at("/counts/repairs").asLong() == 0);
+                .until(() -> Admin.status(topology.api(1)).required("nodes").findParents("url").stream()
+                        .allMatch(node -> node.path("usable").asBoolean()
+                                || node.path("state").asText().equals("removed")));
     }
 
     /** The machine is killed, and returns without its metadata. */

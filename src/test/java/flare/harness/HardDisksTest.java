@@ -74,6 +74,7 @@ class HardDisksTest {
             assertThat(load.failures).isEmpty();
             assertThat(term(server)).isEqualTo(term);
             assertThat(snapshots).isPositive();
+            assertThat(Admin.compareDisks(server).required("lost").asLong()).isZero();
             assertThat(copiesOn(server, node)).isLessThan(copies);
         }
     }

@@ -63,7 +63,7 @@ class LoggingTest {
                             "Terminating",
                             new IllegalStateException("a-SegmentedRaftLog is expected to be opened but it is CLOSED"));
             context.getLogger(appender).error("a is not in [STARTING, RUNNING]: current state is CLOSING");
-            context.getLogger(appender).warn("a@group-0B->ab~d136b153" + refused);
+            context.getLogger(appender).warn("a@group-0B->ab~d136b153: Failed appendEntries: bad certificate");
             context.getLogger("org.apache.ratis.util.ExitUtils").error("Ending", new IllegalStateException("a bug"));
         };
         LogSettings settings = new LogSettings(LogSettings.Format.JSON, LogSettings.Level.INFO);

@@ -2,6 +2,7 @@ package flare.background.repair.heal;
 
 import flare.data.DataNode;
 import flare.data.DataNode.CopyReceipt;
+import flare.data.DataNodeException;
 import flare.model.Fault;
 import flare.model.FlareException;
 import flare.model.NodeId;
@@ -19,6 +20,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /**
  * Instructs data nodes to pull chunks from each other, a few at a time. Each pull tries its sources in order. A shard
@@ -117,15 +119,26 @@ final class Pulls {
                     if (failure == null && receipt.matches(plan.chunk)) {
                         return CompletableFuture.completedStage(new Pulled(failed, List.of()));
                     }
-                    LOG.warn(
-                            "Failed to copy chunk {} from node {} to node {}: {}",
-                            plan.chunk.id(),
-                            source,
-                            plan.target,
-                            failure == null ? "the length or checksum does not match the record" : failure.toString());
+                    LOG.atLevel(isReportedElsewhere(source, failure) ? Level.DEBUG : Level.WARN)
+                            .log(
+                                    "Failed to copy chunk {} from node {} to node {}: {}",
+                                    plan.chunk.id(),
+                                    source,
+                                    plan.target,
+                                    failure == null
+                                            ? "the length or checksum does not match the record"
+                                            : failure.toString());
                     return pull(plan, left.subList(1, left.size()), failedToo, nodes);
                 })
                 .thenCompose(Function.identity());
+    }
+
+    /** A copy is usually missing because its object was just deleted. {@link Copier} reports one that should exist. */
+    private boolean isReportedElsewhere(NodeId source, @Nullable Throwable failure) {
+        return !sources.healthy().test(source)
+                || (failure != null
+                        && FlareException.unwrap(failure) instanceof DataNodeException error
+                        && error.kind() == DataNodeException.Kind.NOT_FOUND);
     }
 
     private static CompletionStage<CopyReceipt> pullFrom(PlannedPull plan, @Nullable NodeInfo source) {
