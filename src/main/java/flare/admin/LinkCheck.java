@@ -19,8 +19,9 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeoutException;
+import java.util.stream.Stream;
 
-/** Measures the network between this machine and each other one, in both directions. */
+/** Measures the network between each pair of machines, in both directions. */
 public record LinkCheck(OtherProcesses others) implements Check {
     /** Responds with {@link #SAMPLE_BYTES} bytes. */
     public static final String SAMPLE_PATH = "/admin/link/sample";
@@ -33,6 +34,15 @@ public record LinkCheck(OtherProcesses others) implements Check {
     private static final String NAME = "network";
     private static final Duration TIMEOUT = Duration.ofSeconds(3);
     private static final long MIN_BYTES_PER_SECOND = 4 << 20;
+
+    /** With more machines, only this machine's links are measured. */
+    private static final int MAX_FULL_MESH = 8;
+
+    record Link(String from, String to, long bytesPerSecond) {
+        Stream<String> ends() {
+            return Stream.of(from, to);
+        }
+    }
 
     @Override
     public String name() {
@@ -61,27 +71,38 @@ public record LinkCheck(OtherProcesses others) implements Check {
     }
 
     private CompletionStage<List<Finding>> measureAll(Map<UUID, URI> urls) {
-        URI own = urls.remove(others.self());
-        List<CompletableFuture<Optional<Finding>>> links = new ArrayList<>();
-        urls.forEach((process, url) -> {
-            if (own != null && !Machine.of(url).equals(Machine.of(own))) {
-                CompletableFuture<Optional<Finding>> inbound = judge(url, own, measure(process, url));
-                links.add(inbound);
-                links.add(inbound.thenCompose(done -> judge(own, url, measureTo(process, url))));
+        List<CompletableFuture<Optional<Link>>> links = new ArrayList<>();
+        for (Map.Entry<UUID, URI> one : urls.entrySet()) {
+            for (Map.Entry<UUID, URI> other : urls.entrySet()) {
+                boolean isWanted = urls.size() <= MAX_FULL_MESH
+                        || List.of(one.getKey(), other.getKey()).contains(others.self());
+                if (isWanted
+                        && one.getKey().compareTo(other.getKey()) < 0
+                        && !Machine.of(one.getValue()).equals(Machine.of(other.getValue()))) {
+                    CompletableFuture<Optional<Link>> first = measureLink(one, other);
+                    links.add(first);
+                    links.add(first.thenCompose(done -> measureLink(other, one)));
+                }
             }
-        });
+        }
         return CompletableFuture.allOf(links.toArray(CompletableFuture<?>[]::new))
-                .thenApply(done ->
-                        links.stream().flatMap(link -> link.join().stream()).toList());
+                .thenApply(done -> judge(
+                        links.stream().flatMap(link -> link.join().stream()).toList()));
     }
 
-    private CompletableFuture<Long> measureTo(UUID process, URI url) {
-        return others.post(
-                        process,
-                        url,
-                        MEASURE_PATH + "?from=" + others.self(),
-                        TIMEOUT.multipliedBy(2).plusSeconds(1))
-                .thenApply(json -> Long.valueOf(new String(json, StandardCharsets.US_ASCII).strip()));
+    /** Returns empty if a machine is down or runs an older version, because other checks report that. */
+    private CompletableFuture<Optional<Link>> measureLink(Map.Entry<UUID, URI> from, Map.Entry<UUID, URI> to) {
+        CompletableFuture<Long> rate = to.getKey().equals(others.self())
+                ? measure(from.getKey(), from.getValue())
+                : others.post(
+                                to.getKey(),
+                                to.getValue(),
+                                MEASURE_PATH + "?from=" + from.getKey(),
+                                TIMEOUT.multipliedBy(2).plusSeconds(1))
+                        .thenApply(json -> Long.valueOf(new String(json, StandardCharsets.US_ASCII).strip()));
+        return rate.thenApply(bytes -> Optional.of(
+                        new Link(from.getValue().getHost(), to.getValue().getHost(), bytes)))
+                .exceptionally(failure -> Optional.empty());
     }
 
     /** Takes the better of two downloads, because the first includes connecting and TCP's slow start. */
@@ -101,23 +122,31 @@ public record LinkCheck(OtherProcesses others) implements Check {
                         : CompletableFuture.failedFuture(failure));
     }
 
-    /** Omits a machine that is down or runs an older version, because other checks report that. */
-    private static CompletableFuture<Optional<Finding>> judge(URI from, URI to, CompletableFuture<Long> rate) {
-        return rate.thenApply(bytes -> Optional.of(judge("from " + from.getHost() + " to " + to.getHost(), bytes)))
-                .exceptionally(failure -> Optional.empty());
+    static List<Finding> judge(List<Link> links) {
+        List<Link> slow = links.stream()
+                .filter(link -> link.bytesPerSecond < MIN_BYTES_PER_SECOND)
+                .toList();
+        List<String> shared = slow.stream()
+                .flatMap(Link::ends)
+                .distinct()
+                .filter(host -> slow.stream().allMatch(link -> link.ends().anyMatch(host::equals)))
+                .toList();
+        String remedy = shared.size() == 1
+                ? "All slow links involve " + shared.get(0) + ". Check its network speed, its traffic and its load"
+                : "Check the link's speed, its traffic and the load of both machines";
+        return links.stream()
+                .map(link -> new Finding(
+                        NAME,
+                        "from " + link.from + " to " + link.to,
+                        slow.contains(link) ? Severity.WARN : Severity.OK,
+                        describe(link.bytesPerSecond),
+                        slow.contains(link) ? remedy : null))
+                .toList();
     }
 
-    private static Finding judge(String link, long bytesPerSecond) {
-        String value = bytesPerSecond == 0
+    private static String describe(long bytesPerSecond) {
+        return bytesPerSecond == 0
                 ? new ByteSize(SAMPLE_BYTES).format() + " did not arrive within " + Durations.format(TIMEOUT)
                 : new ByteSize(bytesPerSecond).format() + "/s";
-        return bytesPerSecond >= MIN_BYTES_PER_SECOND
-                ? new Finding(NAME, link, Severity.OK, value, null)
-                : new Finding(
-                        NAME,
-                        link,
-                        Severity.WARN,
-                        value,
-                        "Check the link's speed, its traffic and the load of both machines. If several links are slow, start with the machine that they share");
     }
 }

@@ -115,6 +115,16 @@ record LayoutPlan(List<NodeStatus> leaving, List<String> settings, boolean recod
         return steps;
     }
 
+    /** Returns the scheme that {@code auto} will choose for the new failure domain, if it differs from the current one. */
+    Optional<Coding> changedScheme(Status status) {
+        Status.Cluster cluster = clusterOf(status);
+        return settings.contains("failure-domain=zone") && "auto".equals(cluster.coding())
+                ? CodingChange.disks(staying(status, leaving))
+                        .bestScheme(FailureDomain.ZONE)
+                        .filter(best -> !best.toString().equals(cluster.codingScheme()))
+                : Optional.empty();
+    }
+
     /** Throws {@link CommandFailedException} if a plan of {@link #toProtect} could not finish. */
     void requireFeasible(Status status) {
         if (clusterOf(status).featureLevel() < FeatureLevel.LOCAL_PEERS) {

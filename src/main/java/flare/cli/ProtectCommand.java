@@ -47,6 +47,9 @@ final class ProtectCommand implements Runnable {
                         plan.isEmpty()
                                 ? "The settings already suit the disks."
                                 : "Plan: " + String.join("; ", steps) + "."));
+        plan.changedScheme(status)
+                .ifPresent(scheme -> server.printText(out -> out.println("New objects will use the scheme " + scheme
+                        + ", which gives these machines the most usable space.")));
         if (dryRun) {
             return;
         }

@@ -60,7 +60,12 @@ final class PeerDefaults {
             throw new InvalidSettingException(
                     "flare.raft.port = 0 is not allowed with flare.peers: expected the same fixed port on all machines");
         }
-        String own = peers.findOwn(text(config, ADVERTISE), config.getString("flare.bind"), local);
+        // The default is a loopback address, which must not become the name of a machine that joins.
+        String bind = config.getString("flare.bind");
+        String own = peers.findOwn(
+                text(config, ADVERTISE),
+                isDefault(config, "flare.bind") && !peers.hosts().contains(bind) ? "0.0.0.0" : bind,
+                local);
         List<String> members = peers.hosts().stream()
                 .map(host -> host + "@" + host + ":" + port)
                 .toList();

@@ -3,6 +3,8 @@ package flare.config;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -106,6 +108,15 @@ class PeerListTest {
         assertThat(settings.object().copies()).isEqualTo(3);
         assertThat(settings.coding().choice().auto()).isTrue();
         assertThat(Settings.of(settings.config()).raft()).isEqualTo(settings.raft());
+    }
+
+    @Test
+    void anUnlistedMachineIsNotNamedAfterTheDefaultBindAddress() {
+        Config given = Settings.stack(ConfigFactory.parseString("flare.peers = \"10.0.0.{1...3}\""));
+
+        assertThat(PeerDefaults.apply(given, new FakeHost("new", List.of("10.0.0.4")))
+                        .getString("flare.advertise"))
+                .isEqualTo("10.0.0.4");
     }
 
     @Test

@@ -58,6 +58,12 @@ public final class BackupCheck implements Check {
         Instant since = state.newest().map(BackupSchedule.Stored::time).orElse(started);
         return since.plus(interval.multipliedBy(2)).isBefore(clock.instant())
                 ? Finding.warn(NAME, SUBJECT, "overdue: " + newest, REMEDY)
-                : Finding.ok(NAME, SUBJECT, "scheduled; " + newest);
+                : Finding.ok(
+                        NAME,
+                        SUBJECT,
+                        "scheduled; " + newest
+                                + (state.newest().isEmpty()
+                                        ? ", and the first begins within 10 minutes of the start"
+                                        : ""));
     }
 }

@@ -10,6 +10,8 @@ import flare.model.FlareException;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
 import org.apache.ratis.protocol.exceptions.LeaderNotReadyException;
 import org.apache.ratis.protocol.exceptions.NotLeaderException;
 import org.apache.ratis.protocol.exceptions.ReconfigurationInProgressException;
@@ -60,10 +62,18 @@ final class RequestedChanges {
     void transfer(GroupView view, Transfer transfer) {
         List<RaftPeerView> views = view.views();
         RaftPeerView to = MembershipPlan.successor(transfer, views, MembershipPlan.ids(views, true));
-        try {
-            client.transfer(view, to);
-        } catch (IOException e) {
-            throw conflict("Cannot transfer leadership to " + to.id(), e);
+        long deadline = System.nanoTime() + STEP_TIMEOUT.toNanos();
+        for (GroupView current = view; ; current = client.pollForLeader(deadline)) {
+            try {
+                client.transfer(current, to);
+                return;
+            } catch (IOException e) {
+                boolean isNewLeader = Stream.<Throwable>iterate(e, Objects::nonNull, Throwable::getCause)
+                        .anyMatch(LeaderNotReadyException.class::isInstance);
+                if (!isNewLeader || System.nanoTime() > deadline) {
+                    throw conflict("Cannot transfer leadership to " + to.id(), e);
+                }
+            }
         }
     }
 

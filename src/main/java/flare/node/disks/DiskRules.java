@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
@@ -117,6 +118,27 @@ final class DiskRules {
         }
     }
 
+    /** Throws {@link StartFailedException} if a new store lists one missing directory next to mount points. */
+    static void rejectMissingMountPoint(Map<Path, DiskContent> contents) {
+        contents.forEach((path, content) -> {
+            boolean isOnlyException = contents.size() > 2
+                    && content.isMissing()
+                    && contents.entrySet().stream()
+                            .filter(other -> !other.getKey().equals(path))
+                            .allMatch(other -> Objects.equals(other.getKey().getParent(), path.getParent())
+                                    && other.getValue()
+                                            .mount()
+                                            .point()
+                                            .equals(other.getValue().realPath()));
+            if (isOnlyException) {
+                throw StartFailedException.misconfigured(
+                        "The list of disks may be mistyped: " + path
+                                + " does not exist, but all others are mount points. Correct the list, or create that directory.",
+                        null);
+            }
+        });
+    }
+
     private static boolean belongsTo(DiskRecord record, DiskContent content) {
         return content.identity().isPresent()
                 && (content.cluster().equals(record.cluster())
@@ -150,8 +172,9 @@ final class DiskRules {
     static Optional<String> findRefusal(Path path, DiskRecord record, Map<Path, DiskContent> contents) {
         DiskContent content = contents.getOrDefault(path, DiskContent.unusable(path, "it has not been examined"));
         if (isOfAnotherCluster(content, record)) {
-            return Optional.of("the disk belongs to another cluster ("
-                    + content.cluster().orElseThrow() + "). Mount the right disk. " + DiskContent.REPLACE);
+            return Optional.of(
+                    "the disk belongs to another cluster (" + content.cluster().orElseThrow()
+                            + "), and may hold its only copy. Mount the right disk. To use that cluster, list only its disks, with another FLARE_DATA_DIR");
         }
         if (content.problem().isPresent()) {
             return content.problem();

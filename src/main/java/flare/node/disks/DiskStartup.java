@@ -119,6 +119,9 @@ final class DiskStartup {
                     contents,
                     settings.node().dataDir().resolve("disk1").toAbsolutePath().normalize());
         }
+        if (settings.data().requireMounts()) {
+            DiskRules.rejectMissingMountPoint(contents);
+        }
         DiskRecord record = DiskRules.firstRecord(contents);
         if (record.cluster().isEmpty() && !unreadable.isEmpty()) {
             throw new StartFailedException("Cannot tell whether the listed disks are new, because " + unreadable.get(0)
@@ -271,7 +274,6 @@ final class DiskStartup {
 
     private static String describe(DiskMonitor monitor, @Nullable DiskContent content, DiskRecord record) {
         if (content != null && DiskRules.isOfAnotherCluster(content, record)) {
-            // The monitor's reason suggests emptying the disk, but this may be the store that the operator wants.
             return "the disk belongs to cluster " + content.cluster().orElseThrow();
         }
         return content == null || content.node().isPresent()

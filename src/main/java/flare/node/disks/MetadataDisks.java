@@ -43,6 +43,7 @@ public final class MetadataDisks implements DiskSet, AutoCloseable {
         this.data = data;
         this.directories = Stream.concat(data.directories().stream(), metadataDirs.stream())
                 .toList();
+        DaemonThreads.start("metadata-dir", this::warnOfUnlisted);
         long period = settings.diskCheckInterval().toNanos();
         for (Path directory : metadataDirs) {
             ScheduledExecutorService thread = DaemonThreads.scheduler("metadata-dir");
@@ -93,15 +94,27 @@ public final class MetadataDisks implements DiskSet, AutoCloseable {
     private boolean mayBeMountedLate(Path directory) {
         return System.nanoTime() - startedNanos < gracePeriod().toNanos()
                 && !MetadataDirsRecord.isMarked(directory)
-                && data.healthy().stream().anyMatch(disk -> isRecorded(disk, directory));
+                && recorded().anyMatch(directory::equals);
     }
 
-    private static boolean isRecorded(Disk dataDisk, Path directory) {
-        try {
-            return MetadataDirsRecord.read(dataDisk.directory()).directories().contains(directory);
-        } catch (IOException e) {
-            return false;
-        }
+    private Stream<Path> recorded() {
+        return data.healthy().stream()
+                .flatMap(disk -> {
+                    try {
+                        return MetadataDirsRecord.read(disk.directory()).directories().stream();
+                    } catch (IOException e) {
+                        return Stream.empty();
+                    }
+                })
+                .distinct();
+    }
+
+    private void warnOfUnlisted() {
+        recorded()
+                .filter(directory -> !directories.contains(directory) && Files.exists(directory.resolve("meta")))
+                .forEach(directory -> LOG.warn(
+                        "{} holds metadata, but is not in FLARE_METADATA_DIRS. List it again, unless the server becomes HEALTHY without it.",
+                        directory));
     }
 
     private static void record(Disk dataDisk, Path directory) {

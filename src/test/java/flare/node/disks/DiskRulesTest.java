@@ -8,12 +8,14 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -110,6 +112,21 @@ class DiskRulesTest {
         Path mounted = Path.of("/mnt/flare/disk1");
         assertThatThrownBy(() -> DiskRules.rejectUnmounted(Map.of(mounted, empty(mounted, Mount.UNKNOWN)), mounted))
                 .hasMessageStartingWith("No disk is mounted at " + mounted);
+    }
+
+    @Test
+    void rejectsOneMissingDirectoryAmongMountPointsButNotATrial() {
+        Map<Path, DiskContent> contents = new HashMap<>();
+        Stream.of("/mnt/dl", "/mnt/d2", "/mnt/d3")
+                .map(Path::of)
+                .forEach(path -> contents.put(path, empty(path, Mount.UNKNOWN)));
+        assertThatCode(() -> DiskRules.rejectMissingMountPoint(contents)).doesNotThrowAnyException();
+
+        Stream.of("/mnt/d2", "/mnt/d3")
+                .map(Path::of)
+                .forEach(path -> contents.put(path, empty(path, new Mount(path.toString(), path, false))));
+        assertThatThrownBy(() -> DiskRules.rejectMissingMountPoint(contents))
+                .hasMessageContaining("/mnt/dl does not exist");
     }
 
     @Test
