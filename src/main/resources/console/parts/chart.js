@@ -17,6 +17,10 @@ export function line(values, label) {
     if (!Number.isNaN(value)) {
       const begins = at === 0 || Number.isNaN(values[at - 1]);
       points.push(`${begins ? 'M' : 'L'}${(at * step).toFixed(2)} ${(HEIGHT - (value / top) * (HEIGHT - 2) - 1).toFixed(2)}`);
+      if (begins && Number.isNaN(values[at + 1] ?? Number.NaN)) {
+        // A single sample would otherwise be invisible.
+        points.push('m-0.5 0h1');
+      }
     }
   });
   return html`<svg class="line" viewBox="0 0 ${WIDTH} ${HEIGHT}" preserveAspectRatio="none" role="img" aria-label=${label}>

@@ -54,7 +54,7 @@ class HardDisksTest {
             // Replacing a voter would end with a deliberate change of the leader.
             int node = lose(disks, diskWithoutVoter(server));
             long copies = copiesOn(server, node);
-            Sleep.millis((int) TimeUnit.NANOSECONDS.toMillis(end - System.nanoTime()));
+            Sleep.millis(TimeUnit.NANOSECONDS.toMillis(end - System.nanoTime()));
             load.stop();
 
             long snapshots = server.log()
