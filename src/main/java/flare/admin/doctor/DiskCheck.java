@@ -7,8 +7,10 @@ import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -25,8 +27,13 @@ public final class DiskCheck implements Check {
     static final String SYNC = "fsync";
     private static final String SPACE = "space";
 
-    /** The fsync latency that triggers a warning. It allows for one hard disk rotation per uncached fsync. */
-    private static final Duration SLOW = Duration.ofMillis(20);
+    /** The fsync latency that triggers a warning. It allows for the several rotations that a hard disk needs. */
+    private static final Duration SLOW = Duration.ofMillis(50);
+
+    /** Below this latency, a difference between disks is not worth a warning. */
+    private static final Duration NOTICEABLE = Duration.ofMillis(15);
+
+    private static final int OUTLIER_FACTOR = 3;
 
     /** At this latency, clients time out before their writes are acknowledged. */
     private static final Duration TOO_SLOW = Duration.ofMillis(500);
@@ -69,12 +76,13 @@ public final class DiskCheck implements Check {
 
     private List<Finding> measure(boolean withSyncs) {
         List<Finding> findings = new ArrayList<>();
+        Map<CheckedDirectory, SyncTimes> measured = new LinkedHashMap<>();
         for (CheckedDirectory checked : directories.get()) {
             try {
                 Finding space = space(checked);
                 // A failed write would make a full disk look broken.
                 if (withSyncs && space.severity() != Severity.FAIL) {
-                    findings.add(syncs(checked));
+                    measured.put(checked, SyncTimes.measure(checked.directory()));
                 }
                 findings.add(space);
             } catch (IOException | UncheckedIOException e) {
@@ -88,11 +96,33 @@ public final class DiskCheck implements Check {
                                         + "disk has failed, run 'flare node lost' and replace the disk"));
             }
         }
+        findings.addAll(0, compareSyncs(measured));
         return findings;
     }
 
-    private static Finding syncs(CheckedDirectory checked) throws IOException {
-        return syncs(subject(checked), SyncTimes.measure(checked.directory()));
+    /** Rates each disk. Data disks are not compared with metadata directories, which are often on faster devices. */
+    static List<Finding> compareSyncs(Map<CheckedDirectory, SyncTimes> measured) {
+        List<Finding> findings = new ArrayList<>();
+        measured.forEach((checked, times) -> {
+            long[] similar = measured.entrySet().stream()
+                    .filter(other -> other.getKey().setting().equals(checked.setting()))
+                    .mapToLong(other -> other.getValue().medianNanos())
+                    .sorted()
+                    .toArray();
+            long typical = similar[(similar.length - 1) / 2];
+            Finding finding = syncs(subject(checked), times);
+            boolean isOutlier = times.medianNanos() >= Math.max(NOTICEABLE.toNanos(), OUTLIER_FACTOR * typical);
+            findings.add(
+                    isOutlier && finding.severity() == Severity.OK
+                            ? Finding.warn(
+                                    SYNC,
+                                    finding.subject(),
+                                    finding.value() + "; a typical disk of this machine takes "
+                                            + millis(Duration.ofNanos(typical)) + " ms",
+                                    "Check the disk's health, and whether another program uses it")
+                            : finding);
+        });
+        return findings;
     }
 
     static Finding syncs(String subject, SyncTimes times) {

@@ -425,7 +425,7 @@ class ClusterChecksTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"ext4, 1, OK", "xfs, 25, WARN", "ext4, 501, FAIL", "tmpfs, 0, WARN"})
+    @CsvSource({"ext4, 1, OK", "xfs, 25, OK", "xfs, 51, WARN", "ext4, 501, FAIL", "tmpfs, 0, WARN"})
     void reportsFsyncLatencyOfRemoteNode(String fileSystem, long millis, Severity severity) throws Exception {
         metadata.copies = 1;
         SyncTimes times = new SyncTimes(millis * 1_000_000, millis * 2_000_000, 50, fileSystem);

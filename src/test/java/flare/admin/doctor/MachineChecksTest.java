@@ -4,12 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import flare.http.token.ClusterSecret;
 import flare.http.token.ClusterSecretFile;
+import flare.telemetry.SyncTimes;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
@@ -41,6 +44,22 @@ class MachineChecksTest {
         }
     }
 
+    @ParameterizedTest
+    @CsvSource({"25, 22, OK", "25, 1, WARN", "10, 1, OK", "60, 60, WARN"})
+    void warnsOfASlowDiskButNotOfOrdinaryHardDisks(long millis, long otherMillis, Severity severity) {
+        Map<CheckedDirectory, SyncTimes> measured = new LinkedHashMap<>();
+        measured.put(new CheckedDirectory("a", directory, "flare.data.reserve", 0), syncTimes(millis));
+        measured.put(new CheckedDirectory("b", directory, "flare.data.reserve", 0), syncTimes(otherMillis));
+        measured.put(new CheckedDirectory("c", directory, "flare.raft.reserve", 0), syncTimes(1));
+        measured.put(new CheckedDirectory("d", directory, "flare.raft.reserve", 0), syncTimes(1));
+
+        assertThat(DiskCheck.compareSyncs(measured).get(0).severity()).isEqualTo(severity);
+    }
+
+    private static SyncTimes syncTimes(long millis) {
+        return new SyncTimes(millis * 1_000_000, millis * 1_000_000, 50, "ext4");
+    }
+
     @Test
     void doesNotWriteToAFullDisk() throws Exception {
         CheckedDirectory full = new CheckedDirectory("metadata", directory, "flare.raft.reserve", 1.0);
@@ -59,8 +78,8 @@ class MachineChecksTest {
                 Runnable::run));
 
         assertThat(findings).hasSize(3);
-        assertThat(findings.get(0).severity()).isEqualTo(Severity.FAIL);
-        assertThat(findings.get(0).value()).contains("cannot write to the directory", "gone");
+        assertThat(findings.get(1).severity()).isEqualTo(Severity.FAIL);
+        assertThat(findings.get(1).value()).contains("cannot write to the directory", "gone");
     }
 
     @ParameterizedTest
