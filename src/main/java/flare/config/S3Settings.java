@@ -23,7 +23,9 @@ public record S3Settings(
         String rootId,
         String rootDisplayName,
         String defaultObjectOwnership,
-        boolean minioSessionPolicies) {
+        boolean minioCompatible,
+        Optional<Boolean> minioSessionPolicies,
+        Optional<Boolean> anyRegion) {
 
     private static final Pattern HOST_NAME =
             Pattern.compile("(?!(.*\\.)?[0-9]+$)[a-z0-9]([a-z0-9-]*[a-z0-9])?(\\.[a-z0-9]([a-z0-9-]*[a-z0-9])?)*");
@@ -96,7 +98,7 @@ public record S3Settings(
         }
     }
 
-    /** The constructor of earlier releases, in which session policies have their meaning in S3. */
+    /** The constructor of earlier releases, which selects none of MinIO's behavior. */
     public S3Settings(
             String region,
             Duration clockSkew,
@@ -127,7 +129,9 @@ public record S3Settings(
                 rootId,
                 rootDisplayName,
                 defaultObjectOwnership,
-                false);
+                false,
+                Optional.empty(),
+                Optional.empty());
     }
 
     /** Requires separate domains, because a host name must belong either to a website or to the S3 API. */

@@ -61,7 +61,7 @@ final class ValueReader {
         if (type == double.class) {
             return new Kind(Config::getDouble, "a number");
         }
-        if (type == boolean.class) {
+        if (type == boolean.class || type == Boolean.class) {
             return new Kind(Config::getBoolean, "true or false");
         }
         if (type == Duration.class) {

@@ -27,6 +27,7 @@ import flare.admin.doctor.SecretCopiesCheck;
 import flare.admin.doctor.WeightsCheck;
 import flare.auth.iam.UserService;
 import flare.auth.oidc.Providers;
+import flare.config.MinioBehavior;
 import flare.config.Settings;
 import flare.data.DataNode;
 import flare.data.DataNodeException;
@@ -44,6 +45,7 @@ import flare.model.NodeState;
 import flare.model.layout.Coding;
 import flare.node.disks.DiskState;
 import flare.object.EncryptionKeys;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
@@ -125,6 +127,15 @@ final class DoctorFactory {
                 .orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS);
     }
 
+    /** Omits the metadata on data disks, which are checked anyway, and missing directories, which the peers report. */
+    static Stream<CheckedDirectory> metadataDirectories(Settings settings) {
+        Stream<Path> paths = settings.node().disks().isEmpty()
+                ? Stream.of(settings.node().dataDir().resolve("meta"))
+                : settings.node().metadataDirs().stream().filter(Files::isDirectory);
+        return paths.map(path -> new CheckedDirectory(
+                "metadata", path, "flare.raft.reserve", settings.raft().reserve()));
+    }
+
     static Doctor ofCluster(
             ActorSystem<?> system,
             Settings settings,
@@ -133,16 +144,9 @@ final class DoctorFactory {
             DataRole data,
             ProcessStatus process,
             ClusterServices services) {
-        CheckedDirectory meta = new CheckedDirectory(
-                "metadata",
-                settings.node().dataDir().resolve("meta"),
-                "flare.raft.reserve",
-                settings.raft().reserve());
-        // With flare.disks, the metadata is on the disks of the data nodes.
-        Supplier<List<CheckedDirectory>> directories = () -> Stream.concat(
-                        settings.node().disks().isEmpty() ? Stream.of(meta) : Stream.empty(),
-                        data.checkedDirectories().stream())
-                .toList();
+        Supplier<List<CheckedDirectory>> directories =
+                () -> Stream.concat(metadataDirectories(settings), data.checkedDirectories().stream())
+                        .toList();
         List<Check> checks = localChecks(system, settings, secret, tls, directories, process);
         listedDisks(
                         data,
@@ -169,7 +173,7 @@ final class DoctorFactory {
                     services.metadata(), settings.oidc().providers().keySet()));
             checks.add(new ProviderNameCheck(settings.oidc(), services.users()));
         }
-        if (settings.s3().minioApi() || settings.s3().minioSessionPolicies()) {
+        if (settings.s3().minioApi() || MinioBehavior.of(settings.s3()).sessionPolicies()) {
             checks.add(new MinioPoliciesCheck(services.users()));
         }
         checks.add(services.replication());

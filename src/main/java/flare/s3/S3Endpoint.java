@@ -9,6 +9,7 @@ import flare.auth.iam.UserAccounts;
 import flare.auth.iam.UserService;
 import flare.auth.sigv4.CredentialScope;
 import flare.auth.sigv4.Verifier;
+import flare.config.MinioBehavior;
 import flare.config.S3Settings;
 import flare.config.Settings;
 import flare.http.AuditAttribute;
@@ -185,12 +186,16 @@ public final class S3Endpoint implements Function<HttpRequest, CompletionStage<H
         }
     }
 
-    private static Access access(S3Settings settings, Optional<RootAccount> root, UserService users, Clock clock) {
+    static Access access(S3Settings settings, Optional<RootAccount> root, UserService users, Clock clock) {
         return root.isEmpty()
                 ? Access.open(clock)
                 : Access.signed(
                         new Verifier(new Verifier.Rules(
-                                CredentialScope.S3, settings.region(), settings.clockSkew(), settings.presignedV2())),
+                                CredentialScope.S3,
+                                settings.region(),
+                                settings.clockSkew(),
+                                settings.presignedV2(),
+                                MinioBehavior.of(settings).anyRegion())),
                         new UserAccounts(root.get(), users, clock),
                         clock);
     }

@@ -3,13 +3,12 @@ package flare.s3;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import flare.auth.iam.RootAccount;
-import flare.auth.iam.UserAccounts;
 import flare.auth.iam.UserService;
 import flare.auth.policy.BuiltinPolicy;
 import flare.auth.sigv4.AccessKeyId;
 import flare.auth.sigv4.SecretKey;
 import flare.auth.sigv4.Signer;
-import flare.auth.sigv4.Verifier;
+import flare.config.Settings;
 import flare.metadata.InMemoryMetadata;
 import flare.model.CanonicalId;
 import flare.model.user.AccessCredentials;
@@ -45,10 +44,10 @@ final class UsersPort implements AutoCloseable {
     UsersPort(String settings) {
         UserService users = new UserService(new InMemoryMetadata(), Duration.ofSeconds(5));
         port = new TestPort(
-                S3Endpoint.Access.signed(
-                        new Verifier(new Verifier.Rules("s3", SignedClient.REGION, Duration.ofMinutes(15), true)),
-                        new UserAccounts(
-                                new RootAccount(SignedClient.KEY, SignedClient.SECRET), users, Clock.systemUTC()),
+                S3Endpoint.access(
+                        Settings.load(settings).s3(),
+                        Optional.of(new RootAccount(SignedClient.KEY, SignedClient.SECRET)),
+                        users,
                         Clock.systemUTC()),
                 settings,
                 users);

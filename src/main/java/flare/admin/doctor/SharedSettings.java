@@ -1,5 +1,6 @@
 package flare.admin.doctor;
 
+import flare.config.MinioBehavior;
 import flare.config.S3Settings;
 import flare.config.Settings;
 import flare.config.oidc.ProviderSettings;
@@ -48,7 +49,10 @@ public final class SharedSettings {
         values.put("flare.s3.clock-skew", s3.clockSkew());
         values.put("flare.s3.presigned-v2", s3.presignedV2());
         values.put("flare.s3.minio-api", s3.minioApi());
-        values.put("flare.s3.minio-session-policies", s3.minioSessionPolicies());
+        MinioBehavior minio = MinioBehavior.of(s3);
+        values.put("flare.s3.minio-compatible", s3.minioCompatible());
+        values.put("flare.s3.any-region", minio.anyRegion());
+        values.put("flare.s3.minio-session-policies", minio.sessionPolicies());
         values.put("flare.s3.domain", sorted(s3.domain()));
         values.put("flare.s3.website-domain", sorted(s3.websiteDomain()));
         values.put("flare.s3.ignored-headers", sorted(s3.ignoredHeaders()));

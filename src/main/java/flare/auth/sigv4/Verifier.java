@@ -21,6 +21,7 @@ public final class Verifier {
     private static final SecretKey DECOY = SecretKey.of("no key has this secret");
 
     private static final AccessKeyId DECOY_ACCESS_KEY = new AccessKeyId("nobody");
+    private static final String DISCOVERY_REGION = "us-east-1";
 
     private final Rules rules;
     private final SigningKeys keys = new SigningKeys();
@@ -30,13 +31,18 @@ public final class Verifier {
      * @param region the region that the credential scope must name
      * @param maxSkew the maximum difference between the request time and the server time
      * @param version2Urls true to accept presigned URLs with Signature Version 2
+     * @param anyRegion true to accept other regions too
      */
-    public record Rules(String service, String region, Duration maxSkew, boolean version2Urls) {
+    public record Rules(String service, String region, Duration maxSkew, boolean version2Urls, boolean anyRegion) {
 
         public Rules {
             if (!CredentialScope.isRegion(region) || maxSkew.isNegative()) {
                 throw new IllegalArgumentException("Invalid region '" + region + "' or negative clock skew");
             }
+        }
+
+        public Rules(String service, String region, Duration maxSkew, boolean version2Urls) {
+            this(service, region, maxSkew, version2Urls, false);
         }
     }
 
@@ -49,6 +55,11 @@ public final class Verifier {
      * {@link SignatureRejectedException} if the signature is malformed, incomplete, duplicated or for another region.
      */
     public Optional<SignatureClaim> claim(WireRequest request) {
+        return claim(request, false);
+    }
+
+    /** @param discovery true for a request that clients send before they know the region, and sign for us-east-1 */
+    public Optional<SignatureClaim> claim(WireRequest request, boolean discovery) {
         QueryText query = QueryText.parse(request.rawQuery());
         boolean inHeader = request.has(AuthorizationHeader.NAME);
         boolean inQuery = PresignedQuery.isIn(query);
@@ -60,12 +71,12 @@ public final class Verifier {
                             + (inHeader ? "in the Authorization header and " : "twice ") + "in the query");
         }
         if (inHeader) {
-            return Optional.of(
-                    checkRegion(AuthorizationHeader.parse(request, rules.service()), SignatureFault.HEADER_MALFORMED));
+            return Optional.of(checkRegion(
+                    AuthorizationHeader.parse(request, rules.service()), discovery, SignatureFault.HEADER_MALFORMED));
         }
         if (inQuery) {
-            return Optional.of(
-                    checkRegion(PresignedQuery.parse(request, query, rules.service()), SignatureFault.QUERY_MALFORMED));
+            return Optional.of(checkRegion(
+                    PresignedQuery.parse(request, query, rules.service()), discovery, SignatureFault.QUERY_MALFORMED));
         }
         if (version2 && !rules.version2Urls()) {
             throw new SignatureRejectedException(
@@ -252,14 +263,16 @@ public final class Verifier {
                 : message;
     }
 
-    private SignatureClaim checkRegion(Version4Claim claim, SignatureFault malformed) {
-        requireRegion(claim.credential(), malformed);
+    private SignatureClaim checkRegion(Version4Claim claim, boolean discovery, SignatureFault malformed) {
+        if (!discovery || !claim.credential().scope().region().equals(DISCOVERY_REGION)) {
+            requireRegion(claim.credential(), malformed);
+        }
         return claim;
     }
 
     private void requireRegion(Credential credential, SignatureFault malformed) {
         String region = credential.scope().region();
-        if (!region.equals(rules.region())) {
+        if (!rules.anyRegion() && !region.equals(rules.region())) {
             throw new SignatureRejectedException(
                     malformed,
                     "the region '" + region + "' is wrong; expecting '" + rules.region() + "'",

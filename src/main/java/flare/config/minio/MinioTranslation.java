@@ -328,7 +328,12 @@ public final class MinioTranslation {
                 .ifPresent(domain -> set("flare.s3.domain", domain));
         environment
                 .first("MINIO_SITE_REGION", "MINIO_REGION", "MINIO_REGION_NAME")
-                .ifPresent(region -> set("flare.s3.region", region));
+                .ifPresent(region -> {
+                    set("flare.s3.region", region);
+                    if (!given.isSet("flare.s3.region")) {
+                        set("flare.s3.any-region", new Value(region.source(), "false"));
+                    }
+                });
         environment.first("MINIO_SERVER_URL").ifPresent(url -> set("flare.http.public-url", url));
         environment
                 .first("MINIO_BROWSER")
@@ -338,7 +343,7 @@ public final class MinioTranslation {
             set("flare.log.format", new Value("--json", "json"));
         }
         set("flare.s3.minio-api", new Value(DEFAULT, "true"));
-        set("flare.s3.minio-session-policies", new Value(DEFAULT, "true"));
+        set("flare.s3.minio-compatible", new Value(DEFAULT, "true"));
     }
 
     private void set(String key, Value value) {

@@ -11,6 +11,7 @@ import flare.auth.sigv4.VerifiedRequest;
 import flare.auth.sigv4.Verifier;
 import flare.s3.route.BucketRoute;
 import flare.s3.route.Operation;
+import flare.s3.route.ServiceRoute;
 import flare.s3.wire.RequestBody;
 import flare.s3.wire.RequestContent;
 import flare.s3.wire.S3Request;
@@ -41,7 +42,9 @@ public final class SignatureAuthenticator implements Authenticator {
     @Override
     public CompletionStage<AuthenticatedRequest> authenticate(Operation operation, S3Request head, RequestBody body) {
         try {
-            Optional<SignatureClaim> claim = verifier.claim(WireHead.of(head, body));
+            boolean discovery =
+                    operation.route() == BucketRoute.GET_LOCATION || operation.route() == ServiceRoute.LIST_BUCKETS;
+            Optional<SignatureClaim> claim = verifier.claim(WireHead.of(head, body), discovery);
             if (claim.isEmpty() && operation.route() == BucketRoute.POST_OBJECT) {
                 // A POST form carries its signature in its fields, so ignore any payload hash in the headers.
                 return CompletableFuture.completedFuture(

@@ -47,6 +47,7 @@ public final class Authorization implements Authorizer {
 
     private final Services services;
     private final Grantees grantees;
+    private final IgnoredAcls ignoredAcls;
     private final ParsedPolicies parsed = new ParsedPolicies();
     private final String rootId;
     private final InstantSource clock;
@@ -56,6 +57,7 @@ public final class Authorization implements Authorizer {
     public Authorization(Services services, S3Settings settings, InstantSource clock, boolean open) {
         this.services = services;
         this.grantees = new Grantees(services.users(), settings);
+        this.ignoredAcls = new IgnoredAcls(settings);
         this.rootId = settings.rootId();
         this.clock = clock;
         this.open = open;
@@ -86,7 +88,7 @@ public final class Authorization implements Authorizer {
         RequestContext context = RequestContexts.of(
                 principal, operation, head, account(principal.owner().orElse("")), clock.instant());
         List<String> actions = new ArrayList<>(List.of(operation.route().rule().action()));
-        if (AclHeaders.isPresent(head.headers())) {
+        if (ignoredAcls.effectiveForBucket(head.headers()).isPresent()) {
             actions.add("s3:PutBucketAcl");
         }
         if (head.headers().has("x-amz-object-ownership")) {
@@ -144,7 +146,7 @@ public final class Authorization implements Authorizer {
                                             .permit(operation, head)
                                             .thenCompose(permissions ->
                                                     NewObjectAcl.appliesTo(operation) && (writesAcl || !unchecked)
-                                                            ? new NewObjectAcl(grantees, authorization)
+                                                            ? new NewObjectAcl(grantees, ignoredAcls, authorization)
                                                                     .authorize(
                                                                             permissions,
                                                                             (Operation.OfObject) operation,

@@ -35,10 +35,12 @@ public final class NewObjectAcl {
             Set.of(ObjectRoute.PUT_OBJECT, ObjectRoute.COPY_OBJECT, ObjectRoute.CREATE_UPLOAD);
 
     private final Grantees grantees;
+    private final IgnoredAcls ignored;
     private final BucketAuthorization authorization;
 
-    NewObjectAcl(Grantees grantees, BucketAuthorization authorization) {
+    NewObjectAcl(Grantees grantees, IgnoredAcls ignored, BucketAuthorization authorization) {
         this.grantees = grantees;
+        this.ignored = ignored;
         this.authorization = authorization;
     }
 
@@ -54,7 +56,7 @@ public final class NewObjectAcl {
             checks = checks.thenCompose(allowed -> authorization.permitWithWrite(action, operation.key()));
         }
         CompletionStage<Void> tags = checks;
-        Optional<Acl> parsed = AclHeaders.parse(headers);
+        Optional<Acl> parsed = ignored.effectiveForObject(headers, authorization.access());
         if (parsed.isEmpty()) {
             return tags.thenApply(allowed -> permissions.withOwnerAndAcl(owner(Acl.DEFAULT), Optional.empty()));
         }

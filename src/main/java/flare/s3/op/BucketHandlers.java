@@ -1,6 +1,7 @@
 package flare.s3.op;
 
 import flare.auth.policy.AccessRequest;
+import flare.config.MinioBehavior;
 import flare.config.Settings;
 import flare.http.RawTarget;
 import flare.model.BucketInfo;
@@ -199,7 +200,9 @@ public final class BucketHandlers {
 
     private void requireRegion(XmlElement configuration) {
         Optional<String> requested = configuration.optionalValue("LocationConstraint");
-        if (requested.isPresent() && !requested.get().equals(settings.s3().region())) {
+        if (requested.isPresent()
+                && !requested.get().equals(settings.s3().region())
+                && !MinioBehavior.of(settings.s3()).anyRegion()) {
             throw new FlareException(
                             Fault.INVALID_LOCATION,
                             "Invalid location constraint '" + requested.get() + "'; this server's region is "

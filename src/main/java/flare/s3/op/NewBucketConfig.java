@@ -11,10 +11,10 @@ import flare.model.BucketInfo.Document;
 import flare.model.BucketInfo.DocumentKind;
 import flare.model.Fault;
 import flare.model.FlareException;
-import flare.s3.authz.AclHeaders;
 import flare.s3.authz.Authorization;
 import flare.s3.authz.AuthorizedRequest;
 import flare.s3.authz.Grantees;
+import flare.s3.authz.IgnoredAcls;
 import flare.s3.wire.S3Xml;
 import flare.s3.wire.Services;
 import flare.s3.wire.TagSet;
@@ -31,11 +31,13 @@ public final class NewBucketConfig {
     private static final String OWNERSHIP = "x-amz-object-ownership";
 
     private final Grantees grantees;
+    private final IgnoredAcls ignoredAcls;
     private final Ownership byDefault;
     private final boolean encrypts;
 
     public NewBucketConfig(Services services, Settings settings) {
         this.grantees = new Grantees(services.users(), settings.s3());
+        this.ignoredAcls = new IgnoredAcls(settings.s3());
         this.byDefault = Ownership.of(settings.s3().defaultObjectOwnership()).orElseThrow();
         this.encrypts = settings.encryption().newBuckets();
     }
@@ -49,7 +51,7 @@ public final class NewBucketConfig {
                                 label,
                                 "Invalid " + OWNERSHIP + " '" + label
                                         + "'; expected BucketOwnerEnforced, BucketOwnerPreferred or ObjectWriter")));
-        Optional<Acl> given = AclHeaders.parse(headers);
+        Optional<Acl> given = ignoredAcls.effectiveForBucket(headers);
         Ownership ownership = requested.orElseGet(() -> defaultOwnership(given));
         Map<DocumentKind, Document> documents = new EnumMap<>(DocumentKind.class);
         if (requested.isPresent() || ownership != Ownership.OBJECT_WRITER) {

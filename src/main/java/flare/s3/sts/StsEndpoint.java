@@ -4,6 +4,7 @@ import flare.auth.iam.Accounts;
 import flare.auth.iam.SessionIssuer;
 import flare.auth.sigv4.CredentialScope;
 import flare.auth.sigv4.Verifier;
+import flare.config.MinioBehavior;
 import flare.config.S3Settings;
 import flare.http.RawTarget;
 import flare.model.FlareException;
@@ -63,7 +64,7 @@ public final class StsEndpoint {
                 new Verifier(new Verifier.Rules(CredentialScope.STS, settings.region(), settings.clockSkew(), false));
         this.authenticator = new StsAuthenticator(verifier, accounts, clock);
         this.materializer = materializer;
-        this.minioPolicies = settings.minioSessionPolicies();
+        this.minioPolicies = MinioBehavior.of(settings).sessionPolicies();
     }
 
     /** Returns true if a request that has no bucket in its host name is for STS. */

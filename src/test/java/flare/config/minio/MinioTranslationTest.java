@@ -3,6 +3,7 @@ package flare.config.minio;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import flare.config.MinioBehavior;
 import flare.config.S3Settings;
 import flare.config.Settings;
 import flare.config.TlsSettings;
@@ -47,6 +48,14 @@ class MinioTranslationTest {
                 .contains("flare.s3.root-secret-key = (not shown) (from MINIO_ROOT_PASSWORD)")
                 .noneMatch(line -> line.contains("${word}"));
         assertThat(translation.warnings()).isEmpty();
+    }
+
+    @Test
+    void acceptsAnyRegionUnlessOneIsConfigured() {
+        assertThat(MinioBehavior.of(translate().validate().s3())).isEqualTo(new MinioBehavior(true, true, true));
+
+        variables.put("MINIO_REGION", "us-east-1");
+        assertThat(MinioBehavior.of(translate().validate().s3())).isEqualTo(new MinioBehavior(false, true, true));
     }
 
     @Test
