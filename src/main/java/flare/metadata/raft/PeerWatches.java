@@ -22,7 +22,7 @@ final class PeerWatches implements Closeable {
     private final MembershipWatch membershipWatch;
     private final LeadershipTransfer transfer;
     private final SpaceReserve reserve;
-    private final int patience;
+    private final int timeoutFactor;
     private final StallWatch stallWatch;
     private final AddressWatch addressWatch;
     private volatile Optional<DirectoryWatch> directoryWatch = Optional.empty();
@@ -54,7 +54,7 @@ final class PeerWatches implements Closeable {
         this.transfer = new LeadershipTransfer(peers, division.own(), division::leads);
         this.reserve = directory.reserve(local.hasDisks());
         // Without listed disks, a stalled leader keeps the time limit of earlier releases.
-        this.patience = local.hasDisks() ? 1 : 2;
+        this.timeoutFactor = local.hasDisks() ? 1 : 2;
         this.stallWatch = new StallWatch(
                 membership.id(),
                 () -> division.progress(stateMachine.appliedIndex()),
@@ -77,7 +77,7 @@ final class PeerWatches implements Closeable {
     void start() {
         membershipWatch.start();
         addressWatch.start(membership.own().host());
-        stallWatch.start(patience);
+        stallWatch.start(timeoutFactor);
     }
 
     /** Returns the directory's watch, which is absent until the peer has started. */

@@ -60,9 +60,10 @@ final class StallWatch implements Closeable {
         this.onHang = onHang;
     }
 
-    /** @param patience the factor by which all limits are extended */
-    void start(int patience) {
-        var unused = timer.scheduleWithFixedDelay(this::check, 0, patience * PERIOD.toMillis(), TimeUnit.MILLISECONDS);
+    /** @param timeoutFactor the factor by which all limits are extended */
+    void start(int timeoutFactor) {
+        var unused =
+                timer.scheduleWithFixedDelay(this::check, 0, timeoutFactor * PERIOD.toMillis(), TimeUnit.MILLISECONDS);
     }
 
     boolean isStalled() {

@@ -204,8 +204,7 @@ public final class Store implements AutoCloseable {
     private ColumnFamilyOptions familyOptions(Cache cache, Memory memory, boolean queue) {
         BlockBasedTableConfig table = new BlockBasedTableConfig()
                 .setBlockCache(cache)
-                // Partitions are kept in the block cache. Whole indexes and filters would take unbounded memory outside
-                // it.
+                // Partitions stay in the block cache, which bounds the memory for indexes and filters.
                 .setIndexType(IndexType.kTwoLevelIndexSearch)
                 .setPartitionFilters(true)
                 .setCacheIndexAndFilterBlocksWithHighPriority(true)
