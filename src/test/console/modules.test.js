@@ -95,7 +95,13 @@ test('generates the same client configurations as the CLI', { skip: process.env.
 test('says first that data cannot be rebuilt, and promises no healing', () => {
   const alarm = 'some data cannot be rebuilt, because too many disks have failed';
   const heal = { name: 'heal', state: 'idle', secondsLeft: 333, alarm };
-  const status = { obstacles: [], warnings: [], nodes: [{ id: 1, state: 'lost', copies: 31 }], counts: { repairs: 93 }, workers: [heal] };
+  const status = {
+    obstacles: [],
+    warnings: [],
+    nodes: [{ id: 1, url: 'http://127.0.0.1:9000', state: 'lost', copies: 31 }],
+    counts: { repairs: 93 },
+    workers: [heal],
+  };
   assert.deepEqual(
     concerns(status).map((concern) => concern.description),
     [alarm, 'It held 31 chunks. If you can, bring its disk back with its data.'],
