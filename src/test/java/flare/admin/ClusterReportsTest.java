@@ -50,8 +50,6 @@ class ClusterReportsTest {
         assertThat(diagnose(a, b).summary()).isEqualTo("failed checks: disks");
         assertThat(diagnose(a, b).findings()).extracting(Finding::subject).containsExactly("/d (reported by b)", "p");
         assertThat(diagnose(a).verdict()).isEqualTo(Verdict.HEALTHY);
-        assertThat(diagnose(a).summary()).isEqualTo("no failed checks, 1 warning");
-        assertThat(diagnose(report("a", Map.of())).summary()).isEqualTo("no problems found");
     }
 
     @Test

@@ -51,7 +51,7 @@ class ClusterVerdictTest {
         eventually(() -> assertThat(client.put("a", new Body(Seed.VALUE, 2_000_000).bytes()))
                 .isEqualTo(200));
 
-        awaitVerdict(0, "HEALTHY   no ", "\nheal ");
+        awaitVerdict(0, "HEALTHY   no failed checks", "\nheal ");
 
         ServerProcess third = machines.get(2);
         third.kill();

@@ -1,7 +1,6 @@
 package flare.admin.doctor;
 
 import flare.admin.doctor.Diagnosis.Verdict;
-import flare.model.text.Plurals;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -50,16 +49,11 @@ public record ClusterReports(List<ProcessReport> reports, Map<String, String> un
         if (worst == Severity.FAIL) {
             return new Diagnosis(Verdict.DEGRADED, summarizeFailures(findings), worst, findings);
         }
-        long warnings = findings.stream()
-                .filter(finding -> finding.severity() == Severity.WARN)
-                .count();
-        String summary =
-                warnings == 0 ? "no problems found" : "no failed checks, " + Plurals.count(warnings, "warning");
         if (isDataOnly) {
-            return new Diagnosis(Verdict.HEALTHY, summary + " in this data-only process", worst, findings);
+            return new Diagnosis(Verdict.HEALTHY, "no failed checks in this data-only process", worst, findings);
         }
         String gap = unreachable.isEmpty() ? "" : ", but could not check " + String.join(", ", unreachable.keySet());
-        return new Diagnosis(Verdict.HEALTHY, summary + gap, worst, findings);
+        return new Diagnosis(Verdict.HEALTHY, "no failed checks" + gap, worst, findings);
     }
 
     private String summarizeFailures(List<Finding> findings) {
