@@ -52,7 +52,7 @@ final class OfflinePaths {
         UncheckedSettings settings = UncheckedSettings.load("");
         if (settings.isSet("flare.backup.dir")) {
             Path elsewhere = Path.of(settings.text("flare.backup.dir"));
-            // Fail if it has no backup. It may be unmounted, and the backups on the disks may be much older.
+            // An unmounted backup directory must fail the command, because the disks may have much older backups.
             newestIn(List.of(elsewhere));
             directories.add(elsewhere);
         }

@@ -74,7 +74,7 @@ public final class NodeMap {
         }
     }
 
-    /** See {@link NodeView#name}. */
+    /** Returns the node's name for messages, or only its id if the node is unknown. */
     public String name(NodeId node) {
         return find(node).map(NodeView::name).orElseGet(node::toString);
     }

@@ -52,7 +52,7 @@ final class PeerManager implements Closeable {
     private static final Duration READ_LIMIT = Duration.ofSeconds(5);
     private static final Duration CHANGE_LIMIT = Duration.ofMinutes(1);
 
-    /** The time that a joining machine gets to add its next peer, before the number of voters may fall. */
+    /** How long to wait for a joining machine's next peer before reducing the number of voters. */
     private static final Duration JOIN_GRACE = Duration.ofSeconds(30);
 
     /** The minimum time between attempts to move the leader to a metadata directory. */

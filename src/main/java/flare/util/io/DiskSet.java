@@ -26,7 +26,7 @@ public interface DiskSet {
         }
     }
 
-    /** The set of a process without {@code flare.disks}. */
+    /** The empty set, for a process without {@code flare.disks}. */
     DiskSet NONE = new DiskSet() {
         @Override
         public List<Path> directories() {
