@@ -51,7 +51,6 @@ import { admin } from './api.js';
  * @property {number} expected 0 if unknown
  * @property {Totals} totals
  * @property {{ key: string, reason: string }[]} problems
- * @property {string} [waiting]
  */
 
 /** @typedef {{ bucket: string, id?: number, prefix?: string, key?: string }} Scope a bucket, a prefix or a key */

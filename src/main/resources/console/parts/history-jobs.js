@@ -1,6 +1,6 @@
 /** The progress and the results of restores, forks and purges. */
 import { html, nothing } from 'lit';
-import { count, moment, number, sentence } from '../format.js';
+import { count, moment, number } from '../format.js';
 import { isActive } from '../history.js';
 import { link } from '../routes.js';
 import { badge, bar, ifMayChange, note } from './blocks.js';
@@ -44,7 +44,6 @@ function jobEntry(screen, job) {
       ${job.kind === 'purge' ? nothing : actions(screen, job)}
     </div>
     ${isActive(job) && job.expected > 0 ? bar(job.examined, job.expected, 'Progress') : nothing}
-    ${job.waiting ? note(html`<h3>Waiting</h3>${sentence(job.waiting)}`, 'warn') : nothing}
     ${totals.unencrypted > 0 ? note(`${count(totals.unencrypted, 'object')} came back unencrypted, although the bucket encrypts new objects.`, 'warn') : nothing}
     ${keyProblems(job.problems, totals.skipped + totals.rejected)}
   </div>`;
