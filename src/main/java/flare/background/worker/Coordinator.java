@@ -1,10 +1,13 @@
 package flare.background.worker;
 
+import flare.background.worker.WorkerActor.Handover;
 import flare.metadata.ChangeSignal;
 import flare.metadata.RaftStatus;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.OptionalLong;
 import java.util.function.LongFunction;
 import java.util.function.LongSupplier;
@@ -53,6 +56,7 @@ public final class Coordinator extends AbstractBehavior<Coordinator.Command> {
     private final ProgressBoard board;
     private final LongSupplier nanoTime;
     private final List<ActorRef<WorkerActor.Command>> running = new ArrayList<>();
+    private final Map<String, Handover> handovers = new HashMap<>();
     private OptionalLong term = OptionalLong.empty();
 
     private Coordinator(
@@ -70,7 +74,7 @@ public final class Coordinator extends AbstractBehavior<Coordinator.Command> {
         this.workers = workers;
         this.board = board;
         this.nanoTime = nanoTime;
-        workers.always().get().forEach(this::spawn);
+        workers.always().get().forEach(worker -> spawn(worker, Handover.first()));
         ActorRef<Command> self = context.getSelf();
         this.wake = () -> self.tell(Poll.NOW);
         self.tell(Poll.NOW);
@@ -113,12 +117,17 @@ public final class Coordinator extends AbstractBehavior<Coordinator.Command> {
 
     private void startLeaderWorkers(long leadingTerm) {
         LOG.info("Starting background workers as Raft leader in term {}", leadingTerm);
+        Map<String, Handover> previous = Map.copyOf(handovers);
         for (Worker worker : workers.leading().apply(leadingTerm)) {
-            running.add(spawn(worker));
+            Handover last = previous.get(worker.name());
+            Handover handover = last == null ? Handover.first() : last.next();
+            handovers.put(worker.name(), handover);
+            running.add(spawn(worker, handover));
         }
     }
 
-    private ActorRef<WorkerActor.Command> spawn(Worker worker) {
-        return getContext().spawnAnonymous(WorkerActor.create(worker, workers.pace(), board, changes, nanoTime));
+    private ActorRef<WorkerActor.Command> spawn(Worker worker, Handover handover) {
+        return getContext()
+                .spawnAnonymous(WorkerActor.create(worker, handover, workers.pace(), board, changes, nanoTime));
     }
 }

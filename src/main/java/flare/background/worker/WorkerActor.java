@@ -46,6 +46,21 @@ public final class WorkerActor extends AbstractBehavior<WorkerActor.Command> {
     private record StepFinished(
             @Nullable Step step, @Nullable Throwable failure, Stats stats) implements Command {}
 
+    /**
+     * Keeps the workers that do the same job in successive terms from overlapping. They share their metrics and their report,
+     * which a worker resets when it stops.
+     */
+    record Handover(CompletableFuture<Void> predecessorStopped, CompletableFuture<Void> stopped) {
+
+        static Handover first() {
+            return new Handover(CompletableFuture.completedFuture(null), new CompletableFuture<>());
+        }
+
+        Handover next() {
+            return new Handover(stopped, new CompletableFuture<>());
+        }
+    }
+
     /** The I/O rate limit of a worker, and the delay before a failed step is retried. */
     public record Pace(long bytesPerSecond, Duration retry) {
 
@@ -74,7 +89,8 @@ public final class WorkerActor extends AbstractBehavior<WorkerActor.Command> {
     private final ChangeSignal changes;
     private final Runnable wake;
     private final AtomicBoolean stepRequested = new AtomicBoolean();
-    private CompletableFuture<?> lastStep = CompletableFuture.completedFuture(null);
+    private final CompletableFuture<Void> stopped;
+    private CompletableFuture<?> lastStep;
     /** True during a pause that the worker may end. The delays for retries and for the rate limit always apply. */
     private boolean interruptible;
 
@@ -90,6 +106,7 @@ public final class WorkerActor extends AbstractBehavior<WorkerActor.Command> {
             ActorContext<Command> context,
             TimerScheduler<Command> timers,
             Worker worker,
+            Handover handover,
             Pace pace,
             ProgressBoard board,
             ChangeSignal changes,
@@ -110,13 +127,19 @@ public final class WorkerActor extends AbstractBehavior<WorkerActor.Command> {
                 self.tell(Trigger.REQUEST);
             }
         });
-        self.tell(Trigger.STEP);
+        this.stopped = handover.stopped();
+        this.lastStep = handover.predecessorStopped().thenRun(() -> self.tell(Trigger.STEP));
     }
 
     static Behavior<Command> create(
-            Worker worker, Pace pace, ProgressBoard board, ChangeSignal changes, LongSupplier nanoTime) {
+            Worker worker,
+            Handover handover,
+            Pace pace,
+            ProgressBoard board,
+            ChangeSignal changes,
+            LongSupplier nanoTime) {
         return Behaviors.setup(context -> Behaviors.withTimers(
-                timers -> new WorkerActor(context, timers, worker, pace, board, changes, nanoTime)));
+                timers -> new WorkerActor(context, timers, worker, handover, pace, board, changes, nanoTime)));
     }
 
     @Override
@@ -140,6 +163,8 @@ public final class WorkerActor extends AbstractBehavior<WorkerActor.Command> {
             worker.stop();
         } catch (RuntimeException e) {
             LOG.warn("Worker {} failed to release its resources", worker.name(), e);
+        } finally {
+            stopped.complete(null);
         }
     }
 

@@ -56,7 +56,7 @@ public final class DeliveryMetrics {
     private final class Series {
 
         /**
-         * The deliveries with these labels. There can be several while two Raft terms overlap, or while the backlog of
+         * The deliveries with these labels. There can be several while the backlog of
          * a deleted bucket with the same name is being sent.
          */
         private final List<Delivery> deliveries = new CopyOnWriteArrayList<>();

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
@@ -52,6 +53,29 @@ class CoordinatorTest {
         long after = made.get(1).steps.get();
         kit.createTestProbe().expectNoMessage(Duration.ofMillis(50));
         assertThat(made.get(1).steps.get()).isLessThanOrEqualTo(after + 1);
+    }
+
+    @Test
+    void aWorkerOfANewTermWaitsUntilItsPredecessorsHaveStopped() {
+        CompletableFuture<Step> firstStep = new CompletableFuture<>();
+        leading = OptionalLong.of(1);
+        coordinate(firstStep::join);
+        Awaitility.await().until(() -> made.size() == 1 && made.get(0).steps.get() == 1);
+
+        try {
+            for (int term = 2; term <= 3; term++) {
+                leading = OptionalLong.of(term);
+                Awaitility.await().until(() -> made.size() == leading.getAsLong());
+            }
+            kit.createTestProbe().expectNoMessage(Duration.ofMillis(50));
+            assertThat(made).extracting(worker -> worker.steps.get()).containsExactly(1L, 0L, 0L);
+        } finally {
+            firstStep.complete(new Step.Done());
+        }
+
+        Awaitility.await().until(() -> made.get(2).steps.get() == 1);
+        assertThat(made).extracting(worker -> worker.stopped).containsExactly(true, true, false);
+        assertThat(made.get(1).steps).hasValue(0);
     }
 
     @Test

@@ -128,7 +128,12 @@ class WorkerActorTest {
                 return new Stats(0, 0, "", Optional.empty());
             }
         };
-        kit.spawn(
-                WorkerActor.create(worker, pace, new ProgressBoard(new SimpleMeterRegistry()), changes, nowNanos::get));
+        kit.spawn(WorkerActor.create(
+                worker,
+                WorkerActor.Handover.first(),
+                pace,
+                new ProgressBoard(new SimpleMeterRegistry()),
+                changes,
+                nowNanos::get));
     }
 }
