@@ -1,57 +1,64 @@
 package flare.harness;
 
+import flare.util.Lazy;
+import flare.util.io.DurableFiles;
+import java.io.BufferedOutputStream;
 import java.io.File;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
+import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
+import java.util.Map;
+import java.util.UUID;
+import java.util.zip.CRC32C;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
 
 /**
- * A class data sharing archive (JEP 350) of a started server. It cuts the startup time of later servers by a third,
- * which matters because the tests start many.
+ * A class data sharing archive (JEP 350) of a server that has handled requests. It shortens the many starts in the tests. All test
+ * processes share it until a class changes, because creating it takes as long as several starts.
  */
 final class SharedClasses {
 
-    private static final int START_SECONDS = 60;
-    private static final int DUMP_SECONDS = 60;
+    private static final Path DIRECTORY = Path.of("target", "shared-classes").toAbsolutePath();
+    private static final Path ARCHIVE = DIRECTORY.resolve("classes.jsa");
+    private static final Duration DUMP_LIMIT = Duration.ofMinutes(5);
+    private static final Lazy<SharedClasses> OF_THIS_BUILD = new Lazy<>(SharedClasses::new);
 
-    private final Path directory;
+    /** The jar for each directory on the class path, because the archive can only contain classes from jars. */
+    private final Map<Path, Path> jars = new LinkedHashMap<>();
+
     private final String classPath;
 
-    private SharedClasses() throws IOException {
-        this.directory = Files.createTempDirectory("flare-classes");
-        Runtime.getRuntime().addShutdownHook(new Thread(this::delete));
+    private SharedClasses() {
         List<String> entries = new ArrayList<>();
         for (String entry : System.getProperty("java.class.path").split(File.pathSeparator, -1)) {
-            // The archive can only contain classes from jar files.
-            entries.add(Files.isDirectory(Path.of(entry)) ? jar(Path.of(entry), entries.size()) : entry);
+            Path path = Path.of(entry);
+            if (Files.isDirectory(path)) {
+                jars.put(path, DIRECTORY.resolve(entries.size() + ".jar"));
+            }
+            entries.add(jars.getOrDefault(path, path).toString());
         }
         this.classPath = String.join(File.pathSeparator, entries);
-        archive();
-    }
-
-    private static final class Holder {
-        static final SharedClasses OF_THIS_BUILD = make();
-
-        private static SharedClasses make() {
-            try {
-                return new SharedClasses();
-            } catch (IOException e) {
-                throw new UncheckedIOException(e);
-            }
+        try (FileChannel lock = FileChannel.open(
+                DIRECTORY.resolveSibling("shared-classes.lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
+            lock.lock();
+            createIfOutdated();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
     }
 
     static SharedClasses ofThisBuild() {
-        return Holder.OF_THIS_BUILD;
+        return OF_THIS_BUILD.get();
     }
 
     String classPath() {
@@ -60,66 +67,67 @@ final class SharedClasses {
 
     /** Returns the JVM options. If the archive cannot be used, classes are loaded normally. */
     List<String> jvmOptions() {
-        return List.of("-XX:SharedArchiveFile=" + file(), "-Xlog:cds=off", "-Xlog:cds+dynamic=off");
+        return List.of("-XX:SharedArchiveFile=" + ARCHIVE, "-Xlog:cds=off", "-Xlog:cds+dynamic=off");
     }
 
-    private Path file() {
-        return directory.resolve("classes.jsa");
+    private void createIfOutdated() throws IOException {
+        Path marker = DIRECTORY.resolve("complete-" + fingerprint());
+        if (Files.exists(marker)) {
+            return;
+        }
+        DurableFiles.deleteTree(DIRECTORY);
+        Files.createDirectories(DIRECTORY);
+        for (Map.Entry<Path, Path> jar : jars.entrySet()) {
+            writeJar(jar.getKey(), Files.newOutputStream(jar.getValue()));
+        }
+        train();
+        Files.createFile(marker);
     }
 
-    private String jar(Path classes, int number) throws IOException {
-        Path jar = directory.resolve(number + ".jar");
-        try (OutputStream file = Files.newOutputStream(jar);
-                ZipOutputStream zip = new ZipOutputStream(file);
-                Stream<Path> found = Files.walk(classes)) {
+    private long fingerprint() throws IOException {
+        CRC32C checksum = new CRC32C();
+        checksum.update((Runtime.version() + classPath).getBytes(StandardCharsets.UTF_8));
+        for (Path classes : jars.keySet()) {
+            for (Path file : DurableFiles.files(classes)) {
+                checksum.update(file.toString().getBytes(StandardCharsets.UTF_8));
+                checksum.update(Files.readAllBytes(file));
+            }
+        }
+        return checksum.getValue();
+    }
+
+    private static void writeJar(Path classes, OutputStream jar) throws IOException {
+        try (ZipOutputStream zip = new ZipOutputStream(new BufferedOutputStream(jar))) {
             zip.setLevel(0);
-            for (Path one : found.filter(Files::isRegularFile).sorted().toList()) {
-                zip.putNextEntry(new ZipEntry(classes.relativize(one).toString()));
-                Files.copy(one, zip);
+            for (Path file : DurableFiles.files(classes)) {
+                zip.putNextEntry(new ZipEntry(classes.relativize(file).toString()));
+                Files.copy(file, zip);
             }
         }
-        return jar.toString();
     }
 
-    private void archive() throws IOException {
-        Path log = directory.resolve("log");
-        List<String> command = new ArrayList<>();
-        command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-        command.addAll(List.of("-XX:ArchiveClassesAtExit=" + file(), "-Xmx256m", "-XX:TieredStopAtLevel=1"));
-        for (String port : List.of("http", "admin", "raft", "data")) {
-            command.add("-Dflare." + port + ".port=0");
-        }
-        command.add("-Dflare.data-dir=" + directory.resolve("data"));
-        command.addAll(List.of("-cp", classPath, "flare.Flare", "server"));
-        Process server = new ProcessBuilder(command)
-                .redirectErrorStream(true)
-                .redirectOutput(log.toFile())
-                .start();
-        try {
-            for (int i = 0; i < 10 * START_SECONDS && server.isAlive(); i++) {
-                if (Files.readString(log).contains("started in")) {
-                    break;
-                }
-                Sleep.millis(100);
+    /** Uses several disks and TLS, so that the archive also has the classes that a cluster needs. */
+    private void train() throws IOException {
+        Path store = Files.createTempDirectory("flare-classes");
+        try (ServerProcess server = new ServerProcess("training", store.resolve("state"))) {
+            server.withPortsForDisks(3)
+                    .withDisks(3)
+                    .set("flare.nodes-tls.auto", true)
+                    .environment("FLARE_CLUSTER_SECRET", UUID.randomUUID().toString())
+                    .classPath(classPath)
+                    .jvm("-XX:ArchiveClassesAtExit=" + ARCHIVE)
+                    .start()
+                    .awaitReady();
+            ObjectClient client = new ObjectClient(() -> server.object("/"));
+            for (int size : List.of(16 << 10, 2 << 20)) {
+                client.put("key", new byte[size]);
+                client.get("key");
             }
-            server.destroy();
-            if (!server.waitFor(DUMP_SECONDS, TimeUnit.SECONDS)) {
-                throw new IOException("the server did not end; its log: " + Files.readString(log));
-            }
-        } catch (InterruptedException e) {
-            throw new IllegalStateException(e);
+            Admin.status(server);
+            ProcessHandle.of(server.pid()).ifPresent(ProcessHandle::destroy);
+            server.awaitExit(DUMP_LIMIT);
         } finally {
-            server.destroyForcibly();
-        }
-    }
-
-    private void delete() {
-        try (Stream<Path> all = Files.walk(directory)) {
-            for (Path one : all.sorted(Comparator.reverseOrder()).toList()) {
-                Files.delete(one);
-            }
-        } catch (IOException e) {
-            System.err.println(directory + " is left behind: " + e);
+            DurableFiles.deleteTree(store);
         }
     }
 }
