@@ -9,9 +9,13 @@ import flare.auth.sigv4.SecretKey;
 import flare.auth.sigv4.Signer;
 import flare.auth.sigv4.WireRequest;
 import flare.config.Settings;
+import flare.node.Preloader;
 import flare.telemetry.EmbeddedLogging;
+import flare.util.DaemonThreads;
 import flare.util.io.DurableFiles;
 import flare.util.io.IoReason;
+import flare.util.io.ScratchSpace;
+import flare.util.rocksdb.RocksLibrary;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -68,11 +72,14 @@ final class TemporaryServer implements AutoCloseable {
                 .withFallback(ConfigFactory.systemProperties().withoutPath("flare"))
                 .withFallback(ConfigFactory.defaultReferenceUnresolved(Flare.class.getClassLoader()))
                 .resolve());
-        EmbeddedLogging.quietFlare();
         this.flare = Flare.start(settings);
     }
 
     static TemporaryServer start(Config overrides) {
+        EmbeddedLogging.quietFlare();
+        EmbeddedLogging.quietLibraries(false);
+        Preloader.start();
+        DaemonThreads.start("flare-preload", TemporaryServer::preloadRocksLibrary);
         try {
             Path directory = Files.createTempDirectory("flare-junit-");
             try {
@@ -83,6 +90,14 @@ final class TemporaryServer implements AutoCloseable {
             }
         } catch (IOException e) {
             throw new StartFailedException("Cannot create a temporary directory: " + IoReason.of(e), e);
+        }
+    }
+
+    private static void preloadRocksLibrary() {
+        try {
+            RocksLibrary.preload(ScratchSpace.parents());
+        } catch (IOException e) {
+            LoggerFactory.getLogger(TemporaryServer.class).debug("Cannot load RocksDB yet. The server tries again.", e);
         }
     }
 

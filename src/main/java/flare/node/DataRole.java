@@ -60,6 +60,7 @@ final class DataRole {
     private final LocalDisks disks = new LocalDisks();
     private final List<HttpServer> ports = new CopyOnWriteArrayList<>();
     private final List<URI> urls = new ArrayList<>();
+    private final Map<URI, DataNode> fixedNodes = new HashMap<>();
     private final List<CheckedDirectory> checkedDirectories = new ArrayList<>();
     private final Map<Path, UUID> identities = new LinkedHashMap<>();
 
@@ -110,6 +111,9 @@ final class DataRole {
                 shutdown,
                 (index, port) ->
                         wiring.server(opened.get(index)).bind(settings.node().bind(), port, tls.certificate(), notice));
+        for (int index = 0; index < opened.size(); index++) {
+            role.fixedNodes.put(role.urls.get(index), opened.get(index));
+        }
         return role;
     }
 
@@ -285,6 +289,11 @@ final class DataRole {
     /** Returns a live view of this process's data nodes, which can be called without HTTP. */
     Map<UUID, DataNode> nodes() {
         return Collections.unmodifiableMap(nodes);
+    }
+
+    /** Returns the node that has this URL for as long as the process runs. A listed disk can be replaced, so it has none. */
+    Optional<DataNode> findFixedNode(URI url) {
+        return Optional.ofNullable(fixedNodes.get(url));
     }
 
     List<URI> urls() {

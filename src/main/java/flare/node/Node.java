@@ -1,7 +1,5 @@
 package flare.node;
 
-import com.typesafe.config.Config;
-import com.typesafe.config.ConfigFactory;
 import flare.StartFailedException;
 import flare.admin.LocalProcess;
 import flare.admin.declare.DeclaredTarget;
@@ -27,19 +25,14 @@ import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Clock;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
-import org.apache.pekko.Done;
-import org.apache.pekko.actor.CoordinatedShutdown;
 import org.apache.pekko.actor.typed.ActorSystem;
-import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.slf4j.LoggerFactory;
 
 /**
@@ -48,8 +41,6 @@ import org.slf4j.LoggerFactory;
  * close.
  */
 public final class Node implements AutoCloseable {
-
-    private static final Duration SYSTEM_STOP_LIMIT = Duration.ofSeconds(10);
 
     private final ShutdownStack shutdown;
     private final Optional<URI> objectPort;
@@ -114,6 +105,9 @@ public final class Node implements AutoCloseable {
             ShutdownStack shutdown,
             Consumer<Throwable> onFailure,
             Consumer<Metrics> warmUp) {
+        if (settings.node().isApi()) {
+            Preloader.start();
+        }
         DeclaredStartup declared = new DeclaredStartup(settings, targets);
         Optional<ManagedDisks> listed = openDirectories(settings, shutdown);
         Optional<DiskSet> disks = listed.map(DiskSet.class::cast);
@@ -122,12 +116,10 @@ public final class Node implements AutoCloseable {
         shutdown.add("metrics", metrics);
         AuditLog audit = startAuditLog(settings, metrics);
         shutdown.add("audit log", audit);
-        ActorSystem<Void> system = ActorSystem.create(Behaviors.empty(), "flare", pekko(settings));
-        shutdown.add("actor system", () -> {
-            system.terminate();
-            Await.stopped(system.getWhenTerminated(), SYSTEM_STOP_LIMIT);
-        });
-        reportTermination(system, shutdown, onFailure);
+        ActorSystem<Void> system = ActorSystemFactory.start(settings, shutdown, onFailure);
+        if (settings.node().isApi()) {
+            Preloader.await();
+        }
         secret.watch(system, settings.node().clusterSecretReloadInterval(), metrics, shutdown);
         AdminServer admin = new AdminServer(
                 system, settings, metrics, audit, AdminTokens.start(system, settings, secret.secret(), shutdown));
@@ -220,26 +212,6 @@ public final class Node implements AutoCloseable {
         return Optional.of(shutdown.runInterruptibly(disks::start));
     }
 
-    /**
-     * Calls {@code onFailure} if a fatal error in an actor terminates the actor system. The call is made as soon as
-     * termination begins, because the actor system then waits forever for the failed actor to stop.
-     */
-    private static void reportTermination(
-            ActorSystem<Void> system, ShutdownStack shutdown, Consumer<Throwable> onFailure) {
-        CoordinatedShutdown.get(system)
-                .addTask(CoordinatedShutdown.PhaseBeforeServiceUnbind(), "report-fatal-error", () -> {
-                    if (!shutdown.hasBegun()) {
-                        onFailure.accept(
-                                new IllegalStateException("A fatal error terminated Flare's actor system; see the log"
-                                        + new LibraryVersions()
-                                                .describeAll()
-                                                .map(". If it shows a linkage error: "::concat)
-                                                .orElse("")));
-                    }
-                    return CompletableFuture.completedFuture(Done.getInstance());
-                });
-    }
-
     /** Loads the library before the metadata or a pack index can load it from a disk that may fail. */
     private static void loadRocksLibrary(Settings settings) {
         List<Path> parents = new ArrayList<>(ScratchSpace.parents());
@@ -253,15 +225,6 @@ public final class Node implements AutoCloseable {
                             + "directory that is not on a data disk and not mounted with noexec.",
                     e);
         }
-    }
-
-    private static Config pekko(Settings settings) {
-        return settings.config()
-                .withoutPath("pekko")
-                .withFallback(ConfigFactory.defaultOverrides())
-                .withFallback(ConfigFactory.parseResources(Node.class.getClassLoader(), "flare-pekko.conf"))
-                .withFallback(settings.config())
-                .resolve();
     }
 
     private static URI objectUrl(Settings settings, int port) {

@@ -8,6 +8,7 @@ import flare.background.repair.Repair;
 import flare.background.worker.BlockingMetadata;
 import flare.background.worker.Worker;
 import flare.config.Settings;
+import flare.data.DataNode;
 import flare.data.wire.DataNodeClients;
 import flare.object.service.BlobRewriter;
 import flare.sync.events.DeliveryMetrics;
@@ -73,7 +74,7 @@ final class RepairFactory {
                         () -> Stream.concat(ownNodes.stream(), settings.node().dataNodes().stream())
                                 .toList(),
                         clients::withCurrentScheme,
-                        clients::identify,
+                        url -> local.findFixedNode(url).map(DataNode::health).orElseGet(() -> clients.identify(url)),
                         nodes.probing(),
                         !settings.node().peers().isEmpty()),
                 new Repair.WorkerSettings(

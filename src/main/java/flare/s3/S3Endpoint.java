@@ -42,6 +42,7 @@ import flare.telemetry.audit.AuditApi;
 import flare.telemetry.audit.AuditEntry;
 import flare.telemetry.audit.AuditField;
 import flare.telemetry.audit.RequestTrace;
+import flare.util.Lazy;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -87,7 +88,7 @@ public final class S3Endpoint implements Function<HttpRequest, CompletionStage<H
     private final Handlers handlers;
     private final RequestTelemetry telemetry;
     private final Materializer materializer;
-    private final ObjectApiRoute objectApi;
+    private final Lazy<ObjectApiRoute> objectApi;
     private final WebsiteRoute websites;
     private volatile @Nullable MinioAdminHandler minioAdminApi;
     private volatile boolean rejectsProxied;
@@ -126,7 +127,7 @@ public final class S3Endpoint implements Function<HttpRequest, CompletionStage<H
         this.handlers = handlers.apply(access);
         this.telemetry = telemetry;
         this.materializer = materializer;
-        this.objectApi = new ObjectApiRoute(this, materializer);
+        this.objectApi = new Lazy<>(() -> new ObjectApiRoute(this, materializer));
         this.websites = new WebsiteRoute(settings.s3().websiteDomain(), this.handlers);
     }
 
@@ -167,7 +168,7 @@ public final class S3Endpoint implements Function<HttpRequest, CompletionStage<H
                             .exceptionally(failure -> WebsiteRoute.errorResponse(exchange, failure)));
         }
         return ObjectApiRoute.matches(headers) && !hosts.isBelowDomain(headers)
-                ? objectApi.apply(request, headers)
+                ? objectApi.get().apply(request, headers)
                 : serve(request, headers, Router::route);
     }
 

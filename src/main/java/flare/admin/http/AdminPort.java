@@ -25,6 +25,7 @@ import flare.http.AuditAttribute;
 import flare.http.GuardHeaders;
 import flare.telemetry.audit.AuditEntry;
 import flare.telemetry.audit.AuditField;
+import flare.util.Lazy;
 import java.time.Clock;
 import java.util.List;
 import java.util.Map;
@@ -61,7 +62,7 @@ public final class AdminPort {
 
     private final ActorSystem<?> system;
     private final AdminAccess access;
-    private final CompletableFuture<Function<HttpRequest, CompletionStage<HttpResponse>>> handler;
+    private final Lazy<CompletableFuture<Function<HttpRequest, CompletionStage<HttpResponse>>>> handler;
     private volatile boolean stopping;
 
     /** Creates the admin API of a running API process. */
@@ -106,9 +107,9 @@ public final class AdminPort {
             Supplier<List<AdminRoutes>> cluster) {
         this.system = system;
         this.access = access;
-        // Build the routes in the background, because the routing DSL and Jackson load about a thousand classes.
-        this.handler = CompletableFuture.supplyAsync(
-                () -> toHandler(route(process, doctor, metrics, cluster.get())), blocking(system));
+        // Build the routes for the first request, because the routing DSL and Jackson load about a thousand classes.
+        this.handler = new Lazy<>(() -> CompletableFuture.supplyAsync(
+                () -> toHandler(route(process, doctor, metrics, cluster.get())), blocking(system)));
     }
 
     private Route route(
@@ -202,7 +203,8 @@ public final class AdminPort {
         long maxBytes = large != null && check.apply(request) == Verdict.GRANTED ? large : AdminBody.MAX_BYTES;
         // Remove the Accept header so that Pekko never responds with 406. Every response has a fixed media type.
         HttpRequest prepared = AdminBody.attach(request, maxBytes, system).removeHeader("Accept");
-        return handler.thenCompose(routes -> routes.apply(prepared.addAttribute(ACCESS, check.apply(request))))
+        return handler.get()
+                .thenCompose(routes -> routes.apply(prepared.addAttribute(ACCESS, check.apply(request))))
                 .exceptionally(failure -> ErrorResponses.of(request.getUri().path(), failure));
     }
 

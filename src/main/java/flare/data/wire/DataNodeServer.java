@@ -14,6 +14,7 @@ import flare.http.tls.NodeCertificate;
 import flare.http.token.ClusterSecret;
 import flare.http.token.NodeToken;
 import flare.http.token.NodeTokenException;
+import flare.util.Lazy;
 import java.net.InetSocketAddress;
 import java.time.Clock;
 import java.time.Duration;
@@ -129,7 +130,13 @@ public final class DataNodeServer {
         return bind(system, settings, new InetSocketAddress(host, port), tls, notice.attachTo(handler()));
     }
 
+    /** Builds the routes for the first request. A node that only its own process uses never gets one. */
     Function<HttpRequest, CompletionStage<HttpResponse>> handler() {
+        var handler = new Lazy<>(this::createHandler);
+        return request -> handler.get().apply(request);
+    }
+
+    private Function<HttpRequest, CompletionStage<HttpResponse>> createHandler() {
         DataNodeRoutes routes = new DataNodeRoutes(system, node, settings, clock);
         Route authenticated = authenticated(routes.route());
         ExceptionHandler exceptions =

@@ -32,13 +32,14 @@ import org.apache.pekko.http.javadsl.settings.ServerSettings;
 import org.apache.pekko.stream.KillSwitches;
 import org.apache.pekko.stream.Materializer;
 import org.apache.pekko.stream.SharedKillSwitch;
+import org.apache.pekko.stream.TLSProtocol.SendBytes;
+import org.apache.pekko.stream.TLSProtocol.SessionBytes;
 import org.apache.pekko.stream.TLSProtocol.SslTlsInbound;
 import org.apache.pekko.stream.TLSProtocol.SslTlsOutbound;
 import org.apache.pekko.stream.javadsl.BidiFlow;
 import org.apache.pekko.stream.javadsl.Flow;
 import org.apache.pekko.stream.javadsl.Keep;
 import org.apache.pekko.stream.javadsl.RunnableGraph;
-import org.apache.pekko.stream.javadsl.TLSPlacebo;
 import org.apache.pekko.util.ByteString;
 import scala.jdk.javaapi.DurationConverters;
 
@@ -227,6 +228,8 @@ public final class HttpServer {
                         .withIdleTimeout(DurationConverters.toScala(limits.idleTimeout()))
                         .withRequestTimeout(scala.concurrent.duration.Duration.Zero()))
                 .withParserSettings(base.getParserSettings()
+                        .withIncludeTlsSessionInfoHeader(false)
+                        .withIncludeSslSessionAttribute(false)
                         .withMaxContentLength(Long.MAX_VALUE)
                         .withMaxUriLength(MAX_TARGET_LENGTH));
     }
@@ -333,11 +336,14 @@ public final class HttpServer {
                 Flow.of(ByteString.class), Flow.of(ByteString.class).via(guard));
     }
 
-    /** Returns a no-op TLS layer. The cast is needed because Pekko declares it with slightly different types. */
-    @SuppressWarnings("unchecked")
+    /**
+     * Returns a no-op TLS layer. Pekko's {@code TLSPlacebo} would initialize the JVM's default {@code SSLContext}, which is
+     * slow, and makes the JVM ignore a trust store that an embedding application sets later.
+     */
     private static BidiFlow<SslTlsOutbound, ByteString, ByteString, SslTlsInbound, NotUsed> withoutTls() {
-        BidiFlow<?, ?, ?, ?, ?> placebo = TLSPlacebo.getInstance();
-        return (BidiFlow<SslTlsOutbound, ByteString, ByteString, SslTlsInbound, NotUsed>) placebo;
+        return BidiFlow.fromFlows(
+                Flow.<SslTlsOutbound>create().map(outbound -> ((SendBytes) outbound).bytes()),
+                Flow.<ByteString>create().map(bytes -> new SessionBytes(null, bytes)));
     }
 
     public int port() {

@@ -1,6 +1,8 @@
 package flare.metadata.group;
 
+import flare.metadata.files.RatisProperties;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.function.Function;
@@ -13,6 +15,9 @@ import org.apache.ratis.grpc.GrpcConfigKeys;
 import org.apache.ratis.grpc.GrpcTlsConfig;
 import org.apache.ratis.grpc.GrpcUtil;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
+import org.apache.ratis.proto.grpc.AdminProtocolServiceGrpc.AdminProtocolServiceImplBase;
+import org.apache.ratis.proto.grpc.RaftClientProtocolServiceGrpc.RaftClientProtocolServiceImplBase;
+import org.apache.ratis.proto.grpc.RaftServerProtocolServiceGrpc.RaftServerProtocolServiceImplBase;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
@@ -47,6 +52,20 @@ public final class RaftTransport {
     private RaftTransport(Optional<GrpcTlsConfig> tls, Function<String, Optional<String>> addresses) {
         this.tls = tls;
         this.addresses = addresses;
+    }
+
+    /** Initializes gRPC and Netty without opening a socket. */
+    public static void preload() {
+        // The client comes first, because Ratis configures Netty's allocator when it creates one.
+        try {
+            new PeerRpc(RatisProperties.REQUEST_TIMEOUT, plain()).close();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        NettyServerBuilder.forPort(0)
+                .addService(new RaftServerProtocolServiceImplBase() {})
+                .addService(new RaftClientProtocolServiceImplBase() {})
+                .addService(new AdminProtocolServiceImplBase() {});
     }
 
     public static RaftTransport plain() {

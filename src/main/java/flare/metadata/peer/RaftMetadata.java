@@ -387,4 +387,9 @@ public final class RaftMetadata implements Metadata, AutoCloseable {
             Thread.currentThread().interrupt();
         }
     }
+
+    /** Initializes the classes of the metadata state, without opening it. */
+    public static void preloadState() {
+        RocksState.preload();
+    }
 }

@@ -1,7 +1,9 @@
 package flare.metadata.state;
 
+import flare.metadata.Command;
 import flare.metadata.FeatureLevel;
 import flare.metadata.Query;
+import flare.metadata.codec.CommandBytes;
 import flare.metadata.codec.EntryCodec;
 import flare.metadata.codec.Envelope;
 import flare.metadata.codec.LogTime;
@@ -270,5 +272,13 @@ public final class RocksState implements ReplicatedState {
         } finally {
             closeLock.writeLock().unlock();
         }
+    }
+
+    /** Initializes the tables of commands and queries, which consist of about a thousand classes. */
+    public static void preload() {
+        var unused = List.of(
+                CommandBytes.of(new Command.RaiseFeatureLevel(FeatureLevel.SUPPORTED)),
+                EntryApplier.HANDLERS,
+                StateQueries.HANDLERS);
     }
 }
