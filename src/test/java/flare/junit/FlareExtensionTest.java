@@ -1,0 +1,99 @@
+package flare.junit;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Uses a new JVM, because the extension's servers run until it exits. {@code compat/embedding} tests real clients. */
+@Tag("slow")
+class FlareExtensionTest {
+
+    private static final String STARTED = "The first bucket exists";
+
+    @TempDir
+    static Path directory;
+
+    private static String output;
+
+    @BeforeAll
+    static void runApplication() throws Exception {
+        Path log = directory.resolve("log");
+        Process process = new ProcessBuilder(
+                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                        "-XX:TieredStopAtLevel=1",
+                        "-verbose:class",
+                        "-Djava.io.tmpdir=" + Files.createDirectory(directory.resolve("tmp")),
+                        "-cp",
+                        System.getProperty("java.class.path"),
+                        Application.class.getName())
+                .redirectErrorStream(true)
+                .redirectOutput(log.toFile())
+                .start();
+        try {
+            assertThat(process.waitFor(5, TimeUnit.MINUTES))
+                    .as("the JVM has exited")
+                    .isTrue();
+        } finally {
+            process.destroyForcibly();
+        }
+        output = Files.readString(log);
+        assertThat(messages()).contains(STARTED);
+    }
+
+    private static List<String> messages() {
+        return output.lines().filter(line -> !line.contains("[class,load")).toList();
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "databind.ObjectMapper ",
+                "scaladsl.server.directives.BasicDirectives$ ",
+                "OutgoingConnectionBlueprint",
+                "$DefaultSSLContext",
+                "pkcs.PKCS7"
+            })
+    void startsWithoutLibrariesThatS3DoesNotNeed(String name) {
+        assertThat(output.lines().takeWhile(line -> !line.equals(STARTED)).filter(line -> line.contains(name)))
+                .isEmpty();
+    }
+
+    @Test
+    void rejectsAnEleventhServer() {
+        assertThat(messages())
+                .anyMatch(line -> line.startsWith("Server 11: The tests use more than 10 different sets of settings"));
+    }
+
+    @Test
+    void deletesItsFilesWhenTheJvmExits() {
+        assertThat(directory.resolve("tmp")).isEmptyDirectory();
+    }
+
+    static final class Application {
+
+        private Application() {}
+
+        public static void main(String[] arguments) {
+            int server = 1;
+            try {
+                FlareExtension.create().newBucket();
+                System.out.println(STARTED);
+                for (server = 2; server <= 11; server++) {
+                    FlareExtension.create("flare.s3.region = region-" + server).endpoint();
+                }
+            } catch (RuntimeException e) {
+                System.out.println("Server " + server + ": " + e.getMessage());
+            }
+            System.exit(0);
+        }
+    }
+}
