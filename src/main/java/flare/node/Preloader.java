@@ -8,6 +8,8 @@ import flare.util.Lazy;
 import java.lang.management.ManagementFactory;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.logging.LogManager;
+import org.slf4j.LoggerFactory;
 
 /**
  * Initializes the classes that the metadata needs while another thread starts the actor system (decision 0090). It runs once
@@ -22,6 +24,8 @@ public final class Preloader {
 
     /** Starts the work unless it has already been started. Logging must be configured first. */
     public static void start() {
+        // Both gRPC and JMX use java.util.logging, whose initialization can deadlock on two threads.
+        LogManager.getLogManager();
         var unused = FINISHED.get();
     }
 
@@ -33,10 +37,10 @@ public final class Preloader {
         try {
             FINISHED.get().join();
         } catch (CompletionException e) {
-            if (e.getCause() instanceof Error error) {
+            if (e.getCause() instanceof LinkageError error) {
                 throw error;
             }
-            throw e;
+            LoggerFactory.getLogger(Preloader.class).debug("Cannot initialize the libraries in advance", e);
         }
     }
 

@@ -22,6 +22,8 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
 import java.util.function.LongFunction;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -74,7 +76,7 @@ final class RepairFactory {
                         () -> Stream.concat(ownNodes.stream(), settings.node().dataNodes().stream())
                                 .toList(),
                         clients::withCurrentScheme,
-                        url -> local.findFixedNode(url).map(DataNode::health).orElseGet(() -> clients.identify(url)),
+                        url -> local.findFixedNode(url).map(this::readHealth).orElseGet(() -> clients.identify(url)),
                         nodes.probing(),
                         !settings.node().peers().isEmpty()),
                 new Repair.WorkerSettings(
@@ -89,6 +91,12 @@ final class RepairFactory {
         shutdown.add(
                 "background work", () -> Await.stopped(Patterns.gracefulStop(coordinator, STOP_LIMIT), STOP_LIMIT));
         return repair;
+    }
+
+    /** Has the same timeout as a call over HTTP, because the disk may hang. */
+    private CompletionStage<DataNode.NodeHealth> readHealth(DataNode node) {
+        Duration limit = settings.data().stallTimeout();
+        return node.health().toCompletableFuture().copy().orTimeout(limit.toMillis(), TimeUnit.MILLISECONDS);
     }
 
     private List<Worker> createOtherWorkers(long term) {

@@ -13,6 +13,7 @@ import flare.http.ProxySigns;
 import flare.http.RawTarget;
 import flare.http.server.AuditedHandler;
 import flare.http.server.HttpServer;
+import flare.http.server.LazyRoutes;
 import flare.model.BucketName;
 import flare.model.Fault;
 import flare.model.FlareException;
@@ -127,7 +128,7 @@ public final class S3Endpoint implements Function<HttpRequest, CompletionStage<H
         this.handlers = handlers.apply(access);
         this.telemetry = telemetry;
         this.materializer = materializer;
-        this.objectApi = new Lazy<>(() -> new ObjectApiRoute(this, materializer));
+        this.objectApi = LazyRoutes.of(() -> new ObjectApiRoute(this, materializer));
         this.websites = new WebsiteRoute(settings.s3().websiteDomain(), this.handlers);
     }
 

@@ -1,5 +1,7 @@
 package flare.util;
 
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -17,6 +19,12 @@ public final class Lazy<T> implements Supplier<T> {
     public T get() {
         T known = value;
         return known != null ? known : create();
+    }
+
+    /** Like {@link #get}, but uses the executor if the value does not exist yet. */
+    public CompletableFuture<T> getAsync(Executor executor) {
+        T known = value;
+        return known != null ? CompletableFuture.completedFuture(known) : CompletableFuture.supplyAsync(this, executor);
     }
 
     private synchronized T create() {

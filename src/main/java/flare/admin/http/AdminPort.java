@@ -23,6 +23,7 @@ import flare.admin.http.AdminAccess.Verdict;
 import flare.admin.json.S3Address;
 import flare.http.AuditAttribute;
 import flare.http.GuardHeaders;
+import flare.http.server.LazyRoutes;
 import flare.telemetry.audit.AuditEntry;
 import flare.telemetry.audit.AuditField;
 import flare.util.Lazy;
@@ -62,7 +63,7 @@ public final class AdminPort {
 
     private final ActorSystem<?> system;
     private final AdminAccess access;
-    private final Lazy<CompletableFuture<Function<HttpRequest, CompletionStage<HttpResponse>>>> handler;
+    private final Lazy<Function<HttpRequest, CompletionStage<HttpResponse>>> handler;
     private volatile boolean stopping;
 
     /** Creates the admin API of a running API process. */
@@ -107,9 +108,7 @@ public final class AdminPort {
             Supplier<List<AdminRoutes>> cluster) {
         this.system = system;
         this.access = access;
-        // Build the routes for the first request, because the routing DSL and Jackson load about a thousand classes.
-        this.handler = new Lazy<>(() -> CompletableFuture.supplyAsync(
-                () -> toHandler(route(process, doctor, metrics, cluster.get())), blocking(system)));
+        this.handler = LazyRoutes.of(() -> toHandler(route(process, doctor, metrics, cluster.get())));
     }
 
     private Route route(
@@ -203,7 +202,7 @@ public final class AdminPort {
         long maxBytes = large != null && check.apply(request) == Verdict.GRANTED ? large : AdminBody.MAX_BYTES;
         // Remove the Accept header so that Pekko never responds with 406. Every response has a fixed media type.
         HttpRequest prepared = AdminBody.attach(request, maxBytes, system).removeHeader("Accept");
-        return handler.get()
+        return handler.getAsync(blocking(system))
                 .thenCompose(routes -> routes.apply(prepared.addAttribute(ACCESS, check.apply(request))))
                 .exceptionally(failure -> ErrorResponses.of(request.getUri().path(), failure));
     }

@@ -122,13 +122,21 @@ public final class WorkerActor extends AbstractBehavior<WorkerActor.Command> {
         this.changes = changes;
         ActorRef<Command> self = context.getSelf();
         this.wake = () -> self.tell(Trigger.WAKE);
-        worker.start(() -> {
-            if (!stepRequested.getAndSet(true)) {
-                self.tell(Trigger.REQUEST);
-            }
-        });
         this.stopped = handover.stopped();
-        this.lastStep = handover.predecessorStopped().thenRun(() -> self.tell(Trigger.STEP));
+        this.lastStep = handover.predecessorStopped().thenRun(() -> startWorker(self));
+    }
+
+    private void startWorker(ActorRef<Command> self) {
+        try {
+            worker.start(() -> {
+                if (!stepRequested.getAndSet(true)) {
+                    self.tell(Trigger.REQUEST);
+                }
+            });
+            self.tell(Trigger.STEP);
+        } catch (RuntimeException e) {
+            LOG.error("Worker {} failed to start", worker.name(), e);
+        }
     }
 
     static Behavior<Command> create(

@@ -9,12 +9,12 @@ import flare.data.DataNode;
 import flare.data.DataNodeException;
 import flare.http.GuardHeaders;
 import flare.http.server.HttpServer;
+import flare.http.server.LazyRoutes;
 import flare.http.server.SameThreadHandler;
 import flare.http.tls.NodeCertificate;
 import flare.http.token.ClusterSecret;
 import flare.http.token.NodeToken;
 import flare.http.token.NodeTokenException;
-import flare.util.Lazy;
 import java.net.InetSocketAddress;
 import java.time.Clock;
 import java.time.Duration;
@@ -127,16 +127,17 @@ public final class DataNodeServer {
 
     /** Like {@link #bind(String, int, Optional)}, for a node that announces its stop. */
     public CompletionStage<HttpServer> bind(String host, int port, Optional<NodeCertificate> tls, StopNotice notice) {
-        return bind(system, settings, new InetSocketAddress(host, port), tls, notice.attachTo(handler()));
+        // A node that only its own process uses never gets a request.
+        var handler = LazyRoutes.of(this::handler);
+        return bind(
+                system,
+                settings,
+                new InetSocketAddress(host, port),
+                tls,
+                notice.attachTo(request -> handler.get().apply(request)));
     }
 
-    /** Builds the routes for the first request. A node that only its own process uses never gets one. */
     Function<HttpRequest, CompletionStage<HttpResponse>> handler() {
-        var handler = new Lazy<>(this::createHandler);
-        return request -> handler.get().apply(request);
-    }
-
-    private Function<HttpRequest, CompletionStage<HttpResponse>> createHandler() {
         DataNodeRoutes routes = new DataNodeRoutes(system, node, settings, clock);
         Route authenticated = authenticated(routes.route());
         ExceptionHandler exceptions =
