@@ -29,6 +29,7 @@
     <!-- Must equal shaded.protobuf.version in the parent POM of Ratis. -->
     <protobuf.version>3.25.9</protobuf.version>
     <jackson.version>2.21.8</jackson.version>
+    <jackson-annotations.version>2.21</jackson-annotations.version>
     <scala.version>2.13.18</scala.version>
     <slf4j.version>2.0.20</slf4j.version>
     <config.version>1.4.9</config.version>
@@ -130,6 +131,16 @@
     <dependency>
       <groupId>com.fasterxml.jackson.core</groupId>
       <artifactId>jackson-databind</artifactId>
+    </dependency>
+    <dependency>
+      <!-- Maven prefers the nearest version of each jar, so an application would mix versions unless all three are listed. -->
+      <groupId>com.fasterxml.jackson.core</groupId>
+      <artifactId>jackson-core</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>com.fasterxml.jackson.core</groupId>
+      <artifactId>jackson-annotations</artifactId>
+      <version>${jackson-annotations.version}</version>
     </dependency>
     <dependency>
       <groupId>org.apache.ratis</groupId>

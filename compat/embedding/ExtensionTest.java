@@ -11,7 +11,7 @@ import java.util.Random;
 import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.RepetitionInfo;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.extension.ExtendWith;
 import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
 import software.amazon.awssdk.core.sync.RequestBody;
 import software.amazon.awssdk.regions.Region;
@@ -19,10 +19,14 @@ import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.model.S3Exception;
 
 /** Runs in parallel with the examples of docs/embedding.md. */
+@ExtendWith(FlareExtension.class)
 class ExtensionTest {
 
-    @RegisterExtension
-    FlareExtension flare = FlareExtension.create();
+    private final FlareExtension flare;
+
+    ExtensionTest(FlareExtension flare) {
+        this.flare = flare;
+    }
 
     private static S3Client connect(FlareExtension server, String secretKey) {
         return S3Client.builder()
@@ -46,8 +50,8 @@ class ExtensionTest {
     }
 
     @Test
-    void rejectsAWrongSecretKey() {
-        try (S3Client s3 = connect(flare, "a-wrong-secret-key")) {
+    void rejectsAWrongSecretKey(FlareExtension server) {
+        try (S3Client s3 = connect(server, "a-wrong-secret-key")) {
             assertEquals(403, assertThrows(S3Exception.class, s3::listBuckets).statusCode());
         }
     }
@@ -55,7 +59,7 @@ class ExtensionTest {
     @Test
     void startsOneServerPerSetOfSettings() {
         FlareExtension other = FlareExtension.create("""
-                flare.declare.buckets = "uploads,reports"
+                flare.declare.buckets = [uploads, reports]
                 flare.s3 { root-access-key = my-access-key, root-secret-key = my-secret-key }
                 flare.s3 { region = eu-west-1, minio-compatible = true }
                 """);

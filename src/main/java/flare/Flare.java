@@ -61,6 +61,7 @@ public final class Flare implements AutoCloseable {
         try {
             EmbeddedLogging.quietLibraries(!settings.node().disks().isEmpty());
             libraries.describeStorageLibraries().ifPresent(LOG::warn);
+            libraries.verifyJackson();
             return startNode(settings);
         } catch (RuntimeException | LinkageError e) {
             Optional<String> conflict = libraries.explain(e);

@@ -197,7 +197,8 @@ public record Settings(
     }
 
     private static Settings bind(Config given) {
-        Config config = DiskDefaults.apply(PeerDefaults.apply(given, new LocalHost.Actual()));
+        Config config =
+                DiskDefaults.apply(PeerDefaults.apply(DeclareSettings.joinBuckets(given), new LocalHost.Actual()));
         Block block = new RecordBinder(ROOT).bind(block(config), Block.class);
         return new Settings(
                 block.node,

@@ -5,10 +5,15 @@ import com.typesafe.config.ConfigFactory;
 import java.net.URI;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.BeforeEachCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
+import org.junit.jupiter.api.extension.ParameterContext;
+import org.junit.jupiter.api.extension.ParameterResolver;
 
 /**
  * Gives JUnit Jupiter tests an S3 server inside their JVM.
@@ -22,14 +27,20 @@ import org.junit.jupiter.api.extension.ExtensionContext;
  * server starts on first use, on free loopback ports and in a temporary directory. When the JVM exits, the server stops
  * and the directory is deleted. All methods are thread-safe, and also work in static initializers.
  */
-public final class FlareExtension implements BeforeAllCallback, BeforeEachCallback {
+public final class FlareExtension implements BeforeAllCallback, BeforeEachCallback, ParameterResolver {
 
     private static final int MAX_SERVERS = 10;
+    private static final int EXIT_WAIT_SECONDS = 30;
 
     /** Not in JUnit's store, because a build tool may run JUnit once per class while Spring keeps its S3 clients. */
     private static final Map<Config, TemporaryServer> SERVERS = new HashMap<>();
 
     private final Config settings;
+
+    /** For {@code @ExtendWith(FlareExtension.class)}. Tests then receive the extension as a parameter. */
+    public FlareExtension() {
+        this(ConfigFactory.empty());
+    }
 
     private FlareExtension(Config settings) {
         this.settings = settings;
@@ -100,6 +111,16 @@ public final class FlareExtension implements BeforeAllCallback, BeforeEachCallba
         server().prepareForTest();
     }
 
+    @Override
+    public boolean supportsParameter(ParameterContext parameter, ExtensionContext context) {
+        return parameter.getParameter().getType() == FlareExtension.class;
+    }
+
+    @Override
+    public FlareExtension resolveParameter(ParameterContext parameter, ExtensionContext context) {
+        return this;
+    }
+
     private TemporaryServer server() {
         synchronized (SERVERS) {
             return SERVERS.computeIfAbsent(settings, unused -> {
@@ -108,10 +129,24 @@ public final class FlareExtension implements BeforeAllCallback, BeforeEachCallba
                             "The tests use more than " + MAX_SERVERS
                                     + " different sets of settings, and each keeps a server running until the JVM exits. Share the settings, or use Flare.start for a server that a test closes.");
                 }
-                TemporaryServer server = TemporaryServer.start(settings);
-                Runtime.getRuntime().addShutdownHook(new Thread(server::close, "flare-junit-shutdown"));
-                return server;
+                return startUntilExit();
             });
+        }
+    }
+
+    /** Registers the hook first, so that Ctrl-C during the start also deletes the directory. */
+    private TemporaryServer startUntilExit() {
+        CompletableFuture<Optional<TemporaryServer>> started = new CompletableFuture<>();
+        Runnable stop = () -> started.completeOnTimeout(Optional.empty(), EXIT_WAIT_SECONDS, TimeUnit.SECONDS)
+                .join()
+                .ifPresent(TemporaryServer::close);
+        Runtime.getRuntime().addShutdownHook(new Thread(stop, "flare-junit-shutdown"));
+        try {
+            TemporaryServer server = TemporaryServer.start(settings);
+            started.complete(Optional.of(server));
+            return server;
+        } finally {
+            started.complete(Optional.empty());
         }
     }
 }

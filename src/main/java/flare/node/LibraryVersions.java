@@ -1,10 +1,12 @@
 package flare.node;
 
+import flare.util.Json;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.net.URL;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Properties;
@@ -17,6 +19,7 @@ import java.util.stream.Stream;
 public final class LibraryVersions {
 
     private static final int MAX_CAUSES = 20;
+    private static final String JACKSON = "com.fasterxml.jackson.";
 
     /** The libraries that determine the format of stored files. */
     private static final List<String> STORAGE_PACKAGES = List.of("org.rocksdb.", "org.apache.ratis.");
@@ -41,11 +44,26 @@ public final class LibraryVersions {
                 .findFirst()
                 .flatMap(error -> {
                     String mentioned = error.toString().replace('/', '.');
-                    return describe(name -> mentioned.contains(name.substring(0, name.lastIndexOf('.') + 1)))
+                    return describe(name -> mentioned.contains(packageOf(name)))
                             .or(this::describeAll)
                             .map(libraries ->
                                     "A library appears to be incompatible with Flare (" + error + "). " + libraries);
                 });
+    }
+
+    /** Treats Jackson's jars as one package, because an error in one of them is often caused by the version of another. */
+    private static String packageOf(String className) {
+        return className.startsWith(JACKSON) ? JACKSON : className.substring(0, className.lastIndexOf('.') + 1);
+    }
+
+    /**
+     * Throws a {@link LinkageError} if the application's Jackson jars do not work. The start does not need them, so the error
+     * would otherwise wait for a later request.
+     */
+    public void verifyJackson() {
+        if (describe(name -> name.startsWith(JACKSON)).isPresent()) {
+            Json.bytes(Map.of("key", "value"));
+        }
     }
 
     public Optional<String> describeStorageLibraries() {

@@ -28,10 +28,10 @@ public final class EmbeddedLogging {
         }
     }
 
-    /** Limits Flare's own messages to warnings and errors. */
+    /** Limits Flare's own messages to warnings and errors, and omits the pauses that a debugger or a busy machine causes. */
     public static void quietFlare() {
         if (usesLogback()) {
-            Logback.defaultToWarnings(LoggerFactory.getILoggerFactory(), "flare");
+            Logback.quietFlare(LoggerFactory.getILoggerFactory());
         }
     }
 
@@ -53,17 +53,22 @@ public final class EmbeddedLogging {
 
         static void quietLibraries(ILoggerFactory factory, boolean hasDisks) {
             LoggerContext context = (LoggerContext) factory;
-            defaultToWarnings(context, RATIS);
+            limit(context, RATIS, Level.WARN);
             if (context.getTurboFilterList().stream()
                     .noneMatch(filter -> filter instanceof NoiseFilter known && known.hasDisks == hasDisks)) {
                 context.addTurboFilter(new NoiseFilter(hasDisks));
             }
         }
 
-        static void defaultToWarnings(ILoggerFactory factory, String name) {
+        static void quietFlare(ILoggerFactory factory) {
+            limit(factory, "flare", Level.WARN);
+            limit(factory, RATIS + ".util.JvmPauseMonitor", Level.ERROR);
+        }
+
+        private static void limit(ILoggerFactory factory, String name, Level level) {
             Logger logger = ((LoggerContext) factory).getLogger(name);
-            if (logger.getLevel() == null && logger.isInfoEnabled()) {
-                logger.setLevel(Level.WARN);
+            if (logger.getLevel() == null && !logger.getEffectiveLevel().isGreaterOrEqual(level)) {
+                logger.setLevel(level);
             }
         }
     }

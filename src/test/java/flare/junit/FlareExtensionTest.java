@@ -2,10 +2,13 @@ package flare.junit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -26,18 +29,27 @@ class FlareExtensionTest {
 
     @BeforeAll
     static void runApplication() throws Exception {
-        Path log = directory.resolve("log");
-        Process process = new ProcessBuilder(
+
+        awaitExit(start(directory));
+        output = Files.readString(directory.resolve("log"));
+        assertThat(messages()).contains(STARTED);
+    }
+
+    private static Process start(Path work) throws IOException {
+        return new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                         "-XX:TieredStopAtLevel=1",
                         "-verbose:class",
-                        "-Djava.io.tmpdir=" + Files.createDirectory(directory.resolve("tmp")),
+                        "-Djava.io.tmpdir=" + Files.createDirectory(work.resolve("tmp")),
                         "-cp",
                         System.getProperty("java.class.path"),
                         Application.class.getName())
                 .redirectErrorStream(true)
-                .redirectOutput(log.toFile())
+                .redirectOutput(work.resolve("log").toFile())
                 .start();
+    }
+
+    private static void awaitExit(Process process) throws InterruptedException {
         try {
             assertThat(process.waitFor(5, TimeUnit.MINUTES))
                     .as("the JVM has exited")
@@ -45,8 +57,6 @@ class FlareExtensionTest {
         } finally {
             process.destroyForcibly();
         }
-        output = Files.readString(log);
-        assertThat(messages()).contains(STARTED);
     }
 
     private static List<String> messages() {
@@ -76,6 +86,20 @@ class FlareExtensionTest {
     @Test
     void deletesItsFilesWhenTheJvmExits() {
         assertThat(directory.resolve("tmp")).isEmptyDirectory();
+    }
+
+    @Test
+    void deletesItsFilesAfterASignalDuringTheStart(@TempDir Path work) throws Exception {
+        Process process = start(work);
+        try {
+            Awaitility.await()
+                    .atMost(Duration.ofMinutes(2))
+                    .until(() -> Files.readString(work.resolve("log")).contains("raft.RatisNode "));
+        } finally {
+            process.destroy();
+            awaitExit(process);
+        }
+        assertThat(work.resolve("tmp")).isEmptyDirectory();
     }
 
     static final class Application {

@@ -13,9 +13,14 @@ import org.junit.jupiter.api.Test;
 class LibraryVersionsTest {
 
     private static final Map<String, String> REPLACED = Map.of(
-            "org/rocksdb/RocksDB.class", "rocksdbjni-7.9.2",
-            "org/apache/pekko/actor/Actor.class", "pekko-actor_3-1.0.0",
-            "org/slf4j/Logger.class", "application-with-dependencies");
+            "org/rocksdb/RocksDB.class",
+            "rocksdbjni-7.9.2",
+            "org/apache/pekko/actor/Actor.class",
+            "pekko-actor_3-1.0.0",
+            "com/fasterxml/jackson/annotation/JsonInclude.class",
+            "jackson-annotations-2.18.0",
+            "org/slf4j/Logger.class",
+            "application-with-dependencies");
 
     private final LibraryVersions replaced = new LibraryVersions(new ClassLoader() {
         @Override
@@ -42,6 +47,14 @@ class LibraryVersionsTest {
         assertThat(replaced.explain(failure).orElseThrow())
                 .contains("org.rocksdb:rocksdbjni:", "has rocksdbjni-7.9.2.jar")
                 .doesNotContain("pekko", "Raft");
+    }
+
+    @Test
+    void namesAnyJacksonJarForAnErrorInAnother() {
+        Throwable failure = new NoClassDefFoundError("com/fasterxml/jackson/databind/ObjectMapper");
+        assertThat(replaced.explain(failure).orElseThrow())
+                .contains("jackson-annotations-2.18.0.jar")
+                .doesNotContain("pekko");
     }
 
     @Test
