@@ -14,6 +14,7 @@ import flare.model.NodeInfo;
 import flare.model.NodeState;
 import java.net.URI;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -79,7 +80,8 @@ public final class NodeAdmission {
         Throwable cause = FlareException.unwrap(failure);
         return new FlareException(
                 Fault.UNAVAILABLE,
-                "No data node with this cluster's secret responds at " + url + " (" + cause.getMessage()
+                "No data node with this cluster's secret responds at " + url + " ("
+                        + Objects.requireNonNullElse(cause.getMessage(), cause.toString())
                         + "). Start it with roles = [data] and the same cluster-secret.",
                 failure);
     }
