@@ -41,6 +41,11 @@ final class SharedClasses {
     private SharedClasses() {
         List<String> entries = new ArrayList<>();
         for (String entry : System.getProperty("java.class.path").split(File.pathSeparator, -1)) {
+            if (entry.isEmpty()) {
+                // Surefire ends the class path with a separator. That entry would be the whole checkout, including
+                // these jars.
+                continue;
+            }
             Path path = Path.of(entry);
             if (Files.isDirectory(path)) {
                 jars.put(path, DIRECTORY.resolve(entries.size() + ".jar"));
