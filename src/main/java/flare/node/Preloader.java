@@ -5,27 +5,23 @@ import flare.metadata.peer.RaftMetadata;
 import flare.telemetry.Metrics;
 import flare.util.DaemonThreads;
 import flare.util.Lazy;
-import java.lang.management.ManagementFactory;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.logging.LogManager;
 import org.slf4j.LoggerFactory;
 
 /**
  * Initializes the classes that the metadata needs while another thread starts the actor system (decision 0090). It runs once
- * per JVM, and opens no files or ports.
+ * per JVM, and opens no store or port.
  */
 public final class Preloader {
 
     private static final Lazy<CompletableFuture<Void>> FINISHED = new Lazy<>(() -> CompletableFuture.allOf(
-            run(RaftTransport::preload), run(RaftMetadata::preloadState), run(Preloader::preloadMonitoring)));
+            run(RaftTransport::preload), run(RaftMetadata::preloadState), run(() -> new Metrics().close())));
 
     private Preloader() {}
 
     /** Starts the work unless it has already been started. Logging must be configured first. */
     public static void start() {
-        // Both gRPC and JMX use java.util.logging, whose initialization can deadlock on two threads.
-        LogManager.getLogManager();
         var unused = FINISHED.get();
     }
 
@@ -46,11 +42,5 @@ public final class Preloader {
 
     private static CompletableFuture<Void> run(Runnable task) {
         return CompletableFuture.runAsync(task, running -> DaemonThreads.start("flare-preload", running));
-    }
-
-    private static void preloadMonitoring() {
-        new Metrics().close();
-        // Ratis registers its metrics there.
-        ManagementFactory.getPlatformMBeanServer();
     }
 }
