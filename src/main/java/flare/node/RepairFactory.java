@@ -93,7 +93,7 @@ final class RepairFactory {
         return repair;
     }
 
-    /** Has the same timeout as a call over HTTP, because the disk may hang. */
+    /** Uses the same timeout as a call over HTTP, because the disk may hang. */
     private CompletionStage<DataNode.NodeHealth> readHealth(DataNode node) {
         Duration limit = settings.data().stallTimeout();
         return node.health().toCompletableFuture().copy().orTimeout(limit.toMillis(), TimeUnit.MILLISECONDS);
