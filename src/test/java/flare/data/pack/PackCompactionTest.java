@@ -84,15 +84,7 @@ class PackCompactionTest {
         boolean through = false;
         for (int step = 0; !through; step++) {
             try (PackFixture packs = new PackFixture(step, SMALL)) {
-                fill(packs);
-                packs.restart();
-                long changes = packs.disk.changes();
-                packs.disk.cutPowerAfter(step);
-                packs.compact();
-                through = packs.disk.changes() - changes < step;
-                packs.stop();
-                packs.disk.crashAtRandom();
-                packs.open();
+                through = compactWithPowerCut(packs, step);
                 compare(packs, "power cut at step " + step);
                 packs.compact();
                 compare(packs, "compacted after step " + step);
@@ -100,6 +92,37 @@ class PackCompactionTest {
                 compare(packs, "started again after step " + step);
             }
         }
+    }
+
+    /** An interrupted compaction leaves two copies on the disk, and the delete names only the new one. */
+    @Test
+    void aMovedCopyStaysDeletedWhenTheIndexIsRebuilt() {
+        boolean through = false;
+        for (int step = 0; !through; step++) {
+            try (PackFixture packs = new PackFixture(step, SMALL)) {
+                through = compactWithPowerCut(packs, step);
+                List.copyOf(model.keySet()).forEach(number -> delete(packs, number));
+                packs.stop();
+                packs.rows.discard();
+                packs.open();
+
+                compare(packs, "power cut at step " + step);
+            }
+        }
+    }
+
+    /** Fills, compacts and reopens the packs. Returns true if the compaction finished before the power cut. */
+    private boolean compactWithPowerCut(PackFixture packs, int step) {
+        fill(packs);
+        packs.restart();
+        long changes = packs.disk.changes();
+        packs.disk.cutPowerAfter(step);
+        packs.compact();
+        boolean finished = packs.disk.changes() - changes < step;
+        packs.stop();
+        packs.disk.crashAtRandom();
+        packs.open();
+        return finished;
     }
 
     /** Deletes may be undone in this case, because an extra copy only costs space while a missing one loses data. */
