@@ -205,7 +205,6 @@ public final class Node implements AutoCloseable {
             DataDirectory.create(settings.node().dataDir());
             return Optional.empty();
         }
-        // Load the library first, because opening a store would map it from that store's disk.
         loadRocksLibrary(settings);
         ManagedDisks disks = new ManagedDisks(settings);
         shutdown.add("disks", disks);

@@ -12,6 +12,7 @@ import flare.config.minio.MinioEnvironment;
 import flare.config.minio.MinioOptions;
 import flare.telemetry.Logging;
 import flare.util.memory.MemoryTrimmer;
+import flare.util.rocksdb.ExitGuard;
 import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.List;
@@ -43,6 +44,8 @@ import picocli.CommandLine.Spec;
             "Every setting is described in docs/settings.md."
         })
 public final class ServerCommand implements Callable<Integer> {
+
+    private static final Duration EXIT_WAIT = Duration.ofSeconds(5);
 
     @Spec
     @SuppressWarnings("NullAway.Init") // set by picocli
@@ -147,10 +150,14 @@ public final class ServerCommand implements Callable<Integer> {
         }
     }
 
-    /** Halts the JVM at once, because its state cannot be trusted. A restart recovers from the Raft log. */
+    /** Halts the JVM without a graceful stop, because its state cannot be trusted. A restart recovers from the Raft log. */
     private static void halt(Throwable failure) {
         log().error("Fatal error; Flare is exiting", failure);
-        Runtime.getRuntime().halt(ExitCode.HALTED);
+        exit(ExitCode.HALTED);
+    }
+
+    private static void exit(int status) {
+        ExitGuard.exit(EXIT_WAIT, () -> Runtime.getRuntime().halt(status));
     }
 
     /** Removes the shutdown hook, so that it cannot force exit status 0. Returns false if shutdown has begun. */
@@ -168,6 +175,6 @@ public final class ServerCommand implements Callable<Integer> {
         shutdown.close();
         stopped.countDown();
         // Exit with status 0 after a graceful stop. The JVM would otherwise report that a signal terminated it.
-        Runtime.getRuntime().halt(0);
+        exit(0);
     }
 }

@@ -97,8 +97,7 @@ class AnyDiskTest {
         server.start().awaitReady();
         assertThat(new MixedLoad(client, ledger).writeUnchangingObjects()).isTrue();
         awaitFullRedundancy();
-        assertThat(Files.readAllLines(Path.of("/proc/" + server.pid() + "/maps")))
-                .filteredOn(mapping -> mapping.contains("librocksdb"))
+        assertThat(server.libraryMappings())
                 .isNotEmpty()
                 .noneMatch(mapping -> directories().stream().anyMatch(mapping::contains));
 

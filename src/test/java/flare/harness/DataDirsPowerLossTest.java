@@ -60,6 +60,7 @@ class DataDirsPowerLossTest {
     }
 
     @Test
+    @Tag("full")
     void losesNothingAcknowledgedOnPowerLoss() throws IOException {
         assertSurvivesPowerLoss("A2 power loss", "off");
     }
@@ -117,8 +118,13 @@ class DataDirsPowerLossTest {
             try (Writers writers = new Writers(ledger, Writers.sizesAround(CHUNK_BYTES))) {
                 writers.start(WRITERS, 1, client);
                 await().until(() -> ledger.acknowledged() > 50);
+                assertThat(server.libraryMappings())
+                        .isNotEmpty()
+                        .noneMatch(mapping -> mapping.contains(directory.toString()));
                 images.get(0).cutPower();
-                assertThat(server.awaitExit(Duration.ofSeconds(20))).isEqualTo(HALTED);
+                assertThat(server.awaitExit(Duration.ofSeconds(20)))
+                        .as(server::logTail)
+                        .isEqualTo(HALTED);
             }
             images.get(0).mountAgain();
             server.start().awaitReady();

@@ -324,6 +324,13 @@ final class ServerProcess implements AutoCloseable {
         }
     }
 
+    /** Returns the lines of the memory map for RocksDB's library. The JVM crashes if it cannot read a page of that file. */
+    List<String> libraryMappings() throws IOException {
+        return Files.readAllLines(Path.of("/proc/" + pid() + "/maps")).stream()
+                .filter(mapping -> mapping.contains("librocksdb"))
+                .toList();
+    }
+
     /** Returns the number of open files and sockets. */
     int descriptors() {
         try (Stream<Path> files = Files.list(Path.of("/proc/" + pid() + "/fd"))) {

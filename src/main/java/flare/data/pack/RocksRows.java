@@ -2,6 +2,7 @@ package flare.data.pack;
 
 import flare.util.io.DurableFiles;
 import flare.util.memory.NativeBudget;
+import flare.util.rocksdb.ExitGuard;
 import flare.util.rocksdb.RocksLibrary;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
@@ -96,9 +97,9 @@ public final class RocksRows implements IndexRows {
                 List.of(own(TablePropertiesCollectorFactory.NewCompactOnDeletionCollectorFactory(
                         DELETES_WINDOW, DELETES_TRIGGER, DELETES_SHARE))));
         try {
-            db = readOnly
+            db = ExitGuard.call(() -> readOnly
                     ? RocksDB.openReadOnly(options, directory.toString())
-                    : RocksDB.open(options, directory.toString());
+                    : RocksDB.open(options, directory.toString()));
         } catch (RocksDBException e) {
             owned.forEach(AbstractNativeReference::close);
             throw e;
@@ -110,12 +111,8 @@ public final class RocksRows implements IndexRows {
         return reference;
     }
 
-    /**
-     * Returns the index storage in a dedicated directory.
-     *
-     * @param library the directory into which RocksDB's native library is unpacked if it is not loaded yet
-     */
-    public static Source in(Path directory, Path library) {
+    /** Returns the index storage in a dedicated directory. */
+    public static Source in(Path directory) {
         return new Source() {
             @Override
             public IndexRows open() throws IOException {
@@ -129,7 +126,7 @@ public final class RocksRows implements IndexRows {
             }
 
             private IndexRows open(boolean readOnly) throws IOException {
-                RocksLibrary.load(library);
+                RocksLibrary.load(directory);
                 RocksDB.loadLibrary();
                 try {
                     return new RocksRows(directory, readOnly);
@@ -230,7 +227,7 @@ public final class RocksRows implements IndexRows {
         try {
             if (!closed) {
                 closed = true;
-                db.close();
+                ExitGuard.close(db);
                 owned.forEach(AbstractNativeReference::close);
             }
         } finally {

@@ -158,8 +158,7 @@ public final class FileChunkStore implements ChunkStore {
      */
     record Packing(Function<StoreLayout, IndexRows.Source> index, LongFunction<PackLimits> limits) {
 
-        static final Packing ON_DISK =
-                new Packing(layout -> RocksRows.in(layout.index(), layout.library()), PackLimits::of);
+        static final Packing ON_DISK = new Packing(layout -> RocksRows.in(layout.index()), PackLimits::of);
     }
 
     static FileChunkStore open(Platform platform, Path root, Expected expected, DataSettings settings) {

@@ -12,7 +12,7 @@ public final class StoreFiles {
 
     public static final String LOCK = "lock";
 
-    /** The names of the entries that a store creates in its directory. See {@link StoreLayout}. */
+    /** The names of the entries that a store creates in its directory. See {@link StoreLayout}. Only older versions create "native". */
     public static final List<String> NAMES =
             List.of("identity", LOCK, "chunks", "temporary", "trash", "packs", "index", "native");
 

@@ -14,7 +14,7 @@ import java.util.stream.IntStream;
  *
  * <pre>
  * identity  lock  chunks/00 … chunks/ff  temporary/  trash/
- * packs/  index/  native/            once small chunks are packed
+ * packs/  index/                     once small chunks are packed
  * </pre>
  */
 record StoreLayout(Path root) {
@@ -54,10 +54,6 @@ record StoreLayout(Path root) {
     /** The pack index. It is only a cache, and may be deleted while the store is closed. */
     Path index() {
         return root.resolve("index");
-    }
-
-    Path library() {
-        return root.resolve("native");
     }
 
     List<Path> fanOut() {

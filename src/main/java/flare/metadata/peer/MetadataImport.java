@@ -182,7 +182,7 @@ public final class MetadataImport {
     private Imported restoreInto(InputStream backup, Path work) throws IOException {
         Path state = Files.createDirectory(work.resolve("state"));
         BackupReport report = BackupReader.read(backup, target(state));
-        RocksLibrary.load(directory.root().resolve("native"));
+        RocksLibrary.load(directory.root());
         Path group = work.resolve("group");
         Restored result = restore(state, report.header(), group);
         Restore.Done restored = result.restore;

@@ -247,7 +247,7 @@ public final class MetadataRecovery {
         check(lost);
         Path target = disks.chooseTarget(Optional.of(peers.get(0).root()));
         Path work = disks.createWorkDirectory(target);
-        RocksLibrary.load(work.resolve("native"));
+        RocksLibrary.load(work);
         OfflineExport.Result export = exportFurthest(work, now);
         export.warnings().forEach(disks::warn);
 

@@ -71,7 +71,7 @@ public final class OfflineExport {
         try (Closeable unused = lock(root)) {
             StoppedPeer peer = StoppedPeer.read(root)
                     .orElseThrow(() -> new IOException(root + " has no identity file. Use another peer's directory."));
-            RocksLibrary.load(work.resolve("native"));
+            RocksLibrary.load(work);
             Result result = of(peer, work, now);
             result.warnings().forEach(onWarning);
             return new FilterInputStream(result.backup().asStream()) {

@@ -215,9 +215,7 @@ public final class RaftMetadata implements Metadata, AutoCloseable {
             Consumer<Throwable> onFailure)
             throws IOException {
         int listed = disks.set.directories().size();
-        if (listed > 0) {
-            RocksLibrary.load(options.directory.resolveSibling("native"));
-        }
+
         Store.SharedCache cache = new Store.SharedCache();
         long total = Store.Memory.orDefault(options.raft.stateWriteBuffer());
         long share = total / Math.min(Math.max(listed, 1), MAX_LOCAL_PEERS);
@@ -226,9 +224,7 @@ public final class RaftMetadata implements Metadata, AutoCloseable {
                 Store.Memory.orDefault(options.raft.stateBlockCache()),
                 Optional.of(cache));
         LiveState.Opener opener = directory -> {
-            if (listed == 0) {
-                RocksLibrary.load(options.directory.resolve("native"));
-            }
+            RocksLibrary.load(options.directory);
             return RocksState.open(directory, memory);
         };
         RatisNode.Replicated replicated = new RatisNode.Replicated(opener, clock, options.transport, changes);

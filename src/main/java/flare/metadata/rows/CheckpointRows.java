@@ -1,5 +1,6 @@
 package flare.metadata.rows;
 
+import flare.util.rocksdb.ExitGuard;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -38,7 +39,7 @@ public final class CheckpointRows implements RowReader, AutoCloseable {
         for (Family family : existing) {
             descriptors.add(new ColumnFamilyDescriptor(family.idBytes(), familyOptions));
         }
-        db = RocksDB.openReadOnly(options, directory.toString(), descriptors, opened);
+        db = ExitGuard.call(() -> RocksDB.openReadOnly(options, directory.toString(), descriptors, opened));
         for (Family family : families) {
             // A family that does not exist yet is mapped to the default family, which is always empty.
             handles.put(family, opened.get(existing.indexOf(family) + 1));
@@ -89,7 +90,7 @@ public final class CheckpointRows implements RowReader, AutoCloseable {
     @Override
     public void close() {
         opened.forEach(ColumnFamilyHandle::close);
-        db.close();
+        ExitGuard.close(db);
         familyOptions.close();
         options.close();
     }

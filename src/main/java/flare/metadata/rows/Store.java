@@ -3,6 +3,7 @@ package flare.metadata.rows;
 import flare.model.ByteSize;
 import flare.util.io.DurableFiles;
 import flare.util.memory.NativeBudget;
+import flare.util.rocksdb.ExitGuard;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -172,7 +173,7 @@ public final class Store implements AutoCloseable {
             descriptors.add(new ColumnFamilyDescriptor(family.idBytes(), family.isQueue() ? queueOptions : plain));
         }
         List<ColumnFamilyHandle> opened = new ArrayList<>();
-        db = RocksDB.open(options, directory.toString(), descriptors, opened);
+        db = ExitGuard.call(() -> RocksDB.open(options, directory.toString(), descriptors, opened));
         ColumnFamilyHandle empty = opened.get(0);
         for (Family family : Family.values()) {
             int index = families.indexOf(family);
@@ -327,7 +328,8 @@ public final class Store implements AutoCloseable {
         ColumnFamilyHandle handle = handle(family);
         if (notCreated.contains(family)) {
             synchronized (familyCreation) {
-                handle = own(db.createColumnFamily(new ColumnFamilyDescriptor(family.idBytes(), queueOptions)));
+                handle = own(ExitGuard.call(
+                        () -> db.createColumnFamily(new ColumnFamilyDescriptor(family.idBytes(), queueOptions))));
                 handles.put(family, handle);
             }
             notCreated.remove(family);
@@ -414,7 +416,7 @@ public final class Store implements AutoCloseable {
                 reference.close();
             }
         }
-        db.close();
+        ExitGuard.close(db);
         owned.stream()
                 .filter(reference -> !(reference instanceof ColumnFamilyHandle))
                 .forEach(AbstractNativeReference::close);

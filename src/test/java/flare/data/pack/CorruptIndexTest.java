@@ -39,9 +39,7 @@ class CorruptIndexTest {
     @BeforeEach
     void fill() {
         packs = new PackFixture(
-                1,
-                new PackLimits(1_000_000, 1_000, 1L << 40),
-                fake -> RocksRows.in(directory.resolve("index"), directory.resolve("native")));
+                1, new PackLimits(1_000_000, 1_000, 1L << 40), fake -> RocksRows.in(directory.resolve("index")));
         IntStream.range(0, CHUNKS)
                 .mapToObj(i -> packs.write(chunk(i), bytes(i, LENGTH)).toCompletableFuture())
                 .toList()

@@ -35,7 +35,7 @@ class RocksRowsTest {
     private Path directory;
 
     private IndexRows.Source source() {
-        return RocksRows.in(directory.resolve("index"), directory.resolve("native"));
+        return RocksRows.in(directory.resolve("index"));
     }
 
     private static byte[] key(int number) {
@@ -55,8 +55,7 @@ class RocksRowsTest {
         batch.put(key(1), key(2));
         ExecutorService threads = Executors.newCachedThreadPool();
         try (IndexRows healthy = source().open();
-                IndexRows hanging = RocksRows.in(hangingDirectory, directory.resolve("native"))
-                        .open()) {
+                IndexRows hanging = RocksRows.in(hangingDirectory).open()) {
             BackgroundThreads.provideFor(2);
             // The next table file is one of these named pipes. A write to it blocks once the pipe's buffer is full.
             List<String> command = new ArrayList<>(List.of("mkfifo"));

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import flare.data.DataNode;
 import flare.model.ChunkId;
-import flare.util.io.DurableFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -57,8 +56,7 @@ class ReadOnlyStoreTest {
                     }
                 }
             }
-            // RocksDB's library is unpacked there if the disk is writable.
-            DurableFiles.deleteTree(killed.resolve("native"));
+
             Map<Path, Long> before = describe(killed);
 
             try (FileChunkStore store = FileChunkStore.openReadOnly(
@@ -74,7 +72,7 @@ class ReadOnlyStoreTest {
                 assertThatThrownBy(() -> fixture.put(store, StoreFixture.chunk(99), new byte[1]))
                         .hasMessageContaining("read-only");
             }
-            DurableFiles.deleteTree(killed.resolve("native"));
+
             assertThat(describe(killed)).isEqualTo(before);
         }
     }

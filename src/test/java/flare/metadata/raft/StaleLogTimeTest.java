@@ -31,7 +31,7 @@ class StaleLogTimeTest {
 
     @Test
     void noEntryGetsTheTimeAtWhichAnOutageBegan() throws Exception {
-        RocksLibrary.load(root.resolve("native"));
+        RocksLibrary.load(root);
         try (RaftCluster cluster = new RaftCluster(root, 2)) {
             FutureTask<RatisNode> other = new FutureTask<>(() -> start(cluster, "b"));
             new Thread(other).start();
