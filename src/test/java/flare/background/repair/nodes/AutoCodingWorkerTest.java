@@ -78,6 +78,9 @@ class AutoCodingWorkerTest {
         assertThat(step()).isEqualTo("4+2");
         world.blockingMetadata.submit(new Command.SetNodeState(new NodeId(1), NodeState.DRAINING));
         assertThat(step()).isEqualTo("4+2");
+        world.blockingMetadata.submit(new Command.SetNodeState(new NodeId(1), NodeState.REMOVED));
+        assertThat(step()).as("although only five disks remain").isEqualTo("4+2");
+
         add("", 100, 100, 100, 100);
         assertThat(step()).as("although 2+2 would now give more space").isEqualTo("4+2");
     }
