@@ -251,7 +251,7 @@ final class DiskMonitor {
             context.beforeCheck().accept(path);
             failure = current.check();
             if (failure.isEmpty()) {
-                storeRecord(current.store());
+                storeRecord(current);
                 maintainReserve(current.store());
             } else if (current.isReadable()) {
                 readOnly = current;
@@ -303,13 +303,18 @@ final class DiskMonitor {
         }
     }
 
-    private void storeRecord(FileChunkStore store) {
+    private void storeRecord(OpenStore current) {
+        FileChunkStore store = current.store();
         DiskRecord record = registry.record();
         store.setSlot(new DataNode.Slot(
                 path.toString(),
                 record.find(path).map(DiskRecord.Entry::replaces).orElse(List.of())));
         Path file = path.resolve(DiskRecord.FILE);
         if (record.cluster().isEmpty() || (record.equals(written) && Files.exists(file))) {
+            return;
+        }
+        // The file is also missing if the disk has just been unmounted.
+        if (current.isAnotherDirectory()) {
             return;
         }
         try {

@@ -33,7 +33,7 @@ record OpenStore(Path path, FileChunkStore store, StoreProbe probe, DiskContent 
                 new DiskSet.Disk(index, path, mount.volume(), generation), store, mount.rootVolume());
     }
 
-    private boolean isAnotherDirectory() {
+    boolean isAnotherDirectory() {
         try {
             return !DiskContent.fileKey(path).equals(content.fileKey());
         } catch (IOException e) {
