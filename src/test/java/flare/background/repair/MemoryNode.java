@@ -9,13 +9,14 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.apache.pekko.Done;
@@ -38,7 +39,8 @@ public final class MemoryNode implements DataNode {
     public record Copy(long generation, long length, int crc32c) {}
 
     public final int number;
-    public final TreeMap<ChunkId, Copy> copies = new TreeMap<>();
+    /** Thread-safe, because rate-limited transfers start on several threads. */
+    public final NavigableMap<ChunkId, Copy> copies = new ConcurrentSkipListMap<>();
     /** The copies that {@link #restore} can find. */
     public final Map<ChunkId, Copy> discarded = new HashMap<>();
     /** The errors that reads of some copies return. */

@@ -115,6 +115,7 @@ class CrashedPromotionTest {
         StoppedPeer voter = read("a");
 
         try (VoteRequests requests = requestsToB()) {
+            await().atMost(LIMIT).until(() -> requests.wouldGrant("a", voter.last()));
             assertThat(requests.wouldGrant("a", new Position(voter.last().term(), 1)))
                     .isFalse();
         }

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Uses real directories and stores. Each directory counts as a mounted disk unless the test unmounts it. */
+/** Uses real directories and stores. Each existing directory counts as a mounted disk unless the test unmounts it. */
 @Tag("full")
 class ManagedDisksTest {
 
@@ -44,6 +44,7 @@ class ManagedDisksTest {
     private final Map<Path, CompletableFuture<Void>> hangs = new ConcurrentHashMap<>();
     private final List<ManagedDisks> running = new ArrayList<>();
     private String moreSettings = "";
+    private volatile boolean areMountPoints = true;
 
     @AfterEach
     void stop() {
@@ -87,6 +88,7 @@ class ManagedDisksTest {
 
     @Test
     void replacesARemovedDirectoryAndKeepsTheRemainsOfAnIncompleteWipe() throws Exception {
+        areMountPoints = false;
         ManagedDisks disks = start("a", "b", "c");
         List<UUID> old = List.of(node(disks, 1), node(disks, 2));
         stop();
@@ -244,7 +246,7 @@ class ManagedDisksTest {
                 settings,
                 path -> unmounted.contains(path)
                         ? new Mount("root", Path.of("/"), true)
-                        : new Mount(path.toString(), path, false),
+                        : new Mount(path.toString(), areMountPoints && Files.exists(path) ? path : root, false),
                 path -> hangs.getOrDefault(path, CompletableFuture.completedFuture(null))
                         .join());
         running.add(disks);
