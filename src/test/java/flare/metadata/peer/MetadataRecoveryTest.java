@@ -96,7 +96,7 @@ class MetadataRecoveryTest {
     }
 
     @Test
-    @Tag("full")
+    @Tag("slow")
     void exportsTheLogTailAndLeavesThePeerUnchanged() throws Exception {
         Map<Path, Integer> before = contents(disk("b"));
         Path backup = root.resolve("backup.tar");
