@@ -139,7 +139,7 @@ class RecoverDisksTest {
             Files.move(aside(disk), disk);
         }
         assertThatThrownBy(() -> start().close())
-                .hasMessageContainingAll("was replaced by a restore", record.toString());
+                .hasMessageContainingAll("on the present disks was replaced by a restore", record.toString());
 
         Files.delete(record);
         try (EmbeddedServer server = start()) {
