@@ -7,6 +7,9 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import flare.junit.FlareExtension;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.URI;
 import java.util.Random;
 import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.RepetitionInfo;
@@ -70,6 +73,19 @@ class ExtensionTest {
                     "eu-west-1", s3.headBucket(head -> head.bucket("reports")).bucketRegion());
             assertEquals(
                     0, s3.listObjectsV2(list -> list.bucket(other.newBucket())).keyCount());
+        }
+    }
+
+    @Test
+    void acceptsAclsWithTheDocumentedSetting() throws IOException {
+        FlareExtension server = FlareExtension.create("flare.s3.default-object-ownership = ObjectWriter");
+        String bucket = server.newBucket();
+        try (S3Client s3 = connect(server, server.secretKey())) {
+            s3.putObject(put -> put.bucket(bucket).key("key").acl("public-read"), RequestBody.fromString("x"));
+        }
+        URI object = server.endpoint().resolve("/" + bucket + "/key");
+        try (InputStream anonymous = object.toURL().openStream()) {
+            assertEquals('x', anonymous.read());
         }
     }
 
