@@ -135,7 +135,7 @@ final class ServerProcess implements AutoCloseable {
 
     /** Runs a different build from the next start on. */
     ServerProcess classPath(String classPath) {
-        this.classPath = Optional.of(classPath);
+        this.classPath = Optional.of(classPath).filter(path -> !path.equals(System.getProperty("java.class.path")));
         return this;
     }
 

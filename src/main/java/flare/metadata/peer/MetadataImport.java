@@ -21,7 +21,7 @@ import flare.metadata.fsck.FsckFindings;
 import flare.metadata.fsck.Restore;
 import flare.metadata.group.RaftMembers;
 import flare.metadata.group.RaftMembers.Member;
-import flare.metadata.rows.Store;
+import flare.metadata.rows.StoreMemory;
 import flare.metadata.rows.TableCheck;
 import flare.metadata.state.ReplicatedState.Position;
 import flare.metadata.state.RocksState;
@@ -62,7 +62,7 @@ public final class MetadataImport {
     private static final long ENTRIES_PER_MILLI = 32;
 
     private static final long LOST_TERMS = 1L << 20;
-    private static final Store.Memory MEMORY = new Store.Memory(64L << 20, 32L << 20);
+    private static final StoreMemory MEMORY = new StoreMemory(64L << 20, 32L << 20);
     private static final Pattern CLUSTER = Pattern.compile("(?m)^cluster ([0-9a-f-]{36})$");
 
     /**

@@ -4,7 +4,7 @@ import flare.metadata.backup.BackupSource;
 import flare.metadata.codec.EntryCodec;
 import flare.metadata.files.StoppedPeer;
 import flare.metadata.fsck.CheckpointHeader;
-import flare.metadata.rows.Store;
+import flare.metadata.rows.StoreMemory;
 import flare.metadata.state.ReplicatedState.Position;
 import flare.metadata.state.RocksState;
 import flare.util.io.DurableFiles;
@@ -29,7 +29,7 @@ import java.util.function.Consumer;
  */
 public final class OfflineExport {
 
-    private static final Store.Memory MEMORY = new Store.Memory(64L << 20, 32L << 20);
+    private static final StoreMemory MEMORY = new StoreMemory(64L << 20, 32L << 20);
 
     /** @param warnings the reasons why the backup may lack entries that the peer had received */
     record Result(BackupSource backup, List<String> warnings) {

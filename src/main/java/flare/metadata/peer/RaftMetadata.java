@@ -19,7 +19,7 @@ import flare.metadata.group.RaftTransport;
 import flare.metadata.group.VoterPlan;
 import flare.metadata.raft.LiveState;
 import flare.metadata.raft.RatisNode;
-import flare.metadata.rows.Store;
+import flare.metadata.rows.StoreMemory;
 import flare.metadata.state.RocksState;
 import flare.model.BucketId;
 import flare.model.ChunkId;
@@ -104,7 +104,7 @@ public final class RaftMetadata implements Metadata, AutoCloseable {
 
     private final Peers peers;
     private final boolean founder;
-    private final Store.SharedCache cache;
+    private final StoreMemory.SharedCache cache;
     private final LiveSession session;
     private final ActorRef<MetadataActor.Message> commands;
     private final LinearizableReads reads;
@@ -117,7 +117,7 @@ public final class RaftMetadata implements Metadata, AutoCloseable {
             ActorSystem<?> system,
             Options options,
             Peers peers,
-            Store.SharedCache cache,
+            StoreMemory.SharedCache cache,
             RatisNode.Replicated replicated) {
         this.peers = peers;
         this.founder = !options.raft().join()
@@ -197,7 +197,7 @@ public final class RaftMetadata implements Metadata, AutoCloseable {
     static RaftMetadata start(
             ActorSystem<?> system, Options options, RatisNode.Replicated replicated, Consumer<Throwable> onFailure)
             throws IOException {
-        return start(system, options, Disks.NONE, replicated, new Store.SharedCache(), onFailure);
+        return start(system, options, Disks.NONE, replicated, new StoreMemory.SharedCache(), onFailure);
     }
 
     /**
@@ -216,12 +216,12 @@ public final class RaftMetadata implements Metadata, AutoCloseable {
             throws IOException {
         int listed = disks.set.directories().size();
 
-        Store.SharedCache cache = new Store.SharedCache();
-        long total = Store.Memory.orDefault(options.raft.stateWriteBuffer());
+        StoreMemory.SharedCache cache = new StoreMemory.SharedCache();
+        long total = StoreMemory.orDefault(options.raft.stateWriteBuffer());
         long share = total / Math.min(Math.max(listed, 1), MAX_LOCAL_PEERS);
-        Store.Memory memory = new Store.Memory(
+        StoreMemory memory = new StoreMemory(
                 Math.max(share, Math.min(total, MIN_WRITE_BUFFER_BYTES)),
-                Store.Memory.orDefault(options.raft.stateBlockCache()),
+                StoreMemory.orDefault(options.raft.stateBlockCache()),
                 Optional.of(cache));
         LiveState.Opener opener = directory -> {
             RocksLibrary.load(options.directory);
@@ -236,7 +236,7 @@ public final class RaftMetadata implements Metadata, AutoCloseable {
             Options options,
             Disks disks,
             RatisNode.Replicated replicated,
-            Store.SharedCache cache,
+            StoreMemory.SharedCache cache,
             Consumer<Throwable> onFailure)
             throws IOException {
         Peers peers = LocalPeers.start(options, disks, replicated, onFailure);

@@ -6,6 +6,7 @@ import flare.metadata.codec.LogTime;
 import flare.metadata.codec.Outcome;
 import flare.metadata.files.StoppedPeer;
 import flare.metadata.rows.Store;
+import flare.metadata.rows.StoreMemory;
 import flare.metadata.state.ReplicatedState.Position;
 import flare.metadata.state.RocksState;
 import flare.util.io.DurableFiles;
@@ -27,7 +28,7 @@ import java.util.Optional;
  */
 record StoppedState(StoppedPeer peer, RocksState state, long session) {
 
-    private static final Store.Memory MEMORY = new Store.Memory(32L << 20, 32L << 20);
+    private static final StoreMemory MEMORY = new StoreMemory(32L << 20, 32L << 20);
 
     static StoppedState open(StoppedPeer peer, long index) throws IOException {
         RocksLibrary.preload(ScratchSpace.parents());

@@ -1,8 +1,6 @@
 package flare.metadata.rows;
 
-import flare.model.ByteSize;
 import flare.util.io.DurableFiles;
-import flare.util.memory.NativeBudget;
 import flare.util.rocksdb.ExitGuard;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -13,26 +11,14 @@ import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.rocksdb.AbstractNativeReference;
-import org.rocksdb.BlockBasedTableConfig;
-import org.rocksdb.BloomFilter;
-import org.rocksdb.Cache;
 import org.rocksdb.Checkpoint;
-import org.rocksdb.ChecksumType;
 import org.rocksdb.ColumnFamilyDescriptor;
 import org.rocksdb.ColumnFamilyHandle;
-import org.rocksdb.ColumnFamilyOptions;
-import org.rocksdb.CompressionType;
-import org.rocksdb.DBOptions;
 import org.rocksdb.FlushOptions;
-import org.rocksdb.IndexType;
-import org.rocksdb.InfoLogLevel;
-import org.rocksdb.LRUCache;
 import org.rocksdb.Options;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.ReadTier;
@@ -42,7 +28,6 @@ import org.rocksdb.RocksIterator;
 import org.rocksdb.Slice;
 import org.rocksdb.Snapshot;
 import org.rocksdb.Status;
-import org.rocksdb.TablePropertiesCollectorFactory;
 import org.rocksdb.WriteBatchWithIndex;
 import org.rocksdb.WriteOptions;
 
@@ -55,52 +40,6 @@ import org.rocksdb.WriteOptions;
  */
 public final class Store implements AutoCloseable {
 
-    /** The sizes of the write buffer and the block cache, which are shared by all column families. */
-    public record Memory(long writeBufferBytes, long blockCacheBytes, Optional<SharedCache> shared) {
-
-        private static final ByteSize DEFAULT_SIZE = ByteSize.mebibytes(64);
-
-        public Memory(long writeBufferBytes, long blockCacheBytes) {
-            this(writeBufferBytes, blockCacheBytes, Optional.empty());
-        }
-
-        /** Returns the configured size in bytes, or a default that depends on the heap size if the setting is 0. */
-        public static long orDefault(ByteSize configured) {
-            return configured.bytes() > 0 ? configured.bytes() : NativeBudget.scale(DEFAULT_SIZE.bytes());
-        }
-    }
-
-    /** A block cache for several stores. Its memory is freed when it and all of these stores are closed. */
-    public static final class SharedCache implements AutoCloseable {
-        private @Nullable Cache cache;
-
-        private synchronized Cache get(long bytes) {
-            if (cache == null) {
-                cache = newCache(bytes);
-            }
-            return cache;
-        }
-
-        @Override
-        public synchronized void close() {
-            if (cache != null) {
-                cache.close();
-                cache = null;
-            }
-        }
-    }
-
-    private static final double FILTER_BITS_PER_KEY = 10;
-
-    /** The part of the block cache in which indexes and filters are not evicted by a scan. */
-    private static final double INDEX_CACHE_SHARE = 0.75;
-    /**
-     * The size of the sliding window, in keys, in which RocksDB counts tombstones. A file with too many is compacted.
-     */
-    private static final long DELETES_WINDOW = 16_384;
-
-    private static final long DELETES_TRIGGER = 8_192;
-    private static final double DELETES_SHARE = 0.5;
     /**
      * A flush is triggered when the memtable of a {@link Family#isListed listed} family has this many tombstones.
      * Memtables are never compacted, and each tombstone adds about 0.1 µs to every scan that crosses it.
@@ -110,17 +49,9 @@ public final class Store implements AutoCloseable {
     /** The store is flushed after this many entries, because crash recovery replays only a few thousand per second. */
     static final int MAX_ENTRIES_IN_MEMORY = 10_000;
 
-    /**
-     * Each column family that is written to takes a whole arena block from the write buffer. A small buffer needs small
-     * blocks, or a few entries would fill it and cause a flush.
-     */
-    private static final int MIN_ARENA_BLOCKS = 64;
-
-    private static final long MAX_ARENA_BLOCK_BYTES = 1 << 20;
-
     private static final String DELETES_IN_MEMORY = "rocksdb.num-deletes-active-mem-table";
 
-    private final List<AbstractNativeReference> owned = new ArrayList<>();
+    private final List<ColumnFamilyHandle> opened = new ArrayList<>();
     private final Map<Family, ColumnFamilyHandle> handles = new ConcurrentHashMap<>();
 
     /** The lazily created families that do not exist yet. Reads of them use the empty default family. */
@@ -136,10 +67,9 @@ public final class Store implements AutoCloseable {
     /** Maintained by {@link EntryBatch}. Any other caller of {@link #write} must clear it. */
     final RowCache rowCache = new RowCache();
 
-    private final ColumnFamilyOptions queueOptions;
-    private final ReadOptions latest = new ReadOptions();
-    private final WriteOptions unlogged = new WriteOptions().setDisableWAL(true);
-    private final DBOptions options;
+    private final ReadOptions latest;
+    private final WriteOptions unlogged;
+    private final StoreOptions options;
     private final RocksDB db;
     /** The number of entries written since the last flush that {@link #write} triggered. */
     private int entriesInMemory;
@@ -148,32 +78,18 @@ public final class Store implements AutoCloseable {
         RocksDB.loadLibrary();
     }
 
-    private Store(Path directory, Memory memory, Set<String> existing, boolean compacts) throws RocksDBException {
-        Cache cache = memory.shared.isPresent()
-                ? memory.shared.get().get(memory.blockCacheBytes)
-                : own(newCache(memory.blockCacheBytes));
-        ColumnFamilyOptions plain = familyOptions(cache, memory, false).setDisableAutoCompactions(!compacts);
-        queueOptions = familyOptions(cache, memory, true).setDisableAutoCompactions(!compacts);
-        options = own(new DBOptions()
-                .setCreateIfMissing(true)
-                .setCreateMissingColumnFamilies(true)
-                .setParanoidChecks(true)
-                // Preallocation would take the last free blocks of a nearly full disk.
-                .setAllowFAllocate(false)
-                .setAtomicFlush(true)
-                .setDbWriteBufferSize(memory.writeBufferBytes)
-                .setMaxBackgroundJobs(2)
-                .setInfoLogLevel(InfoLogLevel.WARN_LEVEL)
-                .setKeepLogFileNum(2)
-                .setStatsDumpPeriodSec(0));
+    private Store(Path directory, StoreOptions options, Set<String> existing) throws RocksDBException {
+        this.options = options;
         List<Family> families = families(existing);
         List<ColumnFamilyDescriptor> descriptors = new ArrayList<>();
-        descriptors.add(new ColumnFamilyDescriptor(RocksDB.DEFAULT_COLUMN_FAMILY, plain));
+        descriptors.add(new ColumnFamilyDescriptor(RocksDB.DEFAULT_COLUMN_FAMILY, options.plainFamily));
         for (Family family : families) {
-            descriptors.add(new ColumnFamilyDescriptor(family.idBytes(), family.isQueue() ? queueOptions : plain));
+            descriptors.add(new ColumnFamilyDescriptor(
+                    family.idBytes(), family.isQueue() ? options.queueFamily : options.plainFamily));
         }
-        List<ColumnFamilyHandle> opened = new ArrayList<>();
-        db = ExitGuard.call(() -> RocksDB.open(options, directory.toString(), descriptors, opened));
+        db = ExitGuard.call(() -> RocksDB.open(options.database, directory.toString(), descriptors, opened));
+        latest = new ReadOptions();
+        unlogged = new WriteOptions().setDisableWAL(true);
         ColumnFamilyHandle empty = opened.get(0);
         for (Family family : Family.values()) {
             int index = families.indexOf(family);
@@ -182,7 +98,6 @@ public final class Store implements AutoCloseable {
                 notCreated.add(family);
             }
         }
-        opened.forEach(this::own);
     }
 
     /** Returns the families to open, which excludes lazily created families that are not in {@code existing}. */
@@ -202,46 +117,17 @@ public final class Store implements AutoCloseable {
         }
     }
 
-    private ColumnFamilyOptions familyOptions(Cache cache, Memory memory, boolean queue) {
-        BlockBasedTableConfig table = new BlockBasedTableConfig()
-                .setBlockCache(cache)
-                // Partitions stay in the block cache, which bounds the memory for indexes and filters.
-                .setIndexType(IndexType.kTwoLevelIndexSearch)
-                .setPartitionFilters(true)
-                .setCacheIndexAndFilterBlocksWithHighPriority(true)
-                .setChecksumType(ChecksumType.kXXH3)
-                .setFilterPolicy(own(new BloomFilter(FILTER_BITS_PER_KEY)));
-        Options all = own(new Options());
-        all.setTableFormatConfig(table).setCompressionType(CompressionType.LZ4_COMPRESSION);
-        all.setArenaBlockSize(Math.min(MAX_ARENA_BLOCK_BYTES, memory.writeBufferBytes / MIN_ARENA_BLOCKS));
-        if (queue) {
-            all.setTablePropertiesCollectorFactory(
-                    List.of(own(TablePropertiesCollectorFactory.NewCompactOnDeletionCollectorFactory(
-                            DELETES_WINDOW, DELETES_TRIGGER, DELETES_SHARE))));
-        }
-        return own(new ColumnFamilyOptions(all));
-    }
-
-    private static Cache newCache(long bytes) {
-        return new LRUCache(bytes, -1, false, INDEX_CACHE_SHARE);
-    }
-
-    private <T extends AbstractNativeReference> T own(T reference) {
-        owned.add(reference);
-        return reference;
-    }
-
     /** Opens or creates the store. Fails if a newer release has added column families. */
-    public static Store open(Path directory, Memory memory) throws IOException {
+    public static Store open(Path directory, StoreMemory memory) throws IOException {
         return open(directory, memory, true);
     }
 
     /** Opens a store that never rewrites its existing table files, so that it needs little space. */
-    public static Store openWithoutCompaction(Path directory, Memory memory) throws IOException {
+    public static Store openWithoutCompaction(Path directory, StoreMemory memory) throws IOException {
         return open(directory, memory, false);
     }
 
-    private static Store open(Path directory, Memory memory, boolean compacts) throws IOException {
+    private static Store open(Path directory, StoreMemory memory, boolean compacts) throws IOException {
         DurableFiles.ensureDirectory(directory);
         try {
             Set<String> existing = familiesIn(directory);
@@ -255,7 +141,13 @@ public final class Store implements AutoCloseable {
                         + " has column families that this version of Flare does not know: " + unknown
                         + ". Start a newer version on this node.");
             }
-            return new Store(directory, memory, existing, compacts);
+            StoreOptions options = new StoreOptions(memory, compacts);
+            try {
+                return new Store(directory, options, existing);
+            } catch (RocksDBException e) {
+                options.close();
+                throw e;
+            }
         } catch (RocksDBException e) {
             IOException failure = failure("Cannot open the metadata in " + directory, e);
             if (failure instanceof DamagedStateException) {
@@ -328,8 +220,9 @@ public final class Store implements AutoCloseable {
         ColumnFamilyHandle handle = handle(family);
         if (notCreated.contains(family)) {
             synchronized (familyCreation) {
-                handle = own(ExitGuard.call(
-                        () -> db.createColumnFamily(new ColumnFamilyDescriptor(family.idBytes(), queueOptions))));
+                handle = ExitGuard.call(
+                        () -> db.createColumnFamily(new ColumnFamilyDescriptor(family.idBytes(), options.queueFamily)));
+                opened.add(handle);
                 handles.put(family, handle);
             }
             notCreated.remove(family);
@@ -411,15 +304,9 @@ public final class Store implements AutoCloseable {
     /** Closes the store. Rows that were not flushed are recovered from the Raft log. */
     @Override
     public void close() {
-        for (AbstractNativeReference reference : owned) {
-            if (reference instanceof ColumnFamilyHandle) {
-                reference.close();
-            }
-        }
+        opened.forEach(ColumnFamilyHandle::close);
         ExitGuard.close(db);
-        owned.stream()
-                .filter(reference -> !(reference instanceof ColumnFamilyHandle))
-                .forEach(AbstractNativeReference::close);
+        options.close();
         latest.close();
         unlogged.close();
     }

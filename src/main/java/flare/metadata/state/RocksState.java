@@ -17,6 +17,7 @@ import flare.metadata.rows.LookupCache;
 import flare.metadata.rows.RowReader;
 import flare.metadata.rows.SnapshotReader;
 import flare.metadata.rows.Store;
+import flare.metadata.rows.StoreMemory;
 import flare.metadata.rows.TableCheck;
 import flare.metadata.wire.ChangeLogRow;
 import flare.metadata.wire.ClusterValue;
@@ -63,7 +64,7 @@ public final class RocksState implements ReplicatedState {
     }
 
     /** Opens or creates the state in {@code directory}. Throws if it is damaged or was written by a newer release. */
-    public static RocksState open(Path directory, Store.Memory memory) throws IOException {
+    public static RocksState open(Path directory, StoreMemory memory) throws IOException {
         return open(Store.open(directory, memory));
     }
 

@@ -7,8 +7,9 @@ import java.util.concurrent.locks.ReentrantReadWriteLock;
 import org.rocksdb.RocksDB;
 
 /**
- * Keeps the exit of the process from overlapping with calls that open, close or restructure a database. Even {@link Runtime#halt} runs the
- * destructors of RocksDB's static objects. A call that then uses one of them, such as the table of locked files, aborts the process.
+ * Keeps the exit of the process from overlapping with calls that open or close a database, or create a column family. Even
+ * {@link Runtime#halt} runs the destructors of RocksDB's static objects. A call that then uses one of them, such as the table of locked
+ * files, aborts the process.
  */
 public final class ExitGuard {
 

@@ -3,7 +3,7 @@ package flare.background.repair;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import flare.background.repair.JobCosts.Cost;
-import flare.metadata.rows.Store;
+import flare.metadata.rows.StoreMemory;
 import flare.metadata.state.RocksState;
 import flare.testing.Seed;
 import java.io.IOException;
@@ -59,7 +59,7 @@ class HundredNodesTest {
     private Map<String, Cost> runAllJobs(int nodes) throws IOException {
         ActorTestKit kit = ActorTestKit.create();
         try (RocksState state =
-                RocksState.open(directory.resolve("state-" + nodes), new Store.Memory(64 << 20, 64 << 20))) {
+                RocksState.open(directory.resolve("state-" + nodes), new StoreMemory(64 << 20, 64 << 20))) {
             return new SizedCluster(nodes, state, kit).runAllJobs().byJob;
         } finally {
             kit.shutdownTestKit();

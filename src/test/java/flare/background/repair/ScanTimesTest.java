@@ -10,7 +10,7 @@ import flare.data.store.EmptyChunks;
 import flare.data.store.FileChunkStore;
 import flare.data.store.LocalDataNode;
 import flare.metadata.fsck.Fsck;
-import flare.metadata.rows.Store;
+import flare.metadata.rows.StoreMemory;
 import flare.metadata.state.RocksState;
 import flare.model.ChunkId;
 import flare.model.NodeId;
@@ -96,7 +96,7 @@ class ScanTimesTest {
         Filled(int files) throws IOException {
             this.files = files;
             Path disk = root.resolve("disk-" + files);
-            state = RocksState.open(root.resolve("state-" + files), new Store.Memory(64 << 20, 64 << 20));
+            state = RocksState.open(root.resolve("state-" + files), new StoreMemory(64 << 20, 64 << 20));
             store = FileChunkStore.open(disk, Optional.empty(), settings.data(), Clock.systemUTC());
             node = new LocalDataNode(
                     store,

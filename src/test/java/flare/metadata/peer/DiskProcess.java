@@ -15,7 +15,7 @@ import flare.metadata.files.FoundPeer;
 import flare.metadata.group.RaftTransport;
 import flare.metadata.raft.LiveState;
 import flare.metadata.raft.RatisNode;
-import flare.metadata.rows.Store;
+import flare.metadata.rows.StoreMemory;
 import flare.metadata.state.RocksState;
 import flare.model.BucketId;
 import flare.model.BucketName;
@@ -87,8 +87,8 @@ public final class DiskProcess implements AutoCloseable {
     }
 
     public void open() throws IOException {
-        Store.SharedCache cache = new Store.SharedCache();
-        Store.Memory memory = new Store.Memory(16 << 20, 1 << 20, Optional.of(cache));
+        StoreMemory.SharedCache cache = new StoreMemory.SharedCache();
+        StoreMemory memory = new StoreMemory(16 << 20, 1 << 20, Optional.of(cache));
         LiveState.Opener opener = directory -> {
             Path disk = root.resolve(root.relativize(directory).getName(0));
             new CompletableFuture<Boolean>()

@@ -7,7 +7,7 @@ import flare.metadata.Query;
 import flare.metadata.group.RaftTransport;
 import flare.metadata.raft.BarePeer;
 import flare.metadata.raft.RatisNode;
-import flare.metadata.rows.Store;
+import flare.metadata.rows.StoreMemory;
 import flare.metadata.state.RocksState;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -54,7 +54,7 @@ class LinearizableReadsTest {
 
     private static OpenPeer open(Path directory) throws IOException {
         RatisNode.Replicated replicated = new RatisNode.Replicated(
-                state -> RocksState.open(state, new Store.Memory(1 << 20, 1 << 20)),
+                state -> RocksState.open(state, new StoreMemory(1 << 20, 1 << 20)),
                 Clock.systemUTC(),
                 RaftTransport.plain());
         return new OpenPeer(

@@ -13,7 +13,7 @@ import flare.metadata.Query;
 import flare.metadata.group.RaftTransport;
 import flare.metadata.raft.LiveState;
 import flare.metadata.raft.RatisNode;
-import flare.metadata.rows.Store;
+import flare.metadata.rows.StoreMemory;
 import flare.metadata.state.RocksState;
 import flare.model.BlobId;
 import flare.model.BucketId;
@@ -126,7 +126,7 @@ class RaftOverRocksTest {
         Thread starting = Thread.currentThread();
         LiveState.Opener opener = state -> {
             starting.interrupt();
-            return RocksState.open(state, new Store.Memory(1 << 20, 1 << 20));
+            return RocksState.open(state, new StoreMemory(1 << 20, 1 << 20));
         };
         assertThatThrownBy(() -> RaftMetadata.start(
                         system,

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import flare.metadata.files.MetaDirectory;
 import flare.metadata.files.SnapshotRemains;
 import flare.metadata.rows.Store;
+import flare.metadata.rows.StoreMemory;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -93,7 +94,7 @@ class UnmountedPeerTest {
 
     @Test
     void createsNoState() {
-        assertThatThrownBy(() -> Store.open(root.resolve("meta/state/generation-1"), new Store.Memory(1 << 20, 1 << 20))
+        assertThatThrownBy(() -> Store.open(root.resolve("meta/state/generation-1"), new StoreMemory(1 << 20, 1 << 20))
                         .close())
                 .isInstanceOf(NoSuchFileException.class);
         assertThat(root).isEmptyDirectory();

@@ -5,7 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import flare.metadata.group.RaftTransport;
 import flare.metadata.peer.RaftCluster;
-import flare.metadata.rows.Store;
+import flare.metadata.rows.StoreMemory;
 import flare.metadata.state.RocksState;
 import flare.testing.SetClock;
 import flare.util.rocksdb.RocksLibrary;
@@ -64,7 +64,7 @@ class StaleLogTimeTest {
     }
 
     private RatisNode start(RaftCluster cluster, String peer) throws IOException {
-        LiveState.Opener opener = directory -> RocksState.open(directory, new Store.Memory(16 << 20, 1 << 20));
+        LiveState.Opener opener = directory -> RocksState.open(directory, new StoreMemory(16 << 20, 1 << 20));
         return BarePeer.start(
                 cluster.settings(peer),
                 cluster.directory(peer),

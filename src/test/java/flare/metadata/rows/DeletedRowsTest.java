@@ -45,7 +45,7 @@ class DeletedRowsTest {
 
     @Test
     void tombstonesDoNotAccumulate() throws Exception {
-        Store store = Store.open(directory, new Store.Memory(64 << 20, 8 << 20));
+        Store store = Store.open(directory, new StoreMemory(64 << 20, 8 << 20));
         try (RocksState state = RocksState.open(store)) {
             apply(state, List.of(new Command.InitCluster(new UUID(1, 1), new ClusterSettings(1, 1 << 20, "x"))));
             each(state, store, DeletedRowsTest::put);

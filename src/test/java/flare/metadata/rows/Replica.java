@@ -31,7 +31,7 @@ public final class Replica implements AutoCloseable {
     private static final int SEQUENCES_A_DIRECTORY = 100;
 
     /** Large enough to avoid a flush, because flushed rows would reappear after a crash even if they were deleted. */
-    private static final Store.Memory MEMORY = new Store.Memory(256 << 20, 1 << 20);
+    private static final StoreMemory MEMORY = new StoreMemory(256 << 20, 1 << 20);
 
     private final Path root;
     private Path directory;

@@ -15,7 +15,7 @@ class RowCacheTest {
     @Test
     void decodedRowsMatchTheStoreAfterWrittenAndAbandonedBatches(@TempDir Path directory) throws IOException {
         Random random = new Random(Seed.VALUE);
-        try (Store store = Store.open(directory, new Store.Memory(8 << 20, 8 << 20))) {
+        try (Store store = Store.open(directory, new StoreMemory(8 << 20, 8 << 20))) {
             for (int entry = 0; entry < 300; entry++) {
                 try (EntryBatch batch = new EntryBatch(store)) {
                     for (int step = 0; step < 6; step++) {

@@ -27,7 +27,7 @@ import org.rocksdb.WriteBatchWithIndex;
 /** Tests the limit on the number of entries that must be replayed after a crash. */
 class StoreFlushTest {
 
-    private static final Store.Memory MEMORY = new Store.Memory(64 << 20, 8 << 20);
+    private static final StoreMemory MEMORY = new StoreMemory(64 << 20, 8 << 20);
 
     @TempDir
     Path directory;
@@ -95,7 +95,7 @@ class StoreFlushTest {
 
     @Test
     void smallWriteBufferIsNotFlushedAfterEveryFewEntries() throws Exception {
-        try (Store store = Store.open(directory, new Store.Memory(8 << 20, 8 << 20))) {
+        try (Store store = Store.open(directory, new StoreMemory(8 << 20, 8 << 20))) {
             long before = writeAndFlush(store, 1);
             long after = writeAndFlush(store, 20);
             assertThat(after - before).as("new files").isLessThan(2L * Family.values().length);

@@ -1,6 +1,6 @@
 package flare.metadata.state;
 
-import flare.metadata.rows.Store;
+import flare.metadata.rows.StoreMemory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -8,7 +8,7 @@ import java.nio.file.Path;
 /** Opens states and stores with memory sizes that suit tests. */
 public final class States {
 
-    public static final Store.Memory MEMORY = new Store.Memory(16 << 20, 1 << 20);
+    public static final StoreMemory MEMORY = new StoreMemory(16 << 20, 1 << 20);
 
     private States() {}
 

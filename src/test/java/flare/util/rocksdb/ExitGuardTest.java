@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import flare.metadata.rows.Store;
+import flare.metadata.rows.StoreMemory;
 import flare.util.DaemonThreads;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -46,7 +47,7 @@ class ExitGuardTest {
     @Test
     void theMetadataIsNotClosedDuringTheExit(@TempDir Path directory) throws Exception {
         RocksLibrary.load(directory);
-        Store store = Store.open(directory, new Store.Memory(1 << 20, 1 << 20));
+        Store store = Store.open(directory, new StoreMemory(1 << 20, 1 << 20));
         CompletableFuture<Thread> closer = new CompletableFuture<>();
         ExitGuard.exit(LIMIT, () -> closer.complete(startBlocked(store::close)));
         closer.get().join();
