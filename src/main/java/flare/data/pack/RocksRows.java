@@ -140,7 +140,7 @@ public final class RocksRows implements IndexRows {
                 if (Files.exists(directory)) {
                     try (DirectoryStream<Path> files = Files.newDirectoryStream(directory)) {
                         for (Path file : files) {
-                            Files.delete(file);
+                            DurableFiles.deleteTree(file);
                         }
                     }
                 }

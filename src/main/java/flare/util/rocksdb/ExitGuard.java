@@ -2,7 +2,9 @@ package flare.util.rocksdb;
 
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReadWriteLock;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 import org.rocksdb.RocksDB;
 
@@ -20,10 +22,18 @@ public final class ExitGuard {
 
     private static final ReadWriteLock LOCK = new ReentrantReadWriteLock();
 
+    /** Held during the exit, so that no call starts even if a running call prevents the exit from taking the write lock. */
+    private static final Lock ADMISSION = new ReentrantLock();
+
     private ExitGuard() {}
 
     public static <T, E extends Exception> T call(Call<T, E> call) throws E {
-        LOCK.readLock().lock();
+        ADMISSION.lock();
+        try {
+            LOCK.readLock().lock();
+        } finally {
+            ADMISSION.unlock();
+        }
         try {
             return call.run();
         } finally {
@@ -38,20 +48,37 @@ public final class ExitGuard {
         });
     }
 
-    /** Waits for running calls, and blocks new ones during the exit. Exits anyway after the limit, because a disk may hang. */
+    /**
+     * Waits for running calls, and blocks new ones during the exit.
+     *
+     * @param limit ends the wait, because a disk may hang. It does not limit the exit itself, in which RocksDB joins its background threads.
+     */
     public static void exit(Duration limit, Runnable exit) {
-        boolean locked = false;
+        ADMISSION.lock();
         try {
-            locked = LOCK.writeLock().tryLock(limit.toMillis(), TimeUnit.MILLISECONDS);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
-        try {
+            awaitCalls(limit);
             exit.run();
         } finally {
-            if (locked) {
-                LOCK.writeLock().unlock();
+            ADMISSION.unlock();
+        }
+    }
+
+    /** Defers interrupts, because a component that closes after a fatal error may interrupt the thread that reported it. */
+    private static void awaitCalls(Duration limit) {
+        long deadline = System.nanoTime() + limit.toNanos();
+        boolean interrupted = false;
+        while (true) {
+            try {
+                if (LOCK.writeLock().tryLock(deadline - System.nanoTime(), TimeUnit.NANOSECONDS)) {
+                    LOCK.writeLock().unlock();
+                }
+                break;
+            } catch (InterruptedException e) {
+                interrupted = true;
             }
+        }
+        if (interrupted) {
+            Thread.currentThread().interrupt();
         }
     }
 }

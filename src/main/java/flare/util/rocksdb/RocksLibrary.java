@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.rocksdb.NativeLibraryLoader;
+import org.rocksdb.util.Environment;
 
 /**
  * Loads RocksDB's native library once per JVM, from a temporary file that is deleted at once. By default, RocksDB leaves about 20 MB
@@ -34,7 +35,6 @@ public final class RocksLibrary {
             }
             try {
                 loadAndDelete(Files.createTempDirectory(parent, "flare-native-"));
-                loaded = true;
             } catch (IOException e) {
                 problems.add(IoReason.of(e));
             } catch (UnsatisfiedLinkError | RuntimeException e) {
@@ -44,9 +44,9 @@ public final class RocksLibrary {
         if (!loaded) {
             try {
                 // A package has the library on java.library.path, and needs no writable directory.
-                NativeLibraryLoader.getInstance().loadLibrary(null);
+                System.loadLibrary(Environment.getJniLibraryName("rocksdb"));
                 loaded = true;
-            } catch (IOException | UnsatisfiedLinkError | RuntimeException e) {
+            } catch (UnsatisfiedLinkError | RuntimeException e) {
                 throw new IOException(String.join("; ", problems), e);
             }
         }
@@ -55,6 +55,8 @@ public final class RocksLibrary {
     private static void loadAndDelete(Path directory) throws IOException {
         try {
             NativeLibraryLoader.getInstance().loadLibrary(directory.toString());
+            // The deletion may still fail, for example on NFS, which keeps a mapped file.
+            loaded = true;
         } finally {
             DurableFiles.deleteTree(directory);
         }

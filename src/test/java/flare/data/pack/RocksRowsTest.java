@@ -184,4 +184,13 @@ class RocksRowsTest {
         source().discard();
         source().open().close();
     }
+
+    @Test
+    void discardsTheRemainsOfAnInterruptedLibraryExtraction(@TempDir Path index) throws IOException {
+        Files.createFile(Files.createDirectory(index.resolve("flare-native-1")).resolve("library.so"));
+
+        RocksRows.in(index).discard();
+
+        assertThat(index).isEmptyDirectory();
+    }
 }

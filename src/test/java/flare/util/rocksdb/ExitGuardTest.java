@@ -38,6 +38,29 @@ class ExitGuardTest {
     }
 
     @Test
+    void anInterruptDoesNotShortenTheWait() throws InterruptedException {
+        startBlocked(() -> ExitGuard.call(diskResponds::join));
+        Thread exit = startBlocked(() -> {
+            Thread.currentThread().interrupt();
+            ExitGuard.exit(LIMIT, () -> exited.set(true));
+        });
+
+        finishCall();
+        exit.join();
+        assertThat(exited).isTrue();
+    }
+
+    @Test
+    void blocksNewCallsAlthoughAnotherCallHangs() throws Exception {
+        startBlocked(() -> ExitGuard.call(diskResponds::join));
+        CompletableFuture<Thread> caller = new CompletableFuture<>();
+
+        ExitGuard.exit(Duration.ofMillis(1), () -> caller.complete(startBlocked(() -> ExitGuard.call(() -> true))));
+
+        caller.get().join();
+    }
+
+    @Test
     void exitsAlthoughACallHangs() {
         startBlocked(() -> ExitGuard.call(diskResponds::join));
         ExitGuard.exit(Duration.ofMillis(1), () -> exited.set(true));
