@@ -27,7 +27,7 @@ final class RocksStateTwinTest {
 
     @Test
     void agreesWithTheModelInHundredsOfShortSequences() throws Exception {
-        run(1, Rounds.of(200, 500), SHORT);
+        run(1, 500, SHORT);
     }
 
     @Test
