@@ -205,7 +205,8 @@ def npm(project):
         with open(os.path.join(HERE, project, "package.json")) as f:
             package = json.load(f)
         if newest:
-            package["dependencies"] = dict.fromkeys(package["dependencies"], "latest")
+            # Unlike the tag "latest", a range lets npm choose the newest version that supports this Node.
+            package["dependencies"] = {name: f">={pinned}" for name, pinned in package["dependencies"].items()}
         text = json.dumps(package)
         if not is_stamped(target, text):
             shutil.rmtree(target, ignore_errors=True)

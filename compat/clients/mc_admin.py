@@ -126,6 +126,8 @@ SCRIPT = {
 DIFFERENCES = [
     *only_minio(f"admin accesskey create anna-timed {key('outlives')}"),
     *only_minio("admin config get root api", "admin policy create root writeonly photos.json"),
+    # MinIO lets only a user with a policy change their own secret key.
+    *ok("admin policy attach root diagnostics --user joe"),
     *only_minio("admin user list ida", "admin user list root-app", "admin user add joe joe a-new-secret"),
     *only_minio("admin user svcacct info root anna-app --policy"),
 ]
