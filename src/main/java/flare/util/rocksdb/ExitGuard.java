@@ -51,7 +51,7 @@ public final class ExitGuard {
     /**
      * Waits for running calls, and blocks new ones during the exit.
      *
-     * @param limit ends the wait, because a disk may hang. It does not limit the exit itself, in which RocksDB joins its background threads.
+     * @param limit ends the wait, because a disk may hang. It does not limit the exit itself, in which RocksDB joins its threads.
      */
     public static void exit(Duration limit, Runnable exit) {
         ADMISSION.lock();
