@@ -4,9 +4,12 @@ import flare.config.Settings;
 import flare.metadata.Command;
 import flare.metadata.Metadata;
 import flare.metadata.Query;
+import flare.model.Fault;
+import flare.model.FlareException;
 import java.time.Duration;
 import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -29,6 +32,7 @@ final class RootCredentialsFlag {
     private static final String NAME = "root-credentials";
     private static final Duration READ_LIMIT = Duration.ofSeconds(60);
     private static final Duration WRITE_WAIT = Duration.ofSeconds(5);
+    private static final Duration RETRY_PAUSE = Duration.ofMillis(20);
 
     private RootCredentialsFlag() {}
 
@@ -45,16 +49,29 @@ final class RootCredentialsFlag {
         return isSet && !hasCredentials;
     }
 
-    /** A store that cannot write must still start, so a failure is left to the next start. */
+    /**
+     * Retries briefly, because the metadata session may not be open yet. A store that cannot write must still start, so a lasting failure
+     * is left to the next start.
+     */
     private static void set(Metadata metadata) {
-        metadata.submit(new Command.ControlWorker(NAME, Command.WorkerAction.PAUSE))
-                .toCompletableFuture()
-                .copy()
-                .orTimeout(WRITE_WAIT.toMillis(), TimeUnit.MILLISECONDS)
-                .exceptionally(failure -> {
-                    LOG.info("Cannot record yet that this store has root credentials: {}", failure.toString());
-                    return new Command.Done();
-                })
-                .join();
+        long deadline = System.nanoTime() + WRITE_WAIT.toNanos();
+        while (true) {
+            try {
+                metadata.submit(new Command.ControlWorker(NAME, Command.WorkerAction.PAUSE))
+                        .toCompletableFuture()
+                        .copy()
+                        .orTimeout(WRITE_WAIT.toMillis(), TimeUnit.MILLISECONDS)
+                        .join();
+                return;
+            } catch (CompletionException e) {
+                boolean unavailable =
+                        FlareException.unwrap(e) instanceof FlareException error && error.fault() == Fault.UNAVAILABLE;
+                if (!unavailable || System.nanoTime() - deadline > 0) {
+                    LOG.info("Cannot record yet that this store has root credentials: {}", e.getMessage());
+                    return;
+                }
+            }
+            Await.pause(RETRY_PAUSE);
+        }
     }
 }

@@ -6,18 +6,23 @@ import flare.auth.iam.UserService;
 import flare.config.Settings;
 import flare.metadata.Command;
 import flare.metadata.InMemoryMetadata;
+import flare.metadata.Metadata;
+import flare.metadata.Unavailable;
 import flare.model.BucketName;
 import flare.model.CanonicalId;
 import flare.model.NodeId;
 import flare.model.user.AccessCredentials;
 import flare.model.user.UserName;
 import flare.model.user.UserProfile;
+import java.lang.reflect.Proxy;
 import java.net.URI;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
 /** Tests stores of older versions, which lack the flag. */
@@ -61,6 +66,23 @@ class RootCredentialsFlagTest {
         NodeId node = addNode(OWN_NODE, "http://192.0.2.1:9000");
         assertThat(detectsMissing()).isTrue();
         await(metadata.submit(new Command.UpdateNode(node, URI.create("http://127.0.0.1:9000"), 2)));
+        assertThat(detectsMissing()).isTrue();
+    }
+
+    @Test
+    void recordsTheCredentialsAlthoughTheSessionOpensLate() {
+        AtomicInteger rejections = new AtomicInteger(3);
+        Metadata starting = (Metadata) Proxy.newProxyInstance(
+                Metadata.class.getClassLoader(),
+                new Class<?>[] {Metadata.class},
+                (proxy, method, arguments) -> method.getName().equals("submit") && rejections.getAndDecrement() > 0
+                        ? CompletableFuture.failedFuture(
+                                Unavailable.because("This process has no live metadata session"))
+                        : method.invoke(metadata, arguments));
+        Settings secured = Settings.load("flare.s3 { root-access-key = admin, root-secret-key = password }");
+
+        RootCredentialsFlag.recordOrDetectMissing(secured, starting, Set.of(OWN_NODE));
+
         assertThat(detectsMissing()).isTrue();
     }
 
