@@ -57,6 +57,9 @@ public record WorkerCursor(String position, Map<String, Long> numbers) {
     /** The name of a flag that is paused from a restore until a store with {@code flare.disks} has its voters again. */
     public static final String RESTORED_STORE = "restored-store";
 
+    /** The name of a flag that is paused from the restore of metadata below {@link FeatureLevel#REVOCATIONS} until the upgrade is recorded. */
+    public static final String RESTORED_UPGRADE = "restored-upgrade";
+
     /** The name of the worker that rewrites stored blobs in the current scheme. It is paused if it was canceled. */
     public static final String RECODE = "recode";
 

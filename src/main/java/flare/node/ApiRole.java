@@ -23,9 +23,12 @@ import flare.data.wire.ConnectedDataNodes;
 import flare.data.wire.DataNodeClients;
 import flare.http.tls.ServedCertificate;
 import flare.metadata.ClusterState;
+import flare.metadata.Command;
 import flare.metadata.FeatureLevel;
 import flare.metadata.Metadata;
 import flare.metadata.Query;
+import flare.metadata.StartupWrites;
+import flare.metadata.WorkerCursor;
 import flare.node.disks.ManagedDisks;
 import flare.object.common.ObjectEnvironment;
 import flare.object.service.MetadataBucketService;
@@ -38,8 +41,10 @@ import flare.telemetry.audit.AuditLog;
 import flare.util.io.DiskSet;
 import flare.util.memory.MemoryBudget;
 import java.time.Clock;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.DispatcherSelector;
@@ -50,6 +55,7 @@ import org.slf4j.LoggerFactory;
 final class ApiRole {
 
     private static final Logger LOG = LoggerFactory.getLogger(ApiRole.class);
+    private static final Duration WRITE_WAIT = Duration.ofSeconds(5);
 
     private final ActorSystem<?> system;
     private final Settings settings;
@@ -95,10 +101,22 @@ final class ApiRole {
         cluster.learnLevel(state.featureLevel());
         local.adoptCluster(state.clusterId());
         // Until the level is raised, the previous start may have been one of an older version.
-        boolean isUpgrading = !opened.createdCluster() && state.featureLevel() < FeatureLevel.REVOCATIONS;
+        boolean isUpgrading = opened.isUpgradedByRestore()
+                || (!opened.createdCluster() && state.featureLevel() < FeatureLevel.REVOCATIONS);
         Optional<RootAccount> root = Secrets.root(settings.s3());
+        StartupWrites writes = new StartupWrites();
+        shutdown.add("startup writes", writes);
         boolean credentialsMissing = RootCredentialsFlag.recordOrDetectMissing(
-                settings, metadata, local.nodes().keySet());
+                opened.hadRootCredentials(), settings, metadata, local.nodes().keySet(), writes);
+        UserService users = new UserService(metadata, settings.object().commitTimeout());
+        if (isUpgrading && state.featureLevel() >= FeatureLevel.IDENTITY) {
+            recordUpgrade(users, writes);
+        }
+        if (!opened.raft().isReadOnly()) {
+            // The workers come later, because they remove the evidence: they raise the feature level and replace the
+            // nodes' addresses.
+            Await.done("Recording the start", writes.whenCommitted(), WRITE_WAIT);
+        }
 
         KnownNodes nodes = new KnownNodes(
                 system, settings, metadata, new ConnectedDataNodes(local.nodes(), clients), state.settings());
@@ -118,10 +136,6 @@ final class ApiRole {
         nodes.refresh();
 
         objectsFactory.watchKeys(objects.keys());
-        UserService users = new UserService(metadata, settings.object().commitTimeout());
-        if (isUpgrading && state.featureLevel() >= FeatureLevel.IDENTITY) {
-            users.recordUpgrade();
-        }
         settings.s3().rootSecretKeyFile().ifPresent(Secrets::warnOfUnexpectedContent);
         Providers providers = new Providers(
                 settings.oidc(), Clock.systemUTC(), system.dispatchers().lookup(DispatcherSelector.blocking()));
@@ -216,6 +230,17 @@ final class ApiRole {
                 isUpgrading && root.isEmpty() && !credentialsMissing
                         ? List.of(RootCredentialsFlag.UPGRADE_WARNING)
                         : warnings);
+    }
+
+    private void recordUpgrade(UserService users, StartupWrites writes) {
+        users.recordUpgrade(writes);
+        if (opened.isUpgradedByRestore()) {
+            CompletionStage<Void> recorded = writes.whenCommitted();
+            var clearFlag = new Command.ControlWorker(WorkerCursor.RESTORED_UPGRADE, Command.WorkerAction.RESUME);
+            writes.submit(
+                    "finish the upgrade of the restored metadata",
+                    () -> recorded.thenCompose(done -> opened.metadata().submit(clearFlag)));
+        }
     }
 
     /** Logs the numbers of the nodes whose disks are no longer listed, which only the metadata knows. */

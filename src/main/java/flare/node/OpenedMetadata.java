@@ -70,6 +70,8 @@ final class OpenedMetadata {
     private boolean createdCluster;
     private boolean incomplete;
     private boolean restored;
+    private boolean upgradedByRestore;
+    private boolean hadRootCredentials;
     private boolean backsUpByDefault;
     private boolean createdForMinio;
 
@@ -131,6 +133,14 @@ final class OpenedMetadata {
     /** Returns true if the store was restored, and still lacked its voters when it was opened. */
     boolean isRestored() {
         return restored;
+    }
+
+    boolean isUpgradedByRestore() {
+        return upgradedByRestore;
+    }
+
+    boolean hadRootCredentials() {
+        return hadRootCredentials;
     }
 
     boolean backsUpByDefault() {
@@ -320,15 +330,15 @@ final class OpenedMetadata {
         incomplete = disks.isPresent()
                 && retry(() -> markIfNew(WorkerCursor.NEW_STORE))
                 && retry(() -> metadata().read(new Query.GetCounts())).objects() == 0;
-        restored = disks.isPresent()
-                && retry(() -> metadata().read(new Query.GetWorker(WorkerCursor.RESTORED_STORE)))
-                        .paused();
+        restored = disks.isPresent() && isFlagSet(WorkerCursor.RESTORED_STORE);
         backsUpByDefault = settings.node().hasSeveralDisks() && retry(() -> markIfNew(WorkerCursor.DEFAULT_BACKUPS));
         createdForMinio = settings.s3().minioCompatible() == MinioBehavior.Choice.AUTO
                 && retry(() -> markIfNew(WorkerCursor.MINIO_STORE));
         UUID proposed = UUID.randomUUID();
         ClusterState state = retry(() -> metadata().submit(new Command.InitCluster(proposed, seed)));
         createdCluster = state.clusterId().equals(proposed);
+        hadRootCredentials = isFlagSet(RootCredentialsFlag.NAME);
+        upgradedByRestore = isFlagSet(WorkerCursor.RESTORED_UPGRADE);
         int copies = state.settings().wantedCopies();
         if (settings.object().copies() > copies && !settings.isDerivedFromDisks("flare.copies")) {
             LOG.warn(
@@ -341,6 +351,11 @@ final class OpenedMetadata {
         }
         setStep("is opening its ports");
         return state;
+    }
+
+    /** The read is linearizable, because a peer that is still catching up would miss the flag. */
+    private boolean isFlagSet(String flag) {
+        return retry(() -> metadata().read(new Query.GetWorker(flag))).paused();
     }
 
     /** Sets a flag if the cluster does not exist yet. Returns true if the flag is set, also from an earlier start. */

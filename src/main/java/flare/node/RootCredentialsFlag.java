@@ -3,16 +3,9 @@ package flare.node;
 import flare.config.Settings;
 import flare.metadata.Command;
 import flare.metadata.Metadata;
-import flare.metadata.Query;
-import flare.model.Fault;
-import flare.model.FlareException;
-import java.time.Duration;
+import flare.metadata.StartupWrites;
 import java.util.Set;
 import java.util.UUID;
-import java.util.concurrent.CompletionException;
-import java.util.concurrent.TimeUnit;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Remembers that a store has run with root credentials, so that a start without them does not go unnoticed. The flag is
@@ -28,50 +21,21 @@ final class RootCredentialsFlag {
             + " client of a local proxy has full access. The previous version did not record whether it had credentials."
             + " If it had, restart with FLARE_ROOT_ACCESS_KEY and FLARE_ROOT_SECRET_KEY";
 
-    private static final Logger LOG = LoggerFactory.getLogger(RootCredentialsFlag.class);
-    private static final String NAME = "root-credentials";
-    private static final Duration READ_LIMIT = Duration.ofSeconds(60);
-    private static final Duration WRITE_WAIT = Duration.ofSeconds(5);
-    private static final Duration RETRY_PAUSE = Duration.ofMillis(20);
+    static final String NAME = "root-credentials";
 
     private RootCredentialsFlag() {}
 
     /** Sets the flag if the store has or had credentials. Returns true if it had them, but this process has none. */
-    static boolean recordOrDetectMissing(Settings settings, Metadata metadata, Set<UUID> ownNodes) {
-        boolean isSet = Await.started("Reading the metadata", metadata.readStale(new Query.GetWorker(NAME)), READ_LIMIT)
-                .paused();
+    static boolean recordOrDetectMissing(
+            boolean isSet, Settings settings, Metadata metadata, Set<UUID> ownNodes, StartupWrites writes) {
         boolean hasCredentials = settings.s3().hasCredentials();
         Set<UUID> boundNodes = settings.node().advertise().isEmpty() ? ownNodes : Set.of();
         if (!isSet && (hasCredentials || new CredentialTraces(metadata, boundNodes).exist())) {
-            set(metadata);
+            writes.submit(
+                    "record that this store has root credentials",
+                    () -> metadata.submit(new Command.ControlWorker(NAME, Command.WorkerAction.PAUSE)));
             return !hasCredentials;
         }
         return isSet && !hasCredentials;
-    }
-
-    /**
-     * Retries briefly, because the metadata session may not be open yet. A store that cannot write must still start, so a lasting failure
-     * is left to the next start.
-     */
-    private static void set(Metadata metadata) {
-        long deadline = System.nanoTime() + WRITE_WAIT.toNanos();
-        while (true) {
-            try {
-                metadata.submit(new Command.ControlWorker(NAME, Command.WorkerAction.PAUSE))
-                        .toCompletableFuture()
-                        .copy()
-                        .orTimeout(WRITE_WAIT.toMillis(), TimeUnit.MILLISECONDS)
-                        .join();
-                return;
-            } catch (CompletionException e) {
-                boolean unavailable =
-                        FlareException.unwrap(e) instanceof FlareException error && error.fault() == Fault.UNAVAILABLE;
-                if (!unavailable || System.nanoTime() - deadline > 0) {
-                    LOG.info("Cannot record yet that this store has root credentials: {}", e.getMessage());
-                    return;
-                }
-            }
-            Await.pause(RETRY_PAUSE);
-        }
     }
 }

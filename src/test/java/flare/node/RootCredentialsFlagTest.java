@@ -6,23 +6,21 @@ import flare.auth.iam.UserService;
 import flare.config.Settings;
 import flare.metadata.Command;
 import flare.metadata.InMemoryMetadata;
-import flare.metadata.Metadata;
-import flare.metadata.Unavailable;
+import flare.metadata.Query;
+import flare.metadata.StartupWrites;
+import flare.metadata.UnwritableMetadata;
 import flare.model.BucketName;
 import flare.model.CanonicalId;
 import flare.model.NodeId;
 import flare.model.user.AccessCredentials;
 import flare.model.user.UserName;
 import flare.model.user.UserProfile;
-import java.lang.reflect.Proxy;
 import java.net.URI;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
 /** Tests stores of older versions, which lack the flag. */
@@ -33,6 +31,7 @@ class RootCredentialsFlagTest {
     private static final Settings OPEN = Settings.load("");
 
     private final InMemoryMetadata metadata = new InMemoryMetadata();
+    private final StartupWrites writes = new StartupWrites();
     private final UserService users = new UserService(metadata, Duration.ofSeconds(5));
 
     RootCredentialsFlagTest() {
@@ -70,18 +69,13 @@ class RootCredentialsFlagTest {
     }
 
     @Test
-    void recordsTheCredentialsAlthoughTheSessionOpensLate() {
-        AtomicInteger rejections = new AtomicInteger(3);
-        Metadata starting = (Metadata) Proxy.newProxyInstance(
-                Metadata.class.getClassLoader(),
-                new Class<?>[] {Metadata.class},
-                (proxy, method, arguments) -> method.getName().equals("submit") && rejections.getAndDecrement() > 0
-                        ? CompletableFuture.failedFuture(
-                                Unavailable.because("This process has no live metadata session"))
-                        : method.invoke(metadata, arguments));
+    void recordsTheCredentialsOfAStartThatCouldNotWrite() {
+        UnwritableMetadata starting = new UnwritableMetadata(metadata);
         Settings secured = Settings.load("flare.s3 { root-access-key = admin, root-secret-key = password }");
 
-        RootCredentialsFlag.recordOrDetectMissing(secured, starting, Set.of(OWN_NODE));
+        RootCredentialsFlag.recordOrDetectMissing(false, secured, starting, Set.of(OWN_NODE), writes);
+        starting.acceptWrites();
+        await(writes.whenCommitted());
 
         assertThat(detectsMissing()).isTrue();
     }
@@ -91,7 +85,9 @@ class RootCredentialsFlagTest {
     }
 
     private boolean detectsMissing() {
-        return RootCredentialsFlag.recordOrDetectMissing(OPEN, metadata, Set.of(OWN_NODE));
+        boolean isSet = await(metadata.read(new Query.GetWorker(RootCredentialsFlag.NAME)))
+                .paused();
+        return RootCredentialsFlag.recordOrDetectMissing(isSet, OPEN, metadata, Set.of(OWN_NODE), writes);
     }
 
     private static <T> T await(CompletionStage<T> stage) {

@@ -7,6 +7,7 @@ import flare.metadata.CommitLimit;
 import flare.metadata.FeatureLevel;
 import flare.metadata.Metadata;
 import flare.metadata.Query;
+import flare.metadata.StartupWrites;
 import flare.metadata.WorkerCursor;
 import flare.model.CanonicalId;
 import flare.model.Fault;
@@ -24,8 +25,6 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Stores the facts about revocations that the rows of users lack. Below {@link FeatureLevel#REVOCATIONS}, those rows have
@@ -42,7 +41,6 @@ final class RevocationRecords {
     /** The first and the last start of a process below the feature level, or 0 if there was none. */
     private record Upgrade(long firstMillis, long lastMillis) {}
 
-    private static final Logger LOG = LoggerFactory.getLogger(RevocationRecords.class);
     private static final int SAVE_ATTEMPTS = 10;
     private static final Duration SAVE_BACKOFF = Duration.ofMillis(200);
     private static final String UPGRADE = "upgrade";
@@ -61,9 +59,9 @@ final class RevocationRecords {
         this.clock = clock;
     }
 
-    void recordUpgrade() {
+    void recordUpgrade(StartupWrites writes) {
         ownUpgradeMillis = clock.millis();
-        var unused = syncUpgrade();
+        writes.submit("record the time of the upgrade", this::saveUpgrade);
     }
 
     /** Must complete before the revocation is submitted, so that no token is accepted between the two. */
@@ -101,7 +99,7 @@ final class RevocationRecords {
         String account = user.map(RevocationRecords::account).orElse(account(provider, subject));
         CompletionStage<WorkerCursor> withdrawal = read(withdrawnKey(account));
         CompletionStage<WorkerCursor> end = read(endedKey(account));
-        return syncUpgrade()
+        return readUpgrade()
                 .thenCompose(upgrade -> end.thenCombine(withdrawal, (ended, withdrawn) -> {
                     long recordedMillis = Math.max(
                             ended.number(MILLIS),
@@ -152,26 +150,32 @@ final class RevocationRecords {
                                 .thenApply(saved -> observed));
     }
 
-    /** Reads the times of the upgrade, and stores this process's start if they lack it. */
-    private CompletionStage<Upgrade> syncUpgrade() {
+    private CompletionStage<Upgrade> readUpgrade() {
         return read(UPGRADE).thenApply(stored -> {
-            long last = Math.max(stored.number(MILLIS), ownUpgradeMillis);
-            Upgrade upgrade = new Upgrade(stored.number(FIRST_MILLIS) == 0 ? last : stored.number(FIRST_MILLIS), last);
-            if (stored.number(MILLIS) < last) {
-                saveUpgrade(upgrade);
+            if (stored.number(MILLIS) < ownUpgradeMillis) {
+                // Another process may have overwritten the time with its own, earlier start.
+                var unused = saveUpgrade();
             }
-            return upgrade;
+            return withOwnStart(stored);
         });
     }
 
-    /** A store that cannot write must still start, so the next read repeats a failed write. */
-    private void saveUpgrade(Upgrade upgrade) {
-        save(UPGRADE, new WorkerCursor("", Map.of(FIRST_MILLIS, upgrade.firstMillis(), MILLIS, upgrade.lastMillis())))
-                .whenComplete((saved, failure) -> {
-                    if (failure != null) {
-                        LOG.info("Cannot record the time of the upgrade yet: {}", failure.toString());
-                    }
-                });
+    /** Adds this process's start to the stored times, which lack it until the store can write. */
+    private Upgrade withOwnStart(WorkerCursor stored) {
+        long last = Math.max(stored.number(MILLIS), ownUpgradeMillis);
+        return new Upgrade(stored.number(FIRST_MILLIS) == 0 ? last : stored.number(FIRST_MILLIS), last);
+    }
+
+    private CompletionStage<Void> saveUpgrade() {
+        return read(UPGRADE).thenCompose(stored -> {
+            Upgrade upgrade = withOwnStart(stored);
+            return stored.number(MILLIS) == upgrade.lastMillis()
+                    ? done()
+                    : save(
+                            UPGRADE,
+                            new WorkerCursor(
+                                    "", Map.of(FIRST_MILLIS, upgrade.firstMillis(), MILLIS, upgrade.lastMillis())));
+        });
     }
 
     private CompletionStage<WorkerCursor> read(String key) {

@@ -4,6 +4,7 @@ import flare.metadata.Command;
 import flare.metadata.IdentityCommand;
 import flare.metadata.Metadata;
 import flare.metadata.Query;
+import flare.metadata.StartupWrites;
 import flare.model.BucketInfo.Document;
 import flare.model.CanonicalId;
 import flare.model.Fault;
@@ -53,8 +54,8 @@ public final class UserService {
     }
 
     /** Records that an older version, which stored no revocation times, may have run until now. */
-    public void recordUpgrade() {
-        revocations.recordUpgrade();
+    public void recordUpgrade(StartupWrites writes) {
+        revocations.recordUpgrade(writes);
     }
 
     /** Returns the owner of an access key, even if the key is disabled. */

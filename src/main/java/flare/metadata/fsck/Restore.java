@@ -71,6 +71,10 @@ public final class Restore {
         for (String name : List.of(WorkerCursor.RECLAIM, WorkerCursor.RESTORED_STORE)) {
             new WorkerCommands(entry).control(new Command.ControlWorker(name, Command.WorkerAction.PAUSE));
         }
+        if (before.featureLevel() < FeatureLevel.REVOCATIONS) {
+            new WorkerCommands(entry)
+                    .control(new Command.ControlWorker(WorkerCursor.RESTORED_UPGRADE, Command.WorkerAction.PAUSE));
+        }
     }
 
     private static List<Long> sessions(EntryBatch batch) {

@@ -10,6 +10,8 @@ import flare.metadata.Command;
 import flare.metadata.FeatureLevel;
 import flare.metadata.IdentityCommand;
 import flare.metadata.InMemoryMetadata;
+import flare.metadata.StartupWrites;
+import flare.metadata.UnwritableMetadata;
 import flare.metadata.rows.Replica;
 import flare.model.CanonicalId;
 import flare.model.user.Change;
@@ -457,10 +459,15 @@ class ExternalUsersTest extends ProviderFixture {
         assertThat(token.claims().all("groups")).isEmpty();
     }
 
-    /** Uses another instance of the service, so that the tests see only the stored time. */
+    /** Uses another instance of the service, so that the tests see only the stored time. Its first write fails. */
     private void startNewVersion() {
         clock.move(Duration.ofSeconds(1));
-        new UserService(metadata, Duration.ofSeconds(5), clock).recordUpgrade();
+        UnwritableMetadata starting = new UnwritableMetadata(metadata);
+        try (StartupWrites writes = new StartupWrites()) {
+            new UserService(starting, Duration.ofSeconds(5), clock).recordUpgrade(writes);
+            starting.acceptWrites();
+            await(writes.whenCommitted());
+        }
     }
 
     /** Ends the sessions as an older version did, without recording the time. */

@@ -1,0 +1,45 @@
+package flare.metadata;
+
+import flare.model.Fault;
+import flare.model.FlareException;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/** Rejects all commands until it is told otherwise, like a process without a session. */
+public final class UnwritableMetadata implements Metadata {
+
+    private final Metadata target;
+    private volatile boolean writable;
+
+    public UnwritableMetadata(Metadata target) {
+        this.target = target;
+    }
+
+    public void acceptWrites() {
+        writable = true;
+    }
+
+    @Override
+    public <R> CompletionStage<R> submit(Command<R> command, Duration limit) {
+        return writable
+                ? target.submit(command, limit)
+                : CompletableFuture.failedFuture(
+                        new FlareException(Fault.UNAVAILABLE, "This process has no live metadata session"));
+    }
+
+    @Override
+    public <R> CompletionStage<R> read(Query<R> query) {
+        return target.read(query);
+    }
+
+    @Override
+    public Session session() {
+        return target.session();
+    }
+
+    @Override
+    public RaftStatus status() {
+        return target.status();
+    }
+}
