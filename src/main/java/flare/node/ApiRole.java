@@ -113,8 +113,8 @@ final class ApiRole {
             recordUpgrade(users, writes);
         }
         if (!opened.raft().isReadOnly()) {
-            // The workers come later, because they remove the evidence: they raise the feature level and replace the
-            // nodes' addresses.
+            // Wait before starting the workers. They change the feature level and the node addresses,
+            // from which the next start would infer the missing records.
             Await.done("Recording the start", writes.whenCommitted(), WRITE_WAIT);
         }
 

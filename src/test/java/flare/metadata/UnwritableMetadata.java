@@ -6,7 +6,7 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** Rejects all commands until it is told otherwise, like a process without a session. */
+/** Rejects all commands until {@link #acceptWrites} is called, like a process without a session. */
 public final class UnwritableMetadata implements Metadata {
 
     private final Metadata target;
