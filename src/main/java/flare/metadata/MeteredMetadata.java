@@ -1,24 +1,17 @@
 package flare.metadata;
 
-import flare.metadata.backup.BackupSource;
-import flare.model.BucketId;
-import flare.model.ChunkId;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Timer;
 import java.time.Duration;
-import java.util.List;
-import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongSupplier;
 
 /** Records metrics for commands and queries: their latency (also on failure) and the number in flight. */
-public final class MeteredMetadata implements Metadata {
+public final class MeteredMetadata extends ForwardingMetadata {
 
-    private final Metadata delegate;
     private final LongSupplier nanoClock;
     private final AtomicInteger commands = new AtomicInteger();
     private final AtomicInteger queries = new AtomicInteger();
@@ -26,7 +19,7 @@ public final class MeteredMetadata implements Metadata {
     private final Timer reads;
 
     public MeteredMetadata(Metadata delegate, MeterRegistry registry, LongSupplier nanoClock) {
-        this.delegate = delegate;
+        super(delegate);
         this.nanoClock = nanoClock;
         commits = timer(registry, "flare.metadata.commit", "Time from submitting a command to its outcome");
         reads = timer(registry, "flare.metadata.read", "Time to run a linearizable query");
@@ -37,73 +30,13 @@ public final class MeteredMetadata implements Metadata {
     @Override
     public <R> CompletionStage<R> submit(Command<R> command, Duration limit) {
         long begin = begin(commands);
-        return delegate.submit(command, limit).whenComplete((result, failure) -> end(commands, commits, begin));
+        return super.submit(command, limit).whenComplete((result, failure) -> end(commands, commits, begin));
     }
 
     @Override
     public <R> CompletionStage<R> read(Query<R> query) {
         long begin = begin(queries);
-        return delegate.read(query).whenComplete((result, failure) -> end(queries, reads, begin));
-    }
-
-    @Override
-    public <R> CompletionStage<R> readStale(Query<R> query) {
-        return delegate.readStale(query);
-    }
-
-    @Override
-    public <R> CompletionStage<R> readStaleBlocking(Query<R> query) {
-        return delegate.readStaleBlocking(query);
-    }
-
-    @Override
-    public boolean isLogged(BucketId bucket) {
-        return delegate.isLogged(bucket);
-    }
-
-    @Override
-    public Session session() {
-        return delegate.session();
-    }
-
-    @Override
-    public Optional<String> lostFiles() {
-        return delegate.lostFiles();
-    }
-
-    @Override
-    public Optional<String> shortage() {
-        return delegate.shortage();
-    }
-
-    @Override
-    public ChangeSignal changes() {
-        return delegate.changes();
-    }
-
-    @Override
-    public RaftStatus status() {
-        return delegate.status();
-    }
-
-    @Override
-    public CompletionStage<FsckReport> fsck() {
-        return delegate.fsck();
-    }
-
-    @Override
-    public CompletionStage<List<Referent>> referents(Set<ChunkId> chunks, int limit) {
-        return delegate.referents(chunks, limit);
-    }
-
-    @Override
-    public CompletionStage<BackupSource> export() {
-        return delegate.export();
-    }
-
-    @Override
-    public RaftPeers peers() {
-        return delegate.peers();
+        return super.read(query).whenComplete((result, failure) -> end(queries, reads, begin));
     }
 
     private long begin(AtomicInteger pending) {

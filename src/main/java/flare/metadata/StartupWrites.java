@@ -2,6 +2,7 @@ package flare.metadata;
 
 import flare.model.Fault;
 import flare.model.FlareException;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -17,7 +18,11 @@ import org.slf4j.LoggerFactory;
  */
 public final class StartupWrites implements AutoCloseable {
 
-    private record Write(String action, Supplier<CompletionStage<?>> request, CompletableFuture<Void> committed) {}
+    private record Write(String action, Supplier<CompletionStage<?>> request, CompletableFuture<Void> committed) {
+        boolean isCommitted() {
+            return committed.isDone() && !committed.isCompletedExceptionally();
+        }
+    }
 
     private static final Logger LOG = LoggerFactory.getLogger(StartupWrites.class);
     private static final long FIRST_PAUSE_MILLIS = 10;
@@ -41,6 +46,29 @@ public final class StartupWrites implements AutoCloseable {
     /** Completes when all writes that have been submitted so far are committed. Fails if {@link #close} is called first. */
     public CompletionStage<Void> whenCommitted() {
         return CompletableFuture.allOf(writes.stream().map(Write::committed).toArray(CompletableFuture<?>[]::new));
+    }
+
+    /**
+     * Returns a view that refuses to change a node's address or the feature level while a write is pending. If the process stops
+     * before the write commits, the next start infers from their old values that it is still needed.
+     */
+    public Metadata guard(Metadata metadata) {
+        return new ForwardingMetadata(metadata) {
+            @Override
+            public <R> CompletionStage<R> submit(Command<R> command, Duration limit) {
+                if (command instanceof Command.UpdateNode || command instanceof Command.RaiseFeatureLevel) {
+                    for (Write write : writes) {
+                        if (!write.isCommitted()) {
+                            return CompletableFuture.failedFuture(new FlareException(
+                                    Fault.UNAVAILABLE,
+                                    "This process must first " + write.action()
+                                            + ", which requires writable metadata"));
+                        }
+                    }
+                }
+                return super.submit(command, limit);
+            }
+        };
     }
 
     private void attempt(Write write, long pauseMillis) {

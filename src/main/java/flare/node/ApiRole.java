@@ -100,21 +100,21 @@ final class ApiRole {
         cluster.learn(state.clusterId());
         cluster.learnLevel(state.featureLevel());
         local.adoptCluster(state.clusterId());
-        // Until the level is raised, the previous start may have been one of an older version.
-        boolean isUpgrading = opened.isUpgradedByRestore()
-                || (!opened.createdCluster() && state.featureLevel() < FeatureLevel.REVOCATIONS);
+        boolean isUpgrading = opened.initial().isUpgrading();
         Optional<RootAccount> root = Secrets.root(settings.s3());
-        StartupWrites writes = new StartupWrites();
-        shutdown.add("startup writes", writes);
+        StartupWrites writes = opened.startupWrites();
         boolean credentialsMissing = RootCredentialsFlag.recordOrDetectMissing(
-                opened.hadRootCredentials(), settings, metadata, local.nodes().keySet(), writes);
+                opened.initial().hadRootCredentials(),
+                settings,
+                metadata,
+                local.nodes().keySet(),
+                writes);
         UserService users = new UserService(metadata, settings.object().commitTimeout());
         if (isUpgrading && state.featureLevel() >= FeatureLevel.IDENTITY) {
             recordUpgrade(users, writes);
         }
         if (!opened.raft().isReadOnly()) {
-            // Wait before starting the workers. They change the feature level and the node addresses,
-            // from which the next start would infer the missing records.
+            // Otherwise the first attempt to register the data nodes would be refused, and the start would take longer.
             Await.done("Recording the start", writes.whenCommitted(), WRITE_WAIT);
         }
 
@@ -146,7 +146,14 @@ final class ApiRole {
                 new ChangeReaders(metadata, settings, heap, environment.materializer()),
                 users,
                 providers);
-        S3Server s3 = new S3Server(system, settings, metrics, audit, services, root, opened.isCreatedForMinio());
+        S3Server s3 = new S3Server(
+                system,
+                settings,
+                metrics,
+                audit,
+                services,
+                root,
+                opened.initial().createdForMinio());
         if (credentialsMissing) {
             s3.endpoint().rejectProxiedRequests();
             adminPort.rejectProxiedRequests();
@@ -226,7 +233,7 @@ final class ApiRole {
                 () -> Redundancy.of(nodes, metadata),
                 opened::hasInitialLevel,
                 refreshNodes,
-                opened.createdCluster(),
+                opened.initial().isFirstStart(),
                 isUpgrading && root.isEmpty() && !credentialsMissing
                         ? List.of(RootCredentialsFlag.UPGRADE_WARNING)
                         : warnings);
@@ -234,7 +241,7 @@ final class ApiRole {
 
     private void recordUpgrade(UserService users, StartupWrites writes) {
         users.recordUpgrade(writes);
-        if (opened.isUpgradedByRestore()) {
+        if (opened.initial().upgradedByRestore()) {
             CompletionStage<Void> recorded = writes.whenCommitted();
             var clearFlag = new Command.ControlWorker(WorkerCursor.RESTORED_UPGRADE, Command.WorkerAction.RESUME);
             writes.submit(

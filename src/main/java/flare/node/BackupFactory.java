@@ -34,7 +34,7 @@ record BackupFactory(Settings settings, Optional<DiskSet> disks, OpenedMetadata 
         }
         boolean isOn = backup.schedule() == BackupSettings.Schedule.ALWAYS
                 || backup.dir().isPresent()
-                || opened.backsUpByDefault();
+                || opened.initial().backsUpByDefault();
         Optional<BackupSchedule> schedule = isOn ? Optional.of(schedule(cluster, shutdown)) : Optional.empty();
         return isOn || settings.node().hasSeveralDisks()
                 ? Optional.of(new BackupCheck(schedule, backup.interval(), InstantSource.system()))

@@ -65,7 +65,7 @@ final class NewStore {
      *     remedy may be a command.
      */
     void awaitComplete(Consumer<Runnable> withAdminApi) {
-        if ((opened.isIncomplete() || opened.isRestored()) && !completesWithin(LOG_INTERVAL)) {
+        if ((opened.initial().incomplete() || opened.initial().restored()) && !completesWithin(LOG_INTERVAL)) {
             withAdminApi.accept(() -> {
                 do {
                     LOG.warn("Still starting: this process {}", opened.step());
@@ -80,7 +80,8 @@ final class NewStore {
         long startNanos = System.nanoTime();
         for (Optional<String> reason = tryComplete(); reason.isPresent(); reason = tryComplete()) {
             missing = reason;
-            opened.setStep("is setting up a " + (opened.isRestored() ? "restored" : "new") + " store: " + reason.get());
+            opened.setStep("is setting up a " + (opened.initial().restored() ? "restored" : "new") + " store: "
+                    + reason.get());
             Await.pause(POLL_PAUSE);
             if (System.nanoTime() - startNanos > limit.toNanos()) {
                 return false;
@@ -92,7 +93,7 @@ final class NewStore {
     /** Clears the flag if nothing is missing. Otherwise returns the reason for waiting. */
     private Optional<String> tryComplete() {
         try {
-            if (opened.isRestored()) {
+            if (opened.initial().restored()) {
                 // Voters cannot be added on full or read-only disks, which must not prevent reads.
                 return opened.raft().isReadOnly()
                         ? Optional.empty()

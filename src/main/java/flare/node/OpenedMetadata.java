@@ -1,23 +1,17 @@
 package flare.node;
 
 import flare.StartFailedException;
-import flare.config.MinioBehavior;
 import flare.config.Settings;
-import flare.metadata.ClusterSettings;
 import flare.metadata.ClusterState;
-import flare.metadata.Command;
 import flare.metadata.FeatureLevel;
 import flare.metadata.Metadata;
 import flare.metadata.MeteredMetadata;
 import flare.metadata.Query;
 import flare.metadata.RaftStatus;
-import flare.metadata.WorkerCursor;
+import flare.metadata.StartupWrites;
 import flare.metadata.peer.RaftMetadata;
 import flare.metadata.peer.RaftSupervisor;
 import flare.metadata.peer.RetiredDirectories;
-import flare.model.Fault;
-import flare.model.FlareException;
-import flare.model.layout.CodingChoice;
 import flare.node.disks.MetadataDisks;
 import flare.telemetry.Metrics;
 import flare.util.io.DiskSet;
@@ -34,8 +28,6 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.UUID;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -47,14 +39,12 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Opens this process's Raft peer, and initializes the cluster if it is new. */
+/** Opens this process's Raft peer, and reports the progress of the start. */
 final class OpenedMetadata {
 
     private static final Logger LOG = LoggerFactory.getLogger(OpenedMetadata.class);
     private static final Duration START_LIMIT = Duration.ofSeconds(60);
-    private static final Duration LOG_INTERVAL = Duration.ofSeconds(30);
     private static final Duration RESERVE_PERIOD = Duration.ofSeconds(1);
-    private static final Duration RETRY_PAUSE = Duration.ofMillis(100);
 
     private final ActorSystem<?> system;
     private final Settings settings;
@@ -62,18 +52,12 @@ final class OpenedMetadata {
     private final Metrics metrics;
     private final NodesTls nodesTls;
     private final ShutdownStack shutdown;
+    private final StartupWrites startupWrites = new StartupWrites();
     private volatile Supplier<String> step = () -> "is opening its metadata";
     private volatile @Nullable RaftSupervisor raft;
     private volatile Supplier<List<String>> directoryProblems = List::of;
     private @Nullable Metadata metadata;
-
-    private boolean createdCluster;
-    private boolean incomplete;
-    private boolean restored;
-    private boolean upgradedByRestore;
-    private boolean hadRootCredentials;
-    private boolean backsUpByDefault;
-    private boolean createdForMinio;
+    private ClusterInitializer.@Nullable Result initial;
 
     OpenedMetadata(
             ActorSystem<?> system,
@@ -98,13 +82,18 @@ final class OpenedMetadata {
         }
         RaftSupervisor opened = shutdown.runInterruptibly(() -> start(known, onFailure));
         raft = opened;
-        metadata = new MeteredMetadata(opened.metadata(), metrics.registry(), System::nanoTime);
-        ClusterState state = shutdown.runInterruptibly(this::initialize);
+        shutdown.add("startup writes", startupWrites);
+        metadata = startupWrites.guard(new MeteredMetadata(opened.metadata(), metrics.registry(), System::nanoTime));
+        step = () -> describeWait(metadata().status(), settings.raft().peers());
+        initial = shutdown.runInterruptibly(
+                new ClusterInitializer(metadata, settings, disks.isPresent(), this::step)::initialize);
+        setStep("is opening its ports");
+        ClusterState state = initial().state();
         known.filter(cluster -> !cluster.equals(state.clusterId())).ifPresent(cluster -> {
             throw new StartFailedException("The data directories of this process belong to cluster " + cluster
                     + ", but the metadata in "
                     + (disks.isPresent() ? disks.get().directories() : metaDirectory())
-                    + (createdCluster ? " was empty" : " belongs to cluster " + state.clusterId())
+                    + (initial().created() ? " was empty" : " belongs to cluster " + state.clusterId())
                     + ". No chunk was changed. Restore the correct metadata directory, or move the current "
                     + "one away and import a backup ('flare metadata import').");
         });
@@ -120,35 +109,12 @@ final class OpenedMetadata {
         return Objects.requireNonNull(metadata);
     }
 
-    /** Returns true if this start has created the cluster, or continues its first start. */
-    boolean createdCluster() {
-        return createdCluster || incomplete;
+    ClusterInitializer.Result initial() {
+        return Objects.requireNonNull(initial);
     }
 
-    /** Returns true if the store still lacked its voters or its coding when it was opened. See {@link NewStore}. */
-    boolean isIncomplete() {
-        return incomplete;
-    }
-
-    /** Returns true if the store was restored, and still lacked its voters when it was opened. */
-    boolean isRestored() {
-        return restored;
-    }
-
-    boolean isUpgradedByRestore() {
-        return upgradedByRestore;
-    }
-
-    boolean hadRootCredentials() {
-        return hadRootCredentials;
-    }
-
-    boolean backsUpByDefault() {
-        return backsUpByDefault;
-    }
-
-    boolean isCreatedForMinio() {
-        return createdForMinio;
+    StartupWrites startupWrites() {
+        return startupWrites;
     }
 
     void setStep(String phrase) {
@@ -168,7 +134,7 @@ final class OpenedMetadata {
      * true for a cluster with several peers, because its level cannot rise until all peers are up.
      */
     boolean hasInitialLevel() {
-        return !createdCluster()
+        return !initial().isFirstStart()
                 || !settings.raft().peers().isEmpty()
                 || Await.started("Reading the cluster state", metadata().read(new Query.GetCluster()), START_LIMIT)
                         .filter(state -> state.featureLevel() < FeatureLevel.SUPPORTED)
@@ -309,97 +275,9 @@ final class OpenedMetadata {
                 : settings.node().bind();
     }
 
-    /**
-     * Waits for a leader and creates the cluster if it does not exist. It waits indefinitely, because after a power outage the
-     * other hosts may take an hour to return, and a process that had given up would need a manual restart.
-     */
-    private ClusterState initialize() {
-        CodingChoice coding = settings.coding().choice();
-        // Start with the number of copies that the scheme will require, so that no early write has too few.
-        ClusterSettings seed = new ClusterSettings(
-                Math.max(
-                        settings.object().copies(),
-                        coding.scheme().map(scheme -> scheme.parity() + 1).orElse(1)),
-                settings.object().chunkSize().toInt(),
-                settings.placement().strategy().spelling());
-        step = () -> describeWait(metadata().status(), settings.raft().peers());
-        if (!coding.isOff()) {
-            retry(() -> markIfNew(WorkerCursor.INITIAL_CODING));
-        }
-        // An older version ignores the flag, and may have stored objects without clearing it.
-        incomplete = disks.isPresent()
-                && retry(() -> markIfNew(WorkerCursor.NEW_STORE))
-                && retry(() -> metadata().read(new Query.GetCounts())).objects() == 0;
-        restored = disks.isPresent() && isFlagSet(WorkerCursor.RESTORED_STORE);
-        backsUpByDefault = settings.node().hasSeveralDisks() && retry(() -> markIfNew(WorkerCursor.DEFAULT_BACKUPS));
-        createdForMinio = settings.s3().minioCompatible() == MinioBehavior.Choice.AUTO
-                && retry(() -> markIfNew(WorkerCursor.MINIO_STORE));
-        UUID proposed = UUID.randomUUID();
-        ClusterState state = retry(() -> metadata().submit(new Command.InitCluster(proposed, seed)));
-        createdCluster = state.clusterId().equals(proposed);
-        hadRootCredentials = isFlagSet(RootCredentialsFlag.NAME);
-        upgradedByRestore = isFlagSet(WorkerCursor.RESTORED_UPGRADE);
-        int copies = state.settings().wantedCopies();
-        if (settings.object().copies() > copies && !settings.isDerivedFromDisks("flare.copies")) {
-            LOG.warn(
-                    "Ignoring flare.copies = {}, which applies only when a cluster is created. This cluster"
-                            + " uses copies={}. To change the number of copies for new and existing objects, run "
-                            + "'flare settings set copies={}'.",
-                    settings.object().copies(),
-                    copies,
-                    settings.object().copies());
-        }
-        setStep("is opening its ports");
-        return state;
-    }
-
-    /** The read is linearizable, because a peer that is still catching up would miss the flag. */
-    private boolean isFlagSet(String flag) {
-        return retry(() -> metadata().read(new Query.GetWorker(flag))).paused();
-    }
-
-    /** Sets a flag if the cluster does not exist yet. Returns true if the flag is set, also from an earlier start. */
-    private CompletionStage<Boolean> markIfNew(String flag) {
-        return metadata()
-                .read(new Query.GetCluster())
-                .thenCompose(cluster -> cluster.isPresent()
-                        ? metadata().read(new Query.GetWorker(flag)).thenApply(state -> state.paused())
-                        : metadata()
-                                .submit(new Command.ControlWorker(flag, Command.WorkerAction.PAUSE))
-                                .thenApply(done -> true));
-    }
-
-    /** Repeats a request while it fails for lack of a leader, a session or a writable disk. */
-    private <R> R retry(Supplier<CompletionStage<R>> request) {
-        long warnAtNanos = System.nanoTime() + LOG_INTERVAL.toNanos();
-        while (true) {
-            Optional<R> result = await(request.get()
-                    .thenApply(Optional::of)
-                    .exceptionallyCompose(failure -> FlareException.unwrap(failure) instanceof FlareException error
-                                    && error.fault() == Fault.UNAVAILABLE
-                            ? CompletableFuture.completedStage(Optional.empty())
-                            : CompletableFuture.failedStage(failure)));
-            if (result.isPresent()) {
-                return result.get();
-            }
-            if (System.nanoTime() - warnAtNanos > 0) {
-                LOG.warn("Still starting: this process {}", step());
-                warnAtNanos = System.nanoTime() + LOG_INTERVAL.toNanos();
-            }
-            Await.pause(RETRY_PAUSE);
-        }
-    }
-
     static String describeWait(RaftStatus status, List<?> peers) {
         return status.leader().isPresent()
                 ? "is catching up with the metadata. " + status.describe()
                 : "is waiting for a Raft leader, which requires a majority of the peers " + peers;
-    }
-
-    private <R> R await(CompletionStage<R> result) {
-        while (!Await.done("Initializing the cluster", result, LOG_INTERVAL)) {
-            LOG.warn("Still starting: this process {}", step());
-        }
-        return Await.started("Initializing the cluster", result, START_LIMIT);
     }
 }

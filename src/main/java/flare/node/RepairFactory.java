@@ -71,7 +71,7 @@ final class RepairFactory {
                         nodes.map(),
                         rewriter::rewrite,
                         audit,
-                        opened.createdCluster()),
+                        opened.initial().isFirstStart()),
                 new Repair.NodeSources(
                         () -> Stream.concat(ownNodes.stream(), settings.node().dataNodes().stream())
                                 .toList(),

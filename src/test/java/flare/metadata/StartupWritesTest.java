@@ -47,4 +47,22 @@ class StartupWritesTest {
         assertThat(committed).isCompletedExceptionally();
         assertThat(attempts).hasValue(1);
     }
+
+    @Test
+    void theFeatureLevelRisesOnlyAfterThePendingWrites() {
+        Metadata metadata = writes.guard(new InMemoryMetadata());
+        var raise = new Command.RaiseFeatureLevel(FeatureLevel.SUPPORTED);
+        CompletableFuture<Void> pending = new CompletableFuture<>();
+        writes.submit("record the upgrade", () -> pending);
+
+        assertThat(metadata.submit(raise))
+                .failsWithin(LIMIT)
+                .withThrowableThat()
+                .withMessageContaining("must first record the upgrade");
+        assertThat(metadata.submit(new Command.ControlWorker("scrub", Command.WorkerAction.PAUSE)))
+                .succeedsWithin(LIMIT);
+
+        pending.complete(null);
+        assertThat(metadata.submit(raise)).succeedsWithin(LIMIT);
+    }
 }

@@ -7,13 +7,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /** Rejects all commands until {@link #acceptWrites} is called, like a process without a session. */
-public final class UnwritableMetadata implements Metadata {
+public final class UnwritableMetadata extends ForwardingMetadata {
 
-    private final Metadata target;
     private volatile boolean writable;
 
     public UnwritableMetadata(Metadata target) {
-        this.target = target;
+        super(target);
     }
 
     public void acceptWrites() {
@@ -23,23 +22,8 @@ public final class UnwritableMetadata implements Metadata {
     @Override
     public <R> CompletionStage<R> submit(Command<R> command, Duration limit) {
         return writable
-                ? target.submit(command, limit)
+                ? super.submit(command, limit)
                 : CompletableFuture.failedFuture(
                         new FlareException(Fault.UNAVAILABLE, "This process has no live metadata session"));
-    }
-
-    @Override
-    public <R> CompletionStage<R> read(Query<R> query) {
-        return target.read(query);
-    }
-
-    @Override
-    public Session session() {
-        return target.session();
-    }
-
-    @Override
-    public RaftStatus status() {
-        return target.status();
     }
 }

@@ -80,6 +80,23 @@ class RootCredentialsFlagTest {
         assertThat(detectsMissing()).isTrue();
     }
 
+    @Test
+    void keepsTheNetworkAddressIfTheProcessStopsBeforeTheFlagIsStored() {
+        NodeId node = addNode(OWN_NODE, "http://192.0.2.1:9000");
+        var moveToLoopback = new Command.UpdateNode(node, URI.create("http://127.0.0.1:9000"), 2);
+        StartupWrites stopped = new StartupWrites();
+        RootCredentialsFlag.recordOrDetectMissing(
+                false, OPEN, new UnwritableMetadata(metadata), Set.of(OWN_NODE), stopped);
+
+        CompletionStage<?> whilePending = stopped.guard(metadata).submit(moveToLoopback);
+        stopped.close();
+        CompletionStage<?> whileStopping = stopped.guard(metadata).submit(moveToLoopback);
+
+        assertThat(detectsMissing()).isTrue();
+        assertThat(whilePending).isCompletedExceptionally();
+        assertThat(whileStopping).isCompletedExceptionally();
+    }
+
     private NodeId addNode(UUID uuid, String url) {
         return await(metadata.submit(new Command.AddNode(uuid, URI.create(url), "", 1)));
     }

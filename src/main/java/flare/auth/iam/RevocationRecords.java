@@ -25,6 +25,8 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Stores the facts about revocations that the rows of users lack. Below {@link FeatureLevel#REVOCATIONS}, those rows have
@@ -41,6 +43,7 @@ final class RevocationRecords {
     /** The first and the last start of a process below the feature level, or 0 if there was none. */
     private record Upgrade(long firstMillis, long lastMillis) {}
 
+    private static final Logger LOG = LoggerFactory.getLogger(RevocationRecords.class);
     private static final int SAVE_ATTEMPTS = 10;
     private static final Duration SAVE_BACKOFF = Duration.ofMillis(200);
     private static final String UPGRADE = "upgrade";
@@ -154,7 +157,11 @@ final class RevocationRecords {
         return read(UPGRADE).thenApply(stored -> {
             if (stored.number(MILLIS) < ownUpgradeMillis) {
                 // Another process may have overwritten the time with its own, earlier start.
-                var unused = saveUpgrade();
+                var unused = saveUpgrade().whenComplete((saved, failure) -> {
+                    if (failure != null) {
+                        LOG.debug("Cannot record the time of the upgrade. The next login tries again.", failure);
+                    }
+                });
             }
             return withOwnStart(stored);
         });

@@ -1,0 +1,164 @@
+package flare.node;
+
+import flare.config.MinioBehavior;
+import flare.config.Settings;
+import flare.metadata.ClusterSettings;
+import flare.metadata.ClusterState;
+import flare.metadata.Command;
+import flare.metadata.FeatureLevel;
+import flare.metadata.Metadata;
+import flare.metadata.Query;
+import flare.metadata.WorkerCursor;
+import flare.model.Fault;
+import flare.model.FlareException;
+import flare.model.layout.CodingChoice;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Creates the cluster if it is new, and reads the flags that earlier starts have stored. */
+final class ClusterInitializer {
+
+    /**
+     * The cluster as this start found or created it.
+     *
+     * @param created true if this start has created the cluster
+     * @param incomplete true if the store still lacked its voters or its coding. See {@link NewStore}.
+     * @param restored true if the store was restored, and still lacked its voters
+     */
+    record Result(
+            ClusterState state,
+            boolean created,
+            boolean incomplete,
+            boolean restored,
+            boolean backsUpByDefault,
+            boolean createdForMinio,
+            boolean hadRootCredentials,
+            boolean upgradedByRestore) {
+
+        /** Returns true if this start has created the cluster, or continues its first start. */
+        boolean isFirstStart() {
+            return created || incomplete;
+        }
+
+        /** Until the feature level is raised, the previous start may have been one of an older version. */
+        boolean isUpgrading() {
+            return upgradedByRestore || (!isFirstStart() && state.featureLevel() < FeatureLevel.REVOCATIONS);
+        }
+    }
+
+    private static final Logger LOG = LoggerFactory.getLogger(ClusterInitializer.class);
+    private static final Duration LOG_INTERVAL = Duration.ofSeconds(30);
+    private static final Duration RETRY_PAUSE = Duration.ofMillis(100);
+
+    private final Metadata metadata;
+    private final Settings settings;
+    private final boolean usesDisks;
+    private final Supplier<String> step;
+
+    /** @param step describes what the process is waiting for, for the log */
+    ClusterInitializer(Metadata metadata, Settings settings, boolean usesDisks, Supplier<String> step) {
+        this.metadata = metadata;
+        this.settings = settings;
+        this.usesDisks = usesDisks;
+        this.step = step;
+    }
+
+    /**
+     * Waits for a leader and creates the cluster if it does not exist. It waits indefinitely, because after a power outage the
+     * other hosts may take an hour to return, and a process that had given up would need a manual restart.
+     */
+    Result initialize() {
+        CodingChoice coding = settings.coding().choice();
+        // Start with the number of copies that the scheme will require, so that no early write has too few.
+        ClusterSettings seed = new ClusterSettings(
+                Math.max(
+                        settings.object().copies(),
+                        coding.scheme().map(scheme -> scheme.parity() + 1).orElse(1)),
+                settings.object().chunkSize().toInt(),
+                settings.placement().strategy().spelling());
+        if (!coding.isOff()) {
+            retry(() -> markIfNew(WorkerCursor.INITIAL_CODING));
+        }
+        // An older version ignores the flag, and may have stored objects without clearing it.
+        boolean incomplete = usesDisks
+                && retry(() -> markIfNew(WorkerCursor.NEW_STORE))
+                && retry(() -> metadata.read(new Query.GetCounts())).objects() == 0;
+        boolean restored = usesDisks && isFlagSet(WorkerCursor.RESTORED_STORE);
+        boolean backsUpByDefault =
+                settings.node().hasSeveralDisks() && retry(() -> markIfNew(WorkerCursor.DEFAULT_BACKUPS));
+        boolean createdForMinio = settings.s3().minioCompatible() == MinioBehavior.Choice.AUTO
+                && retry(() -> markIfNew(WorkerCursor.MINIO_STORE));
+        UUID proposed = UUID.randomUUID();
+        ClusterState state = retry(() -> metadata.submit(new Command.InitCluster(proposed, seed)));
+        warnIfCopiesAreIgnored(state.settings().wantedCopies());
+        return new Result(
+                state,
+                state.clusterId().equals(proposed),
+                incomplete,
+                restored,
+                backsUpByDefault,
+                createdForMinio,
+                isFlagSet(RootCredentialsFlag.NAME),
+                isFlagSet(WorkerCursor.RESTORED_UPGRADE));
+    }
+
+    private void warnIfCopiesAreIgnored(int copies) {
+        if (settings.object().copies() > copies && !settings.isDerivedFromDisks("flare.copies")) {
+            LOG.warn(
+                    "Ignoring flare.copies = {}, which applies only when a cluster is created. This cluster"
+                            + " uses copies={}. To change the number of copies for new and existing objects, run "
+                            + "'flare settings set copies={}'.",
+                    settings.object().copies(),
+                    copies,
+                    settings.object().copies());
+        }
+    }
+
+    /** The read is linearizable, because a peer that is still catching up would miss the flag. */
+    private boolean isFlagSet(String flag) {
+        return retry(() -> metadata.read(new Query.GetWorker(flag))).paused();
+    }
+
+    /** Sets a flag if the cluster does not exist yet. Returns true if the flag is set, also from an earlier start. */
+    private CompletionStage<Boolean> markIfNew(String flag) {
+        return metadata.read(new Query.GetCluster())
+                .thenCompose(cluster -> cluster.isPresent()
+                        ? metadata.read(new Query.GetWorker(flag)).thenApply(state -> state.paused())
+                        : metadata.submit(new Command.ControlWorker(flag, Command.WorkerAction.PAUSE))
+                                .thenApply(done -> true));
+    }
+
+    /** Repeats a request while it fails for lack of a leader, a session or a writable disk. */
+    private <R> R retry(Supplier<CompletionStage<R>> request) {
+        long warnAtNanos = System.nanoTime() + LOG_INTERVAL.toNanos();
+        while (true) {
+            Optional<R> result = await(request.get()
+                    .thenApply(Optional::of)
+                    .exceptionallyCompose(failure -> FlareException.unwrap(failure) instanceof FlareException error
+                                    && error.fault() == Fault.UNAVAILABLE
+                            ? CompletableFuture.completedStage(Optional.empty())
+                            : CompletableFuture.failedStage(failure)));
+            if (result.isPresent()) {
+                return result.get();
+            }
+            if (System.nanoTime() - warnAtNanos > 0) {
+                LOG.warn("Still starting: this process {}", step.get());
+                warnAtNanos = System.nanoTime() + LOG_INTERVAL.toNanos();
+            }
+            Await.pause(RETRY_PAUSE);
+        }
+    }
+
+    private <R> R await(CompletionStage<R> result) {
+        while (!Await.done("Initializing the cluster", result, LOG_INTERVAL)) {
+            LOG.warn("Still starting: this process {}", step.get());
+        }
+        return Await.started("Initializing the cluster", result, LOG_INTERVAL);
+    }
+}
