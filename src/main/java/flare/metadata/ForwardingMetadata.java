@@ -8,83 +8,85 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 
 /** Passes every call to another {@link Metadata}. A decorator overrides the calls that it changes. */
-abstract class ForwardingMetadata implements Metadata {
+public abstract class ForwardingMetadata implements Metadata {
 
-    private final Metadata delegate;
+    private final Supplier<Metadata> target;
 
-    ForwardingMetadata(Metadata delegate) {
-        this.delegate = delegate;
+    /** @param target supplies the implementation for each call */
+    protected ForwardingMetadata(Supplier<Metadata> target) {
+        this.target = target;
     }
 
     @Override
     public <R> CompletionStage<R> submit(Command<R> command, Duration limit) {
-        return delegate.submit(command, limit);
+        return target.get().submit(command, limit);
     }
 
     @Override
     public <R> CompletionStage<R> read(Query<R> query) {
-        return delegate.read(query);
+        return target.get().read(query);
     }
 
     @Override
     public <R> CompletionStage<R> readStale(Query<R> query) {
-        return delegate.readStale(query);
+        return target.get().readStale(query);
     }
 
     @Override
     public <R> CompletionStage<R> readStaleBlocking(Query<R> query) {
-        return delegate.readStaleBlocking(query);
+        return target.get().readStaleBlocking(query);
     }
 
     @Override
     public boolean isLogged(BucketId bucket) {
-        return delegate.isLogged(bucket);
+        return target.get().isLogged(bucket);
     }
 
     @Override
     public Session session() {
-        return delegate.session();
+        return target.get().session();
     }
 
     @Override
     public Optional<String> lostFiles() {
-        return delegate.lostFiles();
+        return target.get().lostFiles();
     }
 
     @Override
     public Optional<String> shortage() {
-        return delegate.shortage();
+        return target.get().shortage();
     }
 
     @Override
     public ChangeSignal changes() {
-        return delegate.changes();
+        return target.get().changes();
     }
 
     @Override
     public RaftStatus status() {
-        return delegate.status();
+        return target.get().status();
     }
 
     @Override
     public CompletionStage<FsckReport> fsck() {
-        return delegate.fsck();
+        return target.get().fsck();
     }
 
     @Override
     public CompletionStage<List<Referent>> referents(Set<ChunkId> chunks, int limit) {
-        return delegate.referents(chunks, limit);
+        return target.get().referents(chunks, limit);
     }
 
     @Override
     public CompletionStage<BackupSource> export() {
-        return delegate.export();
+        return target.get().export();
     }
 
     @Override
     public RaftPeers peers() {
-        return delegate.peers();
+        return target.get().peers();
     }
 }

@@ -19,7 +19,7 @@ public final class MeteredMetadata extends ForwardingMetadata {
     private final Timer reads;
 
     public MeteredMetadata(Metadata delegate, MeterRegistry registry, LongSupplier nanoClock) {
-        super(delegate);
+        super(() -> delegate);
         this.nanoClock = nanoClock;
         commits = timer(registry, "flare.metadata.commit", "Time from submitting a command to its outcome");
         reads = timer(registry, "flare.metadata.read", "Time to run a linearizable query");

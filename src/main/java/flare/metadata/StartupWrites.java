@@ -50,10 +50,10 @@ public final class StartupWrites implements AutoCloseable {
 
     /**
      * Returns a view that refuses to change a node's address or the feature level while a write is pending. If the process stops
-     * before the write commits, the next start infers from their old values that it is still needed.
+     * before the write commits, the next start infers from their old values that it is still needed. Other processes are not affected.
      */
     public Metadata guard(Metadata metadata) {
-        return new ForwardingMetadata(metadata) {
+        return new ForwardingMetadata(() -> metadata) {
             @Override
             public <R> CompletionStage<R> submit(Command<R> command, Duration limit) {
                 if (command instanceof Command.UpdateNode || command instanceof Command.RaiseFeatureLevel) {

@@ -131,6 +131,9 @@ final class ApiRole {
         nodes.onFeatureLevel(level -> {
             cluster.learnLevel(level);
             local.adoptLevel(level);
+            if (state.featureLevel() < FeatureLevel.REVOCATIONS && level >= FeatureLevel.REVOCATIONS) {
+                users.confirmUpgrade(writes);
+            }
             objectsFactory.createDefaultKey(objects.keys(), level);
         });
         nodes.refresh();

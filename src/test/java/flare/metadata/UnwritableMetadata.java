@@ -12,7 +12,7 @@ public final class UnwritableMetadata extends ForwardingMetadata {
     private volatile boolean writable;
 
     public UnwritableMetadata(Metadata target) {
-        super(target);
+        super(() -> target);
     }
 
     public void acceptWrites() {

@@ -25,6 +25,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -54,6 +55,7 @@ final class RevocationRecords {
     private final Metadata metadata;
     private final Duration commitTimeout;
     private final InstantSource clock;
+    private final AtomicBoolean upgradeConfirmed = new AtomicBoolean();
     private volatile long ownUpgradeMillis;
 
     RevocationRecords(Metadata metadata, Duration commitTimeout, InstantSource clock) {
@@ -65,6 +67,17 @@ final class RevocationRecords {
     void recordUpgrade(StartupWrites writes) {
         ownUpgradeMillis = clock.millis();
         writes.submit("record the time of the upgrade", this::saveUpgrade);
+    }
+
+    CompletionStage<Void> recordUpgradeNow() {
+        ownUpgradeMillis = Math.max(ownUpgradeMillis, clock.millis());
+        return saveUpgrade();
+    }
+
+    void confirmUpgrade(StartupWrites writes) {
+        if (ownUpgradeMillis > 0 && upgradeConfirmed.compareAndSet(false, true)) {
+            writes.submit("confirm the time of the upgrade", this::saveUpgrade);
+        }
     }
 
     /** Must complete before the revocation is submitted, so that no token is accepted between the two. */
@@ -176,12 +189,14 @@ final class RevocationRecords {
     private CompletionStage<Void> saveUpgrade() {
         return read(UPGRADE).thenCompose(stored -> {
             Upgrade upgrade = withOwnStart(stored);
-            return stored.number(MILLIS) == upgrade.lastMillis()
-                    ? done()
-                    : save(
-                            UPGRADE,
-                            new WorkerCursor(
-                                    "", Map.of(FIRST_MILLIS, upgrade.firstMillis(), MILLIS, upgrade.lastMillis())));
+            if (stored.number(MILLIS) == upgrade.lastMillis()) {
+                return done();
+            }
+            WorkerCursor times =
+                    new WorkerCursor("", Map.of(FIRST_MILLIS, upgrade.firstMillis(), MILLIS, upgrade.lastMillis()));
+            // Makes one attempt, because a retry must read the stored times again.
+            return IdentityStore.converting(submit(workerName(UPGRADE), times, 1))
+                    .thenAccept(saved -> {});
         });
     }
 

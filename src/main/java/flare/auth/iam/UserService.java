@@ -58,6 +58,19 @@ public final class UserService {
         revocations.recordUpgrade(writes);
     }
 
+    /** Like {@link #recordUpgrade}, but makes only one attempt. */
+    public CompletionStage<Void> recordUpgradeNow() {
+        return revocations.recordUpgradeNow();
+    }
+
+    /**
+     * Stores this process's upgrade time again if another process has overwritten it with an earlier one. Call it when the
+     * upgrade is finished, because no later start records a time. Repeated calls have no effect.
+     */
+    public void confirmUpgrade(StartupWrites writes) {
+        revocations.confirmUpgrade(writes);
+    }
+
     /** Returns the owner of an access key, even if the key is disabled. */
     public CompletionStage<Optional<KeyHolder>> findAccessKey(String accessKey) {
         return readAccount(withPolicies -> new Query.FindAccessKey(accessKey, withPolicies))

@@ -1,6 +1,7 @@
 package flare.metadata.peer;
 
 import flare.metadata.ChangeSignal;
+import flare.metadata.ForwardingMetadata;
 import flare.metadata.Metadata;
 import flare.metadata.RaftStatus;
 import flare.metadata.group.RaftMembers;
@@ -64,7 +65,12 @@ public final class RaftSupervisor implements AutoCloseable {
     private final Semaphore wakeUps = new Semaphore(0);
     private final Thread thread = DaemonThreads.create("raft-supervisor", this::supervise);
     private final PeerDirectories.Examiner examiner = new PeerDirectories.Examiner();
-    private final Metadata metadata = new ForwardingMetadata(this::serving, changes);
+    private final Metadata metadata = new ForwardingMetadata(this::serving) {
+        @Override
+        public ChangeSignal changes() {
+            return changes;
+        }
+    };
 
     private volatile Optional<RaftMetadata.Disks> disks;
     private volatile Optional<Run> run = Optional.empty();
