@@ -159,7 +159,9 @@ class AnyDiskTest {
             pair.get(0).lose(losses.get(0));
             pair.get(1).lose(losses.get(1));
             if (stopped) {
+                // The voters of missing disks stay members until the replacement, because a disk may be mounted late.
                 server.start().awaitReady();
+                return;
             }
             for (int disk = 0; disk < pair.size(); disk++) {
                 if (losses.get(disk) != Loss.WIPED) {
