@@ -75,6 +75,11 @@ public interface Disk {
     /** Locks the file exclusively. Throws {@link LockedException} if it is already locked. */
     Closeable lock(Path file) throws IOException;
 
+    /** Like {@link #lock}, but throws {@link java.nio.file.NoSuchFileException} instead of creating the file. */
+    default Closeable lockExisting(Path file) throws IOException {
+        return lock(file);
+    }
+
     /** Like {@link #lock}, but works on a read-only file system, and excludes only writers. */
     default Closeable lockForReading(Path file) throws IOException {
         return lock(file);

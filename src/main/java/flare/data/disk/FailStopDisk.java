@@ -206,6 +206,11 @@ public final class FailStopDisk implements Disk {
     }
 
     @Override
+    public Closeable lockExisting(Path file) throws IOException {
+        return disk.lockExisting(file);
+    }
+
+    @Override
     public Closeable lockForReading(Path file) throws IOException {
         return disk.lockForReading(file);
     }

@@ -140,6 +140,11 @@ public final class LocalDisk implements Disk {
     }
 
     @Override
+    public Closeable lockExisting(Path file) throws IOException {
+        return LockFile.tryAcquireExisting(file).orElseThrow(() -> new LockedException(file));
+    }
+
+    @Override
     public Closeable lockForReading(Path file) throws IOException {
         return LockFile.tryAcquireShared(file).orElseThrow(() -> new LockedException(file));
     }

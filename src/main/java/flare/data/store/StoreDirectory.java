@@ -43,7 +43,7 @@ final class StoreDirectory implements Closeable {
                 throw new NoSuchFileException(layout.identity().toString());
             }
             boolean writable = disk.failure().isEmpty();
-            Closeable lock = lock(disk, layout, writable);
+            Closeable lock = lock(disk, layout, expected, writable);
             try {
                 if (expected.node().isEmpty() && !disk.exists(layout.identity())) {
                     format(disk, layout);
@@ -66,16 +66,33 @@ final class StoreDirectory implements Closeable {
         }
     }
 
-    private static Closeable lock(FailStopDisk disk, StoreLayout layout, boolean writable) throws IOException {
-        if (writable) {
+    private static Closeable lock(FailStopDisk disk, StoreLayout layout, Expected expected, boolean writable)
+            throws IOException {
+        try {
+            if (!writable) {
+                return disk.lockForReading(layout.lock());
+            }
+            if (expected.node().isPresent()) {
+                return lockKnownNode(disk, layout);
+            }
             createParents(disk, layout.root());
             disk.createDirectory(layout.root());
-        }
-        try {
-            return writable ? disk.lock(layout.lock()) : disk.lockForReading(layout.lock());
+            return disk.lock(layout.lock());
         } catch (Disk.LockedException e) {
             throw new DataNodeException(
                     Kind.REFUSED, layout.root() + " is in use by another data node, in this process or another", e);
+        }
+    }
+
+    /** If the disk has just been unmounted, creating the lock file would put it on the file system under the mount point. */
+    private static Closeable lockKnownNode(FailStopDisk disk, StoreLayout layout) throws IOException {
+        try {
+            return disk.lockExisting(layout.lock());
+        } catch (NoSuchFileException e) {
+            if (!disk.exists(layout.identity())) {
+                throw e;
+            }
+            return disk.lock(layout.lock());
         }
     }
 

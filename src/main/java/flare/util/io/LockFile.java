@@ -27,15 +27,20 @@ public final class LockFile implements Closeable {
 
     /** Creates and locks the file. Returns empty if this or another process already holds the lock. */
     public static Optional<LockFile> tryAcquire(Path file) throws IOException {
-        return tryAcquire(file, false);
+        return tryAcquire(file, Set.of(StandardOpenOption.CREATE, StandardOpenOption.WRITE));
+    }
+
+    /** Like {@link #tryAcquire(Path)}, but does not create the file. */
+    public static Optional<LockFile> tryAcquireExisting(Path file) throws IOException {
+        return tryAcquire(file, Set.of(StandardOpenOption.WRITE));
     }
 
     /** Locks an existing file without writing. The lock is shared, so it excludes only writers. */
     public static Optional<LockFile> tryAcquireShared(Path file) throws IOException {
-        return tryAcquire(file, true);
+        return tryAcquire(file, Set.of(StandardOpenOption.READ));
     }
 
-    private static Optional<LockFile> tryAcquire(Path file, boolean shared) throws IOException {
+    private static Optional<LockFile> tryAcquire(Path file, Set<StandardOpenOption> options) throws IOException {
         Path absolute = file.toAbsolutePath();
         Path parent = absolute.getParent();
         Path key = parent == null ? absolute : parent.toRealPath().resolve(parent.relativize(absolute));
@@ -44,10 +49,7 @@ public final class LockFile implements Closeable {
         }
         Optional<LockFile> acquired = Optional.empty();
         try {
-            FileChannel channel = shared
-                    ? FileChannel.open(file)
-                    : FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
-            acquired = lock(key, channel, shared);
+            acquired = lock(key, FileChannel.open(file, options), !options.contains(StandardOpenOption.WRITE));
             return acquired;
         } finally {
             if (acquired.isEmpty()) {
