@@ -131,7 +131,10 @@ class ScanTimesTest {
 
         void sweep() {
             OrphanSweep sweep = world.sweep(world.metadata);
-            World.untilIdle(sweep);
+            // The sweep also pauses after a timeout, which the first page of a large inventory can cause.
+            do {
+                World.untilIdle(sweep);
+            } while (sweep.stats().left() > 0);
             assertThat(sweep.stats().note().replace(",", "")).contains("0 orphans among " + files);
         }
 
