@@ -114,7 +114,7 @@ final class ApiRole {
             recordUpgrade(users, writes);
         }
         if (!opened.raft().isReadOnly()) {
-            // Otherwise the first attempt to register the data nodes would be refused, and the start would take longer.
+            // Node updates are rejected until these writes commit. Waiting here is faster than a retry.
             Await.done("Recording the start", writes.whenCommitted(), WRITE_WAIT);
         }
 

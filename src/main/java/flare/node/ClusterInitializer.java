@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
 final class ClusterInitializer {
 
     /**
-     * The cluster as this start found or created it.
+     * The cluster state and the stored flags at startup.
      *
      * @param created true if this start has created the cluster
      * @param incomplete true if the store still lacked its voters or its coding. See {@link NewStore}.
@@ -61,7 +61,7 @@ final class ClusterInitializer {
     private final boolean usesDisks;
     private final Supplier<String> step;
 
-    /** @param step describes what the process is waiting for, for the log */
+    /** @param step supplies the current startup step for log messages */
     ClusterInitializer(Metadata metadata, Settings settings, boolean usesDisks, Supplier<String> step) {
         this.metadata = metadata;
         this.settings = settings;
@@ -85,7 +85,7 @@ final class ClusterInitializer {
         if (!coding.isOff()) {
             retry(() -> markIfNew(WorkerCursor.INITIAL_CODING));
         }
-        // An older version ignores the flag, and may have stored objects without clearing it.
+        // Also check the object count, because older versions store objects without clearing NEW_STORE.
         boolean incomplete = usesDisks
                 && retry(() -> markIfNew(WorkerCursor.NEW_STORE))
                 && retry(() -> metadata.read(new Query.GetCounts())).objects() == 0;
@@ -134,7 +134,7 @@ final class ClusterInitializer {
                                 .thenApply(done -> true));
     }
 
-    /** Repeats a request while it fails for lack of a leader, a session or a writable disk. */
+    /** Retries a request for as long as it fails with UNAVAILABLE, for example during an election. */
     private <R> R retry(Supplier<CompletionStage<R>> request) {
         long warnAtNanos = System.nanoTime() + LOG_INTERVAL.toNanos();
         while (true) {

@@ -58,7 +58,7 @@ public final class UserService {
         revocations.recordUpgrade(writes);
     }
 
-    /** Like {@link #recordUpgrade}, but makes only one attempt. */
+    /** Stores the current time as the upgrade time. The stage fails if the write fails; there is no retry. */
     public CompletionStage<Void> recordUpgradeNow() {
         return revocations.recordUpgradeNow();
     }
