@@ -2,11 +2,11 @@ package flare;
 
 import flare.cli.FlareCommand;
 import flare.config.Settings;
-import flare.node.Await;
-import flare.node.LibraryVersions;
 import flare.node.Node;
 import flare.node.ServerCommand;
-import flare.node.ShutdownStack;
+import flare.node.process.Await;
+import flare.node.process.LibraryVersions;
+import flare.node.process.ShutdownStack;
 import flare.telemetry.EmbeddedLogging;
 import java.net.URI;
 import java.util.Optional;

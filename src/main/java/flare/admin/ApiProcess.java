@@ -1,5 +1,6 @@
 package flare.admin;
 
+import flare.admin.identity.IdentityAdministration;
 import flare.admin.replication.ReplicationAdministration;
 import flare.model.FlareException;
 import java.time.Clock;

@@ -1,5 +1,7 @@
 package flare.config;
 
+import flare.config.value.Allowed;
+import flare.config.value.Secret;
 import flare.util.io.SecretFile;
 import java.time.Duration;
 import java.util.Optional;

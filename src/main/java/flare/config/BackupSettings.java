@@ -1,5 +1,6 @@
 package flare.config;
 
+import flare.config.value.Allowed;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;

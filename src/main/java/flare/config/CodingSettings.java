@@ -1,5 +1,6 @@
 package flare.config;
 
+import flare.config.value.NotAllowedException;
 import flare.model.layout.CodingChoice;
 
 /** The initial erasure coding settings of a new cluster. After they are applied, the metadata holds them. */

@@ -2,6 +2,7 @@ package flare.config;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigValueFactory;
+import flare.config.value.Allowed;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;

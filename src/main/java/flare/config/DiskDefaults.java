@@ -6,6 +6,7 @@ import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigValue;
 import com.typesafe.config.ConfigValueFactory;
 import com.typesafe.config.ConfigValueType;
+import flare.config.value.ValueReader;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;

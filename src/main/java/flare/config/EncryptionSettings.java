@@ -1,5 +1,7 @@
 package flare.config;
 
+import flare.config.value.NotAllowedException;
+import flare.config.value.Secret;
 import java.nio.file.Path;
 import java.util.Optional;
 

@@ -2,6 +2,9 @@ package flare.config;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import flare.config.value.Allowed;
+import flare.config.value.NotAllowedException;
+import flare.config.value.Secret;
 import flare.model.ByteSize;
 import java.net.URI;
 import java.nio.file.Path;

@@ -1,5 +1,7 @@
 package flare.config;
 
+import flare.config.value.Allowed;
+import flare.config.value.NotAllowedException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;

@@ -1,5 +1,7 @@
 package flare.config;
 
+import flare.config.value.Allowed;
+import flare.config.value.NotAllowedException;
 import flare.model.ByteSize;
 import java.time.Duration;
 

@@ -1,5 +1,8 @@
 package flare.config;
 
+import flare.config.value.Allowed;
+import flare.config.value.NotAllowedException;
+import flare.config.value.Secret;
 import flare.model.CanonicalId;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -1,5 +1,6 @@
 package flare.config;
 
+import flare.config.value.Allowed;
 import flare.model.ByteSize;
 import java.time.Duration;
 

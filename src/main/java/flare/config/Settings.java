@@ -5,6 +5,7 @@ import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigFactory;
 import flare.config.oidc.OidcSettings;
 import flare.config.oidc.ProviderSettings;
+import flare.config.value.Inlined;
 import java.net.URI;
 import java.time.Duration;
 import java.util.Locale;

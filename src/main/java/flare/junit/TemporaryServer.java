@@ -9,7 +9,7 @@ import flare.auth.sigv4.SecretKey;
 import flare.auth.sigv4.Signer;
 import flare.auth.sigv4.WireRequest;
 import flare.config.Settings;
-import flare.node.Preloader;
+import flare.node.process.Preloader;
 import flare.telemetry.EmbeddedLogging;
 import flare.util.DaemonThreads;
 import flare.util.io.DurableFiles;

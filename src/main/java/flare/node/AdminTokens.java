@@ -3,6 +3,8 @@ package flare.node;
 import flare.config.AdminSettings;
 import flare.config.Settings;
 import flare.http.token.ClusterSecret;
+import flare.node.process.Hosts;
+import flare.node.process.ShutdownStack;
 import flare.util.io.DurableFiles;
 import flare.util.io.IoReason;
 import java.io.IOException;

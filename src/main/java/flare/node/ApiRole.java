@@ -30,6 +30,8 @@ import flare.metadata.Query;
 import flare.metadata.StartupWrites;
 import flare.metadata.WorkerCursor;
 import flare.node.disks.ManagedDisks;
+import flare.node.process.Await;
+import flare.node.process.ShutdownStack;
 import flare.object.common.ObjectEnvironment;
 import flare.object.service.MetadataBucketService;
 import flare.object.service.StreamingObjectService;

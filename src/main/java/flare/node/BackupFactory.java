@@ -6,6 +6,7 @@ import flare.config.BackupSettings;
 import flare.config.Settings;
 import flare.metadata.PeerIds;
 import flare.metadata.backup.BackupSchedule;
+import flare.node.process.ShutdownStack;
 import flare.util.DaemonThreads;
 import flare.util.io.DiskSet;
 import java.nio.file.Path;

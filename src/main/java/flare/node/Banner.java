@@ -3,6 +3,7 @@ package flare.node;
 import flare.config.S3Settings;
 import flare.config.Settings;
 import flare.node.disks.DiskState;
+import flare.node.process.Hosts;
 import flare.telemetry.BuildInfo;
 import java.io.PrintWriter;
 import java.net.URI;

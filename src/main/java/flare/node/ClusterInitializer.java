@@ -12,6 +12,7 @@ import flare.metadata.WorkerCursor;
 import flare.model.Fault;
 import flare.model.FlareException;
 import flare.model.layout.CodingChoice;
+import flare.node.process.Await;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.UUID;

@@ -4,6 +4,7 @@ import flare.metadata.Metadata;
 import flare.metadata.Query;
 import flare.model.AddressBlock;
 import flare.model.user.UserInfo;
+import flare.node.process.Await;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;

@@ -12,6 +12,8 @@ import flare.config.InvalidSettingException;
 import flare.config.MinioBehavior;
 import flare.config.Settings;
 import flare.metadata.peer.RaftMetadata;
+import flare.node.process.Await;
+import flare.node.process.ShutdownStack;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

@@ -5,6 +5,8 @@ import flare.config.NodeSettings;
 import flare.config.Settings;
 import flare.model.BucketName;
 import flare.node.disks.BucketDirectories;
+import flare.node.process.Await;
+import flare.node.process.ShutdownStack;
 import flare.object.BucketService;
 import flare.s3.LocalClient;
 import flare.util.DaemonThreads;

@@ -5,6 +5,7 @@ import flare.data.store.LocalDataNode;
 import flare.model.NodeInfo;
 import flare.model.NodeState;
 import flare.node.disks.FormerStore;
+import flare.node.process.ShutdownStack;
 import flare.util.DaemonThreads;
 import flare.util.io.DiskSet;
 import java.io.IOException;

@@ -5,6 +5,7 @@ import flare.config.Settings;
 import flare.config.TlsSettings;
 import flare.http.tls.InvalidCertificateException;
 import flare.http.tls.ServedCertificate;
+import flare.node.process.ShutdownStack;
 import flare.telemetry.Metrics;
 import java.time.Clock;
 import java.util.Optional;

@@ -16,6 +16,7 @@ import flare.model.layout.Coding;
 import flare.model.layout.CodingChoice;
 import flare.model.layout.CodingPolicy;
 import flare.model.layout.FailureDomain;
+import flare.node.process.ShutdownStack;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;

@@ -7,6 +7,7 @@ import flare.metadata.RaftPeerView;
 import flare.metadata.WorkerCursor;
 import flare.metadata.peer.RaftMetadata;
 import flare.model.FlareException;
+import flare.node.process.Await;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

@@ -6,6 +6,7 @@ import flare.http.tls.InvalidCertificateException;
 import flare.http.tls.NodeCertificate;
 import flare.http.token.ClusterSecret;
 import flare.metadata.group.RaftTransport;
+import flare.node.process.ShutdownStack;
 import flare.telemetry.Metrics;
 import java.time.Clock;
 import java.util.Optional;

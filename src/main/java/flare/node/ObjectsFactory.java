@@ -11,6 +11,8 @@ import flare.metadata.Metadata;
 import flare.model.Fault;
 import flare.model.FlareException;
 import flare.model.encryption.NamedKey;
+import flare.node.process.Await;
+import flare.node.process.ShutdownStack;
 import flare.object.EncryptionKeys;
 import flare.object.EncryptionSource;
 import flare.object.StaticKeys;

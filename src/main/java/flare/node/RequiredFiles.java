@@ -7,6 +7,7 @@ import flare.config.SettingsFile;
 import flare.data.store.StoreIdentity;
 import flare.http.tls.NodeCertificate;
 import flare.http.tls.ServedCertificate;
+import flare.node.process.ShutdownStack;
 import flare.object.StaticKeys;
 import flare.telemetry.Metrics;
 import java.nio.file.Path;

@@ -1,6 +1,7 @@
 package flare.node;
 
 import flare.config.Settings;
+import flare.node.process.ShutdownStack;
 import flare.util.DaemonThreads;
 import java.io.IOException;
 import java.net.InetAddress;

@@ -12,6 +12,7 @@ import flare.http.tls.InvalidCertificateException;
 import flare.http.token.ClusterSecret;
 import flare.http.token.ClusterSecretCopies;
 import flare.http.token.ClusterSecretFile;
+import flare.node.process.ShutdownStack;
 import flare.object.StaticKeys;
 import flare.telemetry.Metrics;
 import flare.util.io.DiskCopies;

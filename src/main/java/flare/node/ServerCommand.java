@@ -10,6 +10,8 @@ import flare.config.Settings;
 import flare.config.SettingsFile;
 import flare.config.minio.MinioEnvironment;
 import flare.config.minio.MinioOptions;
+import flare.node.process.DnsCache;
+import flare.node.process.ShutdownStack;
 import flare.telemetry.Logging;
 import flare.util.memory.MemoryTrimmer;
 import flare.util.rocksdb.ExitGuard;

@@ -9,6 +9,7 @@ import flare.auth.iam.Logins;
 import flare.auth.iam.RootAccount;
 import flare.auth.iam.SessionIssuer;
 import flare.auth.oidc.BrowserLogins;
+import flare.node.process.Await;
 import flare.s3.S3Endpoint;
 import java.time.Duration;
 import java.util.List;

@@ -5,6 +5,7 @@ import flare.config.Settings;
 import flare.config.WarmUpSettings.When;
 import flare.model.ByteSize;
 import flare.model.FlareException;
+import flare.node.process.ShutdownStack;
 import flare.node.warmup.Traffic;
 import flare.node.warmup.WarmUpProgress;
 import flare.object.Encryption;

@@ -7,6 +7,7 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigObject;
 import flare.config.oidc.ProviderSettings;
+import flare.config.value.Inlined;
 import flare.model.ByteSize;
 import java.io.IOException;
 import java.lang.reflect.RecordComponent;

@@ -1,7 +1,7 @@
 package flare.admin.console;
 
-import flare.admin.OwnKeys;
 import flare.admin.http.LeaderProxy;
+import flare.admin.identity.OwnKeys;
 import flare.admin.json.ErrorBody;
 import flare.auth.iam.Login;
 import flare.auth.iam.Logins;

@@ -1,6 +1,6 @@
 package flare.admin.console;
 
-import flare.admin.OwnKeys;
+import flare.admin.identity.OwnKeys;
 import flare.admin.json.user.NewKey;
 import flare.auth.iam.Principal;
 import flare.util.Json;

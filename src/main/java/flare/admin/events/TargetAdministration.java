@@ -1,7 +1,7 @@
 package flare.admin.events;
 
 import flare.admin.MetadataReader;
-import flare.admin.UserAdministration;
+import flare.admin.identity.UserAdministration;
 import flare.admin.json.target.TargetList;
 import flare.admin.json.target.TargetRequest;
 import flare.admin.json.target.TargetStatus;

@@ -1,7 +1,7 @@
 package flare.admin.http;
 
-import flare.admin.GroupAdministration;
-import flare.admin.UserAdministration;
+import flare.admin.identity.GroupAdministration;
+import flare.admin.identity.UserAdministration;
 import flare.model.user.GroupName;
 import flare.model.user.PolicyName;
 import flare.model.user.UserName;

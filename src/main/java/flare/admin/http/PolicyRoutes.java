@@ -1,6 +1,6 @@
 package flare.admin.http;
 
-import flare.admin.PolicyAdministration;
+import flare.admin.identity.PolicyAdministration;
 import flare.model.user.PolicyName;
 import org.apache.pekko.http.javadsl.server.Route;
 

@@ -1,9 +1,9 @@
 package flare.admin.http;
 
-import flare.admin.AccessExplainer;
-import flare.admin.AccessKeyAdministration;
-import flare.admin.IdentityAdministration;
-import flare.admin.UserAdministration;
+import flare.admin.identity.AccessExplainer;
+import flare.admin.identity.AccessKeyAdministration;
+import flare.admin.identity.IdentityAdministration;
+import flare.admin.identity.UserAdministration;
 import flare.admin.json.user.AccessQuestion;
 import flare.admin.json.user.IssuedKey;
 import flare.admin.json.user.NewKey;

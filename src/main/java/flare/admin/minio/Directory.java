@@ -1,6 +1,6 @@
 package flare.admin.minio;
 
-import flare.admin.UserAdministration;
+import flare.admin.identity.UserAdministration;
 import flare.auth.iam.UserService;
 import flare.model.Fault;
 import flare.model.FlareException;

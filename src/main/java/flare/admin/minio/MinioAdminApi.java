@@ -1,11 +1,11 @@
 package flare.admin.minio;
 
 import flare.admin.ClusterTrace;
-import flare.admin.IdentityAdministration;
 import flare.admin.KeyAdministration;
-import flare.admin.OwnKeys;
 import flare.admin.SpaceAdministration;
 import flare.admin.events.TargetAdministration;
+import flare.admin.identity.IdentityAdministration;
+import flare.admin.identity.OwnKeys;
 import flare.admin.minio.AdminAuthenticator.Sender;
 import flare.auth.iam.Principal;
 import flare.auth.iam.RootAccount;

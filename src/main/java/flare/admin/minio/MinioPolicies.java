@@ -1,6 +1,6 @@
 package flare.admin.minio;
 
-import flare.admin.UserAdministration;
+import flare.admin.identity.UserAdministration;
 import flare.auth.policy.BuiltinPolicy;
 import flare.model.user.PolicyName;
 import flare.model.user.UserInfo;

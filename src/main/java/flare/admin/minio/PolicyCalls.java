@@ -3,7 +3,7 @@ package flare.admin.minio;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.util.RawValue;
-import flare.admin.PolicyAdministration;
+import flare.admin.identity.PolicyAdministration;
 import flare.auth.iam.PolicyService;
 import flare.auth.policy.minio.OriginalDocument;
 import flare.auth.policy.minio.SentPolicy;

@@ -1,6 +1,6 @@
 package flare.admin.minio;
 
-import flare.admin.IdentityAdministration;
+import flare.admin.identity.IdentityAdministration;
 import flare.admin.json.user.IssuedKey;
 import flare.admin.json.user.NewKey;
 import flare.admin.json.user.NewUser;

@@ -1,7 +1,7 @@
 package flare.admin.minio;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import flare.admin.UserAdministration;
+import flare.admin.identity.UserAdministration;
 import flare.admin.json.user.NewUser;
 import flare.auth.iam.UserService;
 import flare.model.Fault;

@@ -1,4 +1,4 @@
-package flare.admin;
+package flare.admin.identity;
 
 import flare.admin.json.user.IssuedKey;
 import flare.admin.json.user.NewUser;

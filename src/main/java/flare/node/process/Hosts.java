@@ -1,24 +1,24 @@
-package flare.node;
+package flare.node.process;
 
 import java.util.Set;
 
-final class Hosts {
+public final class Hosts {
 
     private static final Set<String> ANY = Set.of("0.0.0.0", "::", "[::]");
 
     private Hosts() {}
 
     /** Returns the URL host for connecting to a port bound to {@code bind}. An IPv6 address gets brackets. */
-    static String reachable(String bind) {
+    public static String reachable(String bind) {
         String host = isAny(bind) ? "127.0.0.1" : bind;
         return host.contains(":") && !host.startsWith("[") ? "[" + host + "]" : host;
     }
 
-    static boolean isAny(String bind) {
+    public static boolean isAny(String bind) {
         return ANY.contains(bind);
     }
 
-    static boolean isLoopback(String bind) {
+    public static boolean isLoopback(String bind) {
         return bind.equals("localhost") || bind.startsWith("127.") || bind.equals("::1") || bind.equals("[::1]");
     }
 }

@@ -1,6 +1,6 @@
-package flare.admin;
+package flare.admin.identity;
 
-import static flare.admin.UserAdministration.validated;
+import static flare.admin.identity.UserAdministration.validated;
 
 import flare.model.Fault;
 import flare.model.FlareException;

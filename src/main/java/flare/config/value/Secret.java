@@ -1,4 +1,4 @@
-package flare.config;
+package flare.config.value;
 
 import java.lang.annotation.ElementType;
 import java.lang.annotation.Retention;
@@ -8,4 +8,4 @@ import java.lang.annotation.Target;
 /** Marks a setting whose value must not appear in any message. */
 @Retention(RetentionPolicy.RUNTIME)
 @Target(ElementType.RECORD_COMPONENT)
-@interface Secret {}
+public @interface Secret {}

@@ -1,4 +1,4 @@
-package flare.config;
+package flare.config.value;
 
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigParseOptions;

@@ -1,4 +1,4 @@
-package flare.admin;
+package flare.admin.identity;
 
 import flare.auth.policy.AccessRequest;
 import flare.model.BucketName;

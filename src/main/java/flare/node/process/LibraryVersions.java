@@ -1,4 +1,4 @@
-package flare.node;
+package flare.node.process;
 
 import flare.util.Json;
 import java.io.IOException;
@@ -70,7 +70,7 @@ public final class LibraryVersions {
         return describe(name -> STORAGE_PACKAGES.stream().anyMatch(name::startsWith));
     }
 
-    Optional<String> describeAll() {
+    public Optional<String> describeAll() {
         return describe(name -> true);
     }
 

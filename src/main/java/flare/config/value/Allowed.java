@@ -1,62 +1,62 @@
-package flare.config;
+package flare.config.value;
 
 import flare.model.ByteSize;
 import java.time.Duration;
 
 /**
- * Validation shared by the settings records. Keys are HOCON keys relative to the record; {@link RecordBinder} adds the
+ * Validation shared by the settings records. Keys are HOCON keys relative to the record; {@code RecordBinder} adds the
  * path of the block.
  */
-final class Allowed {
+public final class Allowed {
 
     private static final int MAX_PORT = 65_535;
 
     private Allowed() {}
 
-    static void port(String key, int port) {
+    public static void port(String key, int port) {
         if (port < 0 || port > MAX_PORT) {
             throw new NotAllowedException(key, port, "0 (any free port) to " + MAX_PORT);
         }
     }
 
-    static void atLeast(String key, long value, long min) {
+    public static void atLeast(String key, long value, long min) {
         if (value < min) {
             throw new NotAllowedException(key, value, "at least " + min);
         }
     }
 
-    static void between(String key, long value, long min, long max) {
+    public static void between(String key, long value, long min, long max) {
         if (value < min || value > max) {
             throw new NotAllowedException(key, value, min + " to " + max);
         }
     }
 
-    static void positive(String key, Duration value) {
+    public static void positive(String key, Duration value) {
         if (value.isZero() || value.isNegative()) {
             throw new NotAllowedException(key, value, "a positive duration");
         }
     }
 
-    static void positive(String key, ByteSize value) {
+    public static void positive(String key, ByteSize value) {
         if (value.bytes() == 0) {
             throw new NotAllowedException(key, value, "a positive size");
         }
     }
 
     /** @param limit {@code max} as it appears in the message, such as {@code 64MiB} */
-    static void atMost(String key, ByteSize value, ByteSize max, String limit) {
+    public static void atMost(String key, ByteSize value, ByteSize max, String limit) {
         if (value.bytes() > max.bytes()) {
             throw new NotAllowedException(key, value, "at most " + limit);
         }
     }
 
-    static void share(String key, double value) {
+    public static void share(String key, double value) {
         if (!(value >= 0 && value < 1)) {
             throw new NotAllowedException(key, value, "at least 0.0 and less than 1.0");
         }
     }
 
-    static void notBlank(String key, String value, String allowed) {
+    public static void notBlank(String key, String value, String allowed) {
         if (value.isBlank()) {
             throw new NotAllowedException(key, "\"\"", allowed);
         }

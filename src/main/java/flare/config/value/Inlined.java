@@ -1,4 +1,4 @@
-package flare.config;
+package flare.config.value;
 
 import java.lang.annotation.ElementType;
 import java.lang.annotation.Retention;
@@ -8,4 +8,4 @@ import java.lang.annotation.Target;
 /** Marks a nested record whose settings belong to the enclosing block instead of a block of their own. */
 @Retention(RetentionPolicy.RUNTIME)
 @Target(ElementType.RECORD_COMPONENT)
-@interface Inlined {}
+public @interface Inlined {}

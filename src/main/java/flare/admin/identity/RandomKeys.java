@@ -1,4 +1,4 @@
-package flare.admin;
+package flare.admin.identity;
 
 import flare.model.CanonicalId;
 import flare.model.user.AccessCredentials;

@@ -1,4 +1,4 @@
-package flare.config;
+package flare.config.value;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigValueType;
@@ -17,7 +17,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /** Reads a setting as the type of its record component, and describes the values that a type allows. */
-final class ValueReader {
+public final class ValueReader {
 
     /** @param allowed a phrase that follows "expected", such as {@code a whole number} */
     private record Kind(Reader reader, String allowed) {}
@@ -30,7 +30,7 @@ final class ValueReader {
     private ValueReader() {}
 
     /** Returns true if a record type is a single value rather than a block of settings. */
-    static boolean isValue(Class<?> type) {
+    public static boolean isValue(Class<?> type) {
         return type == ByteSize.class;
     }
 
@@ -38,7 +38,7 @@ final class ValueReader {
      * Throws {@link com.typesafe.config.ConfigException} or {@link IllegalArgumentException} for an invalid value. An
      * empty string leaves an optional setting unset, because environment variables cannot express null.
      */
-    static Object read(Config block, String key, Type type) {
+    public static Object read(Config block, String key, Type type) {
         if (raw(type) == Optional.class) {
             boolean absent = !block.hasPath(key) || (block.getAnyRef(key) instanceof String text && text.isEmpty());
             return absent ? Optional.empty() : Optional.of(read(block, key, argument(type)));
@@ -46,7 +46,7 @@ final class ValueReader {
         return kind(type).reader.read(block, key);
     }
 
-    static String allowed(Type type) {
+    public static String allowed(Type type) {
         return raw(type) == Optional.class ? allowed(argument(type)) : kind(type).allowed;
     }
 
@@ -88,7 +88,7 @@ final class ValueReader {
     }
 
     /** Also accepts a comma-separated string, because environment variables and {@code -D} cannot express lists. */
-    static List<String> texts(Config block, String key, Class<?> element) {
+    public static List<String> texts(Config block, String key, Class<?> element) {
         boolean splits = element == String.class || element == URI.class || element == AddressBlock.class;
         if (!splits || block.getValue(key).valueType() != ConfigValueType.STRING) {
             return block.getStringList(key);

@@ -1,4 +1,4 @@
-package flare.admin;
+package flare.admin.identity;
 
 import flare.admin.json.user.AccessAnswer;
 import flare.admin.json.user.AccessQuestion;

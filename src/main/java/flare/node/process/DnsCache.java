@@ -1,4 +1,4 @@
-package flare.node;
+package flare.node.process;
 
 import java.security.Security;
 import java.util.Objects;
@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
  * Shortens the caching of host names in a server's JVM. In Kubernetes and Docker, a restarted peer keeps its name and
  * gets a new address. By default, the JVM would use the old address for 30 seconds, and remember a failed lookup for 10.
  */
-final class DnsCache {
+public final class DnsCache {
 
     private static final String ADDRESSES = "networkaddress.cache.ttl";
     private static final String FAILURES = "networkaddress.cache.negative.ttl";
@@ -20,7 +20,7 @@ final class DnsCache {
     private DnsCache() {}
 
     /** Sets the cache times unless the operator has. It has no effect after the JVM's first lookup. */
-    static void shorten() {
+    public static void shorten() {
         set(ADDRESSES, "sun.net.inetaddr.ttl", null, ADDRESS_SECONDS);
         set(FAILURES, "sun.net.inetaddr.negative.ttl", JDK_FAILURE_SECONDS, FAILURE_SECONDS);
     }

@@ -1,4 +1,4 @@
-package flare.node;
+package flare.node.process;
 
 import flare.StartFailedException;
 import flare.util.io.IoReason;
@@ -11,7 +11,7 @@ import java.util.Locale;
 import java.util.concurrent.CompletionStage;
 
 /** The ports of a process, each with the setting and the environment variable that configure it. */
-enum ListenPort {
+public enum ListenPort {
     OBJECTS("S3 port", "flare.http.port", "FLARE_PORT"),
     ADMIN("Admin port", "flare.admin.port", "FLARE_ADMIN_PORT"),
     RAFT("Raft port", "flare.raft.port", "FLARE_RAFT_PORT"),
@@ -28,7 +28,7 @@ enum ListenPort {
     }
 
     /** Waits for the bind. If the port is in use, the {@link StartFailedException} names the setting to change. */
-    <T> T awaitBound(int port, CompletionStage<T> binding, Duration limit) {
+    public <T> T awaitBound(int port, CompletionStage<T> binding, Duration limit) {
         try {
             return Await.started(name + " " + port, binding, limit);
         } catch (StartFailedException e) {
@@ -37,7 +37,7 @@ enum ListenPort {
     }
 
     /** Throws {@link StartFailedException} if the port is unavailable. Ratis would exit the JVM in that case. */
-    void requireFree(String host, int port) {
+    public void requireFree(String host, int port) {
         try (ServerSocket socket = new ServerSocket()) {
             // Bind as a server would, so that connections in TIME_WAIT do not count.
             socket.setReuseAddress(true);

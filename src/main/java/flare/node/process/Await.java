@@ -1,4 +1,4 @@
-package flare.node;
+package flare.node.process;
 
 import flare.StartFailedException;
 import flare.model.FlareException;
@@ -17,7 +17,7 @@ public final class Await {
     private Await() {}
 
     /** Waits for a startup step. Throws {@link StartFailedException} if it fails or times out. */
-    static <T> T started(String what, CompletionStage<T> stage, Duration limit) {
+    public static <T> T started(String what, CompletionStage<T> stage, Duration limit) {
         try {
             return stage.toCompletableFuture().get(limit.toMillis(), TimeUnit.MILLISECONDS);
         } catch (ExecutionException e) {
@@ -31,13 +31,13 @@ public final class Await {
     }
 
     /** Returns true if the step finishes in time. Throws {@link StartFailedException} if it fails. */
-    static boolean done(String what, CompletionStage<?> stage, Duration limit) {
+    public static boolean done(String what, CompletionStage<?> stage, Duration limit) {
         CompletableFuture<Boolean> done =
                 stage.toCompletableFuture().thenApply(result -> true).copy();
         return started(what, done.completeOnTimeout(false, limit.toMillis(), TimeUnit.MILLISECONDS), limit.plus(limit));
     }
 
-    static void stopped(CompletionStage<?> stage, Duration limit) throws Exception {
+    public static void stopped(CompletionStage<?> stage, Duration limit) throws Exception {
         stage.toCompletableFuture().get(limit.toMillis(), TimeUnit.MILLISECONDS);
     }
 
@@ -85,7 +85,7 @@ public final class Await {
         }
     }
 
-    static void pause(Duration duration) {
+    public static void pause(Duration duration) {
         try {
             Thread.sleep(duration.toMillis());
         } catch (InterruptedException e) {

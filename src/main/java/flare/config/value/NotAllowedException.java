@@ -1,7 +1,7 @@
-package flare.config;
+package flare.config.value;
 
-/** Thrown by a settings record for an invalid value. {@link RecordBinder} turns it into a message for the user. */
-final class NotAllowedException extends IllegalArgumentException {
+/** Thrown by a settings record for an invalid value. {@code RecordBinder} turns it into a message for the user. */
+public final class NotAllowedException extends IllegalArgumentException {
 
     private final String key;
     private final String allowed;
@@ -10,17 +10,17 @@ final class NotAllowedException extends IllegalArgumentException {
      * @param key the HOCON key, relative to the record
      * @param allowed a phrase that follows "expected", such as {@code at least 1}
      */
-    NotAllowedException(String key, Object value, String allowed) {
+    public NotAllowedException(String key, Object value, String allowed) {
         super(key + " = " + value + " is not allowed: expected " + allowed);
         this.key = key;
         this.allowed = allowed;
     }
 
-    String key() {
+    public String key() {
         return key;
     }
 
-    String allowed() {
+    public String allowed() {
         return allowed;
     }
 }

@@ -1,4 +1,4 @@
-package flare.node;
+package flare.node.process;
 
 import flare.metadata.group.RaftTransport;
 import flare.metadata.peer.RaftMetadata;
@@ -29,7 +29,7 @@ public final class Preloader {
      * Waits for the work. Call this before using Netty, whose class initializers depend on each other and can deadlock on two
      * threads. Throws the error of a failed initializer, because later uses of its class would not show the cause.
      */
-    static void await() {
+    public static void await() {
         try {
             FINISHED.get().join();
         } catch (CompletionException e) {

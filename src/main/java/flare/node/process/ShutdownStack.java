@@ -1,4 +1,4 @@
-package flare.node;
+package flare.node.process;
 
 import flare.StartFailedException;
 import java.util.ArrayDeque;
@@ -40,7 +40,7 @@ public final class ShutdownStack implements AutoCloseable {
      * Registers a component that has just started. If shutdown has already begun, closes the component at once and
      * throws {@link StartFailedException}.
      */
-    void add(String name, AutoCloseable action) {
+    public void add(String name, AutoCloseable action) {
         Step step = new Step(name, action);
         synchronized (steps) {
             if (!begun) {
@@ -56,7 +56,7 @@ public final class ShutdownStack implements AutoCloseable {
      * Runs a startup step that may wait hours for other processes and has no resource to close yet. If the stack is
      * closed while the step is running, the thread that runs the step is interrupted.
      */
-    <T> T runInterruptibly(Supplier<T> wait) {
+    public <T> T runInterruptibly(Supplier<T> wait) {
         AtomicReference<@Nullable Thread> waiting = new AtomicReference<>(Thread.currentThread());
         add("wait for other processes", () -> {
             Thread thread = waiting.getAndSet(null);
@@ -71,7 +71,7 @@ public final class ShutdownStack implements AutoCloseable {
         }
     }
 
-    boolean hasBegun() {
+    public boolean hasBegun() {
         synchronized (steps) {
             return begun;
         }

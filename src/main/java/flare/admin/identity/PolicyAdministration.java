@@ -1,4 +1,4 @@
-package flare.admin;
+package flare.admin.identity;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 

@@ -1,4 +1,4 @@
-package flare.node;
+package flare.node.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
