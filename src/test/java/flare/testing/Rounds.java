@@ -10,4 +10,8 @@ public final class Rounds {
     public static int of(int quick, int all) {
         return ALL ? all : quick;
     }
+
+    public static boolean isAll() {
+        return ALL;
+    }
 }

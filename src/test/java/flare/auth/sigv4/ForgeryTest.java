@@ -3,6 +3,7 @@ package flare.auth.sigv4;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import flare.testing.Results;
+import flare.testing.Rounds;
 import flare.testing.Seed;
 import java.time.Duration;
 import java.time.Instant;
@@ -26,7 +27,7 @@ class ForgeryTest {
 
     @Test
     void acceptsSignedRequestsAndRejectsSingleByteChanges() {
-        require(20_000);
+        require(Rounds.of(5_000, 20_000));
     }
 
     @Test

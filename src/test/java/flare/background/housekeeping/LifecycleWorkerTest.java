@@ -39,6 +39,7 @@ import flare.model.lifecycle.LifecycleRules;
 import flare.model.lifecycle.LifecycleRules.Due;
 import flare.model.replica.Replica;
 import flare.telemetry.audit.AuditLog;
+import flare.testing.Rounds;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -621,7 +622,7 @@ class LifecycleWorkerTest {
      */
     @Test
     void removesExactlyWhatAFullScanWouldRemove() {
-        for (int seed = 1; seed <= 20; seed++) {
+        for (int seed = 1; seed <= Rounds.of(6, 20); seed++) {
             Random random = new Random(seed);
             bucket = metadata.execute(
                     new Command.CreateBucket(new BucketName("random" + seed), "", Map.of(), random.nextInt(3) == 0));

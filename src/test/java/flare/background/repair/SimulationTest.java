@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 class SimulationTest {
 
     private static final long FIRST = Seed.VALUE;
-    private static final int SEEDS = Integer.getInteger("storm.simulations", Rounds.of(24, 52));
+    private static final int SEEDS = Integer.getInteger("storm.simulations", Rounds.of(12, 52));
     private static final int STEPS = 400;
 
     @Test

@@ -22,6 +22,7 @@ import flare.metadata.wire.CountersRow;
 import flare.metadata.wire.ExtentsRow;
 import flare.metadata.wire.UsageRow;
 import flare.model.BlobId;
+import flare.testing.Rounds;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -41,7 +42,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 class FsckRepairTest {
 
     private static final int ENTRIES = 60;
-    private static final int TRIES = 8;
+    private static final int TRIES = Rounds.of(2, 8);
     /** Small, so that most repairs need several writes. */
     private static final int REPAIR_BATCH_SIZE = 3;
 

@@ -19,35 +19,32 @@ final class RocksStateTwinTest {
     private static final Shape SHORT = new Shape(8, 120, 30);
     private static final Shape LONG = new Shape(600, 150, 50);
 
-    /** The number of long sequences in which every command is accepted at least once. */
-    private static final int ENOUGH_FOR_EVERY_COMMAND = 8;
-
     @TempDir
     Path directory;
 
     @Test
-    void agreesWithTheModelInHundredsOfShortSequences() throws Exception {
-        run(1, 500, SHORT);
+    void agreesWithTheModelInShortSequences() throws Exception {
+        run(1, Rounds.of(100, 500), SHORT, Rounds.isAll());
     }
 
     @Test
     void agreesWithTheModelInLongSequences() throws Exception {
-        run(1, Rounds.of(2, ENOUGH_FOR_EVERY_COMMAND), LONG);
+        run(1, Rounds.of(2, 8), LONG, Rounds.isAll());
     }
 
     @Test
     @Tag("full")
     void agreesWithTheModelInThousandsOfSequences() throws Exception {
-        run(Seed.VALUE + 1_000_000, Integer.getInteger("storm.sequences", 3_000), SHORT);
-        run(Seed.VALUE + 2_000_000, 30, LONG);
+        run(Seed.VALUE + 1_000_000, Integer.getInteger("storm.sequences", 3_000), SHORT, true);
+        run(Seed.VALUE + 2_000_000, 30, LONG, true);
     }
 
-    private void run(long firstSeed, int sequences, Shape shape) throws Exception {
+    private void run(long firstSeed, int sequences, Shape shape, boolean coversEveryCommand) throws Exception {
         try (SequenceTwin twin = new SequenceTwin(directory)) {
             for (long seed = firstSeed; seed < firstSeed + sequences; seed++) {
                 twin.run(seed, shape);
             }
-            if (sequences >= ENOUGH_FOR_EVERY_COMMAND) {
+            if (coversEveryCommand) {
                 // The model has no history. HistoryModelTest covers those commands.
                 assertThat(CommandTypes.all())
                         .filteredOn(type -> !HistoryCommand.class.isAssignableFrom(type))

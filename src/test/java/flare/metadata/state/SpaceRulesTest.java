@@ -27,6 +27,7 @@ import flare.model.UploadRef;
 import flare.model.VersionId;
 import flare.model.WriteCondition;
 import flare.model.layout.ChunkRecord;
+import flare.testing.Rounds;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;
@@ -310,7 +311,7 @@ final class SpaceRulesTest {
     @Test
     void scanCountsEachRowOnceDespiteConcurrentCommands() throws Exception {
         try (Replica walked = new Replica(directory.resolve("walked"))) {
-            for (long seed = 1; seed <= 300; seed++) {
+            for (long seed = 1; seed <= Rounds.of(60, 300); seed++) {
                 walked.clear();
                 walk(walked, seed);
             }
