@@ -49,8 +49,8 @@
     <test.processes>2</test.processes>
     <!-- Level 4, the optimizing JIT compiler, uses a third of the CPU time, although most test code runs only briefly. -->
     <test.jit-level>1</test.jit-level>
-    <!-- Test JVM options. Ratis needs java.nio access for its direct buffers. -->
-    <test.jvm>-Xms512m -Xmx1g -XX:MetaspaceSize=256m -XX:+UseSerialGC -XX:TieredStopAtLevel=${test.jit-level} -Djava.util.concurrent.ForkJoinPool.common.parallelism=2</test.jvm>
+    <!-- A growing heap causes long full collections, and the tests fill the default code cache of JIT level 1 (48 MiB). -->
+    <test.jvm>-Xms1g -Xmx1g -XX:ReservedCodeCacheSize=240m -XX:MetaspaceSize=256m -XX:+UseSerialGC -XX:TieredStopAtLevel=${test.jit-level} -Djava.util.concurrent.ForkJoinPool.common.parallelism=2</test.jvm>
   </properties>
 
   <dependencyManagement>

@@ -181,7 +181,7 @@ class BlobOutcomesTest {
 
     @Test
     void reportsUnusedCopiesOnceTheirNodesRespond() {
-        try (ObjectFixture flare = ObjectFixture.of(system, 3, 3)) {
+        try (ObjectFixture flare = ObjectFixture.withShortTimeouts(system, 3, 3)) {
             CompletableFuture<Void> late = new CompletableFuture<>();
             flare.node(2).durable = late;
             byte[] bytes = randomBytes(4, CHUNK_BYTES / 2);
@@ -209,7 +209,7 @@ class BlobOutcomesTest {
 
     @Test
     void reportsCopiesWithoutResponseAfterTimeout() {
-        try (ObjectFixture flare = ObjectFixture.of(system, 3, 3)) {
+        try (ObjectFixture flare = ObjectFixture.withShortTimeouts(system, 3, 3)) {
             flare.node(1).neverAcknowledges = true;
             flare.put(randomBytes(4, CHUNK_BYTES / 2));
             await().untilAsserted(() -> assertThat(flare.metadata.leftOver.values())

@@ -5,7 +5,6 @@ import static flare.object.ObjectFixture.randomBytes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import flare.config.ObjectSettings.Etag;
 import flare.model.NodeId;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -27,6 +26,10 @@ class HedgedReadTest extends ReadFixture {
         return flare.meters
                 .counter("flare.read.failovers", "reason", "UNREACHABLE")
                 .count();
+    }
+
+    HedgedReadTest() {
+        settings = ObjectFixture.shortTimeouts();
     }
 
     @Test
@@ -101,7 +104,7 @@ class HedgedReadTest extends ReadFixture {
 
     @Test
     void marksNodeWithLateAcknowledgmentsAsSlowForWrites() {
-        ObjectFixture flare = empty(3, 3, ObjectFixture.settings(Etag.MD5));
+        ObjectFixture flare = empty(3, 3, settings);
         for (int i = 0; i < 4; i++) {
             CompletableFuture<Void> durable = new CompletableFuture<>();
             durable.completeOnTimeout(null, 160, TimeUnit.MILLISECONDS);
@@ -115,7 +118,7 @@ class HedgedReadTest extends ReadFixture {
 
     @Test
     void writeToSlowNodeCountsAsItsTrial() {
-        ObjectFixture flare = empty(3, 3, ObjectFixture.settings(Etag.MD5));
+        ObjectFixture flare = empty(3, 3, settings);
         NodeId late = new NodeId(2);
         for (int i = 0; i < 8; i++) {
             flare.slowWriteNodes.recordTransfer(late, true);

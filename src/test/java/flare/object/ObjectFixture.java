@@ -71,7 +71,7 @@ public final class ObjectFixture implements AutoCloseable {
     static final int DOWNLOAD_MEBIBYTES = 64;
     public static final BucketName BUCKET = new BucketName("object");
     public static final ObjectKey KEY = ObjectKey.of("some/key");
-    static final Duration LIMIT = Duration.ofSeconds(10);
+    static final Duration LIMIT = Duration.ofSeconds(45);
 
     final ActorSystem system;
     public final List<MemoryDataNode> nodes = new ArrayList<>();
@@ -104,34 +104,37 @@ public final class ObjectFixture implements AutoCloseable {
     }
 
     static final int UPLOAD_MEBIBYTES = 16;
-    private static final Duration SHORT_LAG_TIME = Duration.ofMillis(200);
+
+    private record Timeouts(Duration lag, Duration readStall, int hedgePercent) {
+        /** A pause of the JVM cannot make a healthy node count as slow. */
+        static final Timeouts LONG = new Timeouts(Duration.ofMinutes(1), Duration.ofMinutes(1), 0);
+
+        static final Timeouts SHORT = new Timeouts(Duration.ofMillis(200), Duration.ofMillis(400), 10);
+    }
 
     static ObjectSettings settings(Etag etag) {
-        return settings(etag, 1, SHORT_LAG_TIME);
+        return settings(etag, 1, Timeouts.LONG, 0, Duration.ZERO);
+    }
+
+    /** Returns settings for tests that wait for a copy to time out, or for a hedged read. */
+    static ObjectSettings shortTimeouts() {
+        return withSlowDiskWait(Duration.ZERO);
     }
 
     static ObjectSettings withReadAhead(int chunks) {
-        return settings(Etag.MD5, chunks, SHORT_LAG_TIME);
+        return settings(Etag.MD5, chunks, Timeouts.LONG, 0, Duration.ZERO);
     }
 
     static ObjectSettings withWriteQuorum(int writeQuorum) {
-        return settings(Etag.MD5, 1, Duration.ofMinutes(1), writeQuorum);
-    }
-
-    private static ObjectSettings settings(Etag etag, int readAhead, Duration lagTime) {
-        return settings(etag, readAhead, lagTime, 0);
-    }
-
-    private static ObjectSettings settings(Etag etag, int readAhead, Duration lagTime, int writeQuorum) {
-        return settings(etag, readAhead, lagTime, writeQuorum, Duration.ZERO);
+        return settings(Etag.MD5, 1, Timeouts.LONG, writeQuorum, Duration.ZERO);
     }
 
     static ObjectSettings withSlowDiskWait(Duration wait) {
-        return settings(Etag.MD5, 1, SHORT_LAG_TIME, 0, wait);
+        return settings(Etag.MD5, 1, Timeouts.SHORT, 0, wait);
     }
 
     private static ObjectSettings settings(
-            Etag etag, int readAhead, Duration lagTime, int writeQuorum, Duration slowDiskWait) {
+            Etag etag, int readAhead, Timeouts timeouts, int writeQuorum, Duration slowDiskWait) {
         return new ObjectSettings(
                 new ByteSize(CHUNK_BYTES),
                 Math.max(1, writeQuorum),
@@ -148,21 +151,20 @@ public final class ObjectFixture implements AutoCloseable {
                 2,
                 readAhead,
                 new ByteSize(100 * 1024),
-                lagTime,
+                timeouts.lag(),
                 slowDiskWait,
                 Duration.ofMillis(400),
-                Duration.ofMillis(400),
+                timeouts.readStall(),
                 Duration.ofMillis(50),
-                10);
+                timeouts.hedgePercent());
     }
 
     public static ObjectFixture of(ActorSystem system, int nodes, int copies) {
         return new ObjectFixture(system, nodes, copies, settings(Etag.MD5));
     }
 
-    /** Creates a fixture in which a pause of the JVM cannot make a healthy node's copy count as too slow. */
-    static ObjectFixture withLongLagTime(ActorSystem system, int nodes, int copies) {
-        return new ObjectFixture(system, nodes, copies, settings(Etag.MD5, 1, Duration.ofMinutes(1)));
+    static ObjectFixture withShortTimeouts(ActorSystem system, int nodes, int copies) {
+        return new ObjectFixture(system, nodes, copies, shortTimeouts());
     }
 
     ObjectFixture(ActorSystem system, int nodeCount, int copies, ObjectSettings settings) {

@@ -79,6 +79,7 @@ class OpenReadsTest extends ReadFixture {
 
     @Test
     void canceledOrUnstartedReadReleasesPinAndReadAhead() {
+        settings = ObjectFixture.shortTimeouts();
         ObjectFixture flare = stored(2, 1);
         await(flare.open(Optional.empty()).bytes().runWith(Sink.head(), flare.system));
         assertNothingHeld(flare);

@@ -164,6 +164,7 @@ class ReadFaultsTest extends ReadFixture {
 
     @Test
     void resumesAtSameOffsetWhenCopyFailsStallsOrEnds() {
+        settings = ObjectFixture.shortTimeouts();
         List<Consumer<MemoryDataNode>> faults = List.of(
                 node -> node.failReadAt = 0,
                 node -> node.failReadAt = 100_000,

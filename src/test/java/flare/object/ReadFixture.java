@@ -23,6 +23,9 @@ abstract class ReadFixture {
 
     private final List<ObjectFixture> clusters = new ArrayList<>();
 
+    /** The settings of the clusters that {@link #stored} creates. */
+    ObjectSettings settings = ObjectFixture.settings(Etag.MD5);
+
     @BeforeAll
     static void startActors() {
         system = ActorSystem.create("reads");
@@ -47,7 +50,7 @@ abstract class ReadFixture {
     }
 
     ObjectFixture stored(int nodes, int copies, byte[] bytes) {
-        ObjectFixture flare = empty(nodes, copies, ObjectFixture.settings(Etag.MD5));
+        ObjectFixture flare = empty(nodes, copies, settings);
         flare.put(bytes);
         return flare;
     }

@@ -27,8 +27,7 @@ class ShortStripesTest {
     private static final byte[] BYTES = randomBytes(1, 1024 * 1024);
     private static final ActorSystem system = ActorSystem.create("short-stripes");
 
-    private final ObjectFixture flare =
-            ObjectFixture.withLongLagTime(system, 6, 3).withCoding(new Coding(4, 2));
+    private final ObjectFixture flare = ObjectFixture.of(system, 6, 3).withCoding(new Coding(4, 2));
 
     @AfterAll
     static void stop() {

@@ -8,7 +8,6 @@ import static flare.object.ObjectFixture.randomBytes;
 import static flare.object.ObjectFixture.request;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import flare.config.ObjectSettings.Etag;
 import flare.data.DataNodeException.Kind;
 import flare.metadata.Command;
 import flare.model.ByteRange;
@@ -34,7 +33,7 @@ class SmallObjectsTest extends ReadFixture {
     }
 
     private ObjectFixture cluster(int nodes, int copies) {
-        return empty(nodes, copies, ObjectFixture.settings(Etag.MD5));
+        return empty(nodes, copies, settings);
     }
 
     private static ChunkRecord onlyChunk(ObjectFixture flare) {
@@ -107,6 +106,7 @@ class SmallObjectsTest extends ReadFixture {
 
     @Test
     void doesNotWaitForUnresponsiveCopyAfterQuorum() {
+        settings = ObjectFixture.shortTimeouts();
         ObjectFixture flare = cluster(3, 3);
         flare.node(1).neverAcknowledges = true;
         await(storeAtOnce(flare, SMALL));
@@ -115,6 +115,7 @@ class SmallObjectsTest extends ReadFixture {
 
     @Test
     void replacesUnresponsiveNodeIfQuorumNeedsIt() {
+        settings = ObjectFixture.shortTimeouts();
         ObjectFixture flare = cluster(2, 1);
         flare.node(1).neverAcknowledges = true;
         flare.node(2).neverAcknowledges = true;

@@ -75,7 +75,7 @@ class StripeWriteFaultsTest {
     }
 
     private ObjectFixture cluster(int nodes, Coding scheme) {
-        return register(ObjectFixture.withLongLagTime(system, nodes, 3).withCoding(scheme));
+        return register(ObjectFixture.of(system, nodes, 3).withCoding(scheme));
     }
 
     private ObjectFixture register(ObjectFixture flare) {

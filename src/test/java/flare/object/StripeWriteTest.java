@@ -52,8 +52,7 @@ class StripeWriteTest {
     private static final byte[] RANDOM = randomBytes(1, 17 * MIB);
     private static final ActorSystem system = ActorSystem.create("stripe-write");
 
-    private final ObjectFixture flare =
-            ObjectFixture.withLongLagTime(system, 6, 3).withCoding(new Coding(4, 2));
+    private final ObjectFixture flare = ObjectFixture.of(system, 6, 3).withCoding(new Coding(4, 2));
     private final MemoryBudget heap = flare.environment.heap();
 
     @AfterAll

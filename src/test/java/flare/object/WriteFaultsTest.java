@@ -68,7 +68,7 @@ class WriteFaultsTest {
         for (int copies = 1; copies <= 3; copies++) {
             for (int failing = 0; failing <= copies; failing++) {
                 for (int position : positions) {
-                    try (ObjectFixture flare = ObjectFixture.withLongLagTime(system, copies, copies)) {
+                    try (ObjectFixture flare = ObjectFixture.of(system, copies, copies)) {
                         flare.nodes.subList(0, failing).forEach(node -> node.failPutAt = position);
                         boolean enough = copies - failing >= Quorum.of(copies, 0);
                         String which = failing + " of " + copies + " copies fail at " + position;
@@ -99,7 +99,7 @@ class WriteFaultsTest {
     /** This happens if the last bytes and the trailer arrive in separate packets. */
     @Test
     void storesBodyThatEndsAfterItsCopiesAreDurable() {
-        try (ObjectFixture flare = ObjectFixture.withLongLagTime(system, 3, 3)) {
+        try (ObjectFixture flare = ObjectFixture.of(system, 3, 3)) {
             byte[] bytes = randomBytes(2, CHUNK_BYTES + Chunker.PIECE_BYTES);
             CompletableFuture<List<ByteString>> end = new CompletableFuture<>();
             Source<ByteString, ?> trailer = Source.completionStage(end).mapConcat(none -> none);
@@ -117,7 +117,7 @@ class WriteFaultsTest {
 
     @Test
     void removingNodeDuringUploadLosesOnlyItsCopies() {
-        try (ObjectFixture flare = ObjectFixture.withLongLagTime(system, 3, 3)) {
+        try (ObjectFixture flare = ObjectFixture.of(system, 3, 3)) {
             byte[] bytes = randomBytes(3, 2 * CHUNK_BYTES);
             CompletableFuture<List<ByteString>> end = new CompletableFuture<>();
             CompletionStage<ObjectInfo> stored = flare.service.put(
@@ -138,7 +138,7 @@ class WriteFaultsTest {
     /** Uncommitted chunks are not healed, so the upload would be acknowledged with one copy or none. */
     @Test
     void rejectsUploadWhoseNodesAreLostBeforeCommit() {
-        try (ObjectFixture flare = ObjectFixture.withLongLagTime(system, 3, 3)) {
+        try (ObjectFixture flare = ObjectFixture.of(system, 3, 3)) {
             byte[] bytes = randomBytes(3, 2 * CHUNK_BYTES);
             CompletableFuture<List<ByteString>> end = new CompletableFuture<>();
             CompletionStage<ObjectInfo> stored = flare.service.put(
@@ -160,7 +160,7 @@ class WriteFaultsTest {
         List<Consumer<MemoryDataNode>> lies =
                 List.of(node -> node.corruptsData = true, node -> node.claimsOtherChecksum = true);
         for (Consumer<MemoryDataNode> lie : lies) {
-            try (ObjectFixture flare = ObjectFixture.withLongLagTime(system, 3, 3)) {
+            try (ObjectFixture flare = ObjectFixture.of(system, 3, 3)) {
                 lie.accept(flare.node(2));
                 flare.put(BYTES);
                 Command.PutObject put =
@@ -176,7 +176,7 @@ class WriteFaultsTest {
 
     @Test
     void replacesNodeThatIsDown() {
-        try (ObjectFixture flare = ObjectFixture.withLongLagTime(system, 4, 1)) {
+        try (ObjectFixture flare = ObjectFixture.of(system, 4, 1)) {
             flare.node(1).down = true;
             flare.node(2).failPutAt = 100;
             for (int i = 0; i < 4; i++) {
@@ -190,7 +190,7 @@ class WriteFaultsTest {
     @EnumSource
     void replacesFailedNodeWithinItsZone(Strategy strategy) {
         for (int failing = 1; failing <= 2; failing++) {
-            try (ObjectFixture flare = ObjectFixture.withLongLagTime(system, 6, 3)) {
+            try (ObjectFixture flare = ObjectFixture.of(system, 6, 3)) {
                 flare.placement = overThreeZones(flare, strategy);
                 flare.nodes.subList(0, failing).forEach(node -> node.down = true);
                 for (int i = 0; i < 20; i++) {
@@ -223,7 +223,7 @@ class WriteFaultsTest {
 
     @Test
     void reportsFullAndBusyNodesAsTheCause() {
-        try (ObjectFixture flare = ObjectFixture.withLongLagTime(system, 2, 2)) {
+        try (ObjectFixture flare = ObjectFixture.of(system, 2, 2)) {
             flare.node(1).failPutAt = 0;
             flare.node(1).putFailure = Kind.FULL;
             assertThat(flare.putFault(BYTES)).isEqualTo(Fault.INSUFFICIENT_STORAGE);
@@ -231,7 +231,7 @@ class WriteFaultsTest {
             flare.node(1).putFailure = Kind.BUSY;
             assertThat(flare.putFault(BYTES)).isEqualTo(Fault.SLOW_DOWN);
         }
-        try (ObjectFixture flare = ObjectFixture.withLongLagTime(system, 2, 2)) {
+        try (ObjectFixture flare = ObjectFixture.of(system, 2, 2)) {
             flare.unusable.add(new NodeId(1));
             assertThat(flare.putFault(BYTES)).isEqualTo(Fault.UNAVAILABLE);
             flare.node(1).disk = DiskState.FULL;
@@ -242,7 +242,7 @@ class WriteFaultsTest {
 
     @Test
     void dropsLaggingCopyAndAvoidsItsNodeForLaterChunks() {
-        try (ObjectFixture flare = ObjectFixture.of(system, 3, 3)) {
+        try (ObjectFixture flare = ObjectFixture.withShortTimeouts(system, 3, 3)) {
             flare.node(3).stallPutAt = 1;
             byte[] bytes = randomBytes(2, 8 * CHUNK_BYTES);
             await(flare.service.put(request(bytes.length), body(bytes)));
@@ -255,7 +255,7 @@ class WriteFaultsTest {
 
     @Test
     void doesNotWaitForMissingAcknowledgmentAfterQuorum() {
-        try (ObjectFixture flare = ObjectFixture.of(system, 3, 3)) {
+        try (ObjectFixture flare = ObjectFixture.withShortTimeouts(system, 3, 3)) {
             flare.node(1).neverAcknowledges = true;
             flare.put(BYTES);
             assertThat(flare.get()).isEqualTo(BYTES);
@@ -266,7 +266,7 @@ class WriteFaultsTest {
     @Test
     void restartsCopyElsewhereIfNodeBecomesUnresponsive() {
         for (int copies = 1; copies <= 2; copies++) {
-            try (ObjectFixture flare = ObjectFixture.of(system, copies + 1, copies)) {
+            try (ObjectFixture flare = ObjectFixture.withShortTimeouts(system, copies + 1, copies)) {
                 byte[] bytes = randomBytes(7, CHUNK_BYTES / 2);
                 flare.node(1).stallPutAt = 10_000;
                 CompletionStage<ObjectInfo> upload = flare.service.put(request(bytes.length), body(bytes));
@@ -283,7 +283,7 @@ class WriteFaultsTest {
 
     @Test
     void failsWriteToUnresponsiveNodeWithoutReplacement() {
-        try (ObjectFixture flare = ObjectFixture.of(system, 2, 2)) {
+        try (ObjectFixture flare = ObjectFixture.withShortTimeouts(system, 2, 2)) {
             flare.node(1).neverAcknowledges = true;
             flare.unresponsive.add(new NodeId(1));
             long startNanos = System.nanoTime();
@@ -297,7 +297,7 @@ class WriteFaultsTest {
 
     @Test
     void keepsProgressingCopyDespiteMissedProbes() {
-        try (ObjectFixture flare = ObjectFixture.of(system, 2, 2)) {
+        try (ObjectFixture flare = ObjectFixture.withShortTimeouts(system, 2, 2)) {
             flare.node(1).putPause = java.time.Duration.ofMillis(20);
             flare.unresponsive.add(new NodeId(1));
             flare.put(BYTES);

@@ -7,11 +7,13 @@ import java.util.Iterator;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.http.javadsl.model.ContentTypes;
 import org.apache.pekko.http.javadsl.model.HttpEntities;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.javadsl.model.StatusCodes;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 
@@ -50,16 +52,23 @@ class SlowResponsesTest {
     void keepsSlowResponseAliveUntilItCompletes() throws Exception {
         HttpResponse started = await(responses.respond(work));
         assertThat(started.status().intValue()).isEqualTo(200);
-        CompletableFuture<String> body = started.entity()
+        CompletionStage<String> body = started.entity()
                 .getDataBytes()
-                .runFold("", (text, bytes) -> text + bytes.utf8String(), SYSTEM)
-                .toCompletableFuture();
-        SYSTEM.scheduler().scheduleOnce(INTERVAL.multipliedBy(5), () -> work.complete(conflict()), SYSTEM.dispatcher());
+                .runFold(
+                        "",
+                        (text, bytes) -> {
+                            if (text.length() >= 3) {
+                                work.complete(conflict());
+                            }
+                            return text + bytes.utf8String();
+                        },
+                        SYSTEM);
         assertThat(await(body)).startsWith("\n\n\n").endsWith(JSON).isEqualToIgnoringWhitespace(JSON);
     }
 
     @Test
     void keepsConnectionAliveBetweenSlowLines() throws Exception {
+        AtomicReference<String> received = new AtomicReference<>("");
         Iterator<Integer> slow = new Iterator<>() {
             private int last;
 
@@ -70,18 +79,14 @@ class SlowResponsesTest {
 
             @Override
             public Integer next() {
-                try {
-                    Thread.sleep(INTERVAL.toMillis() * 5);
-                } catch (InterruptedException e) {
-                    throw new IllegalStateException(e);
-                }
+                Awaitility.await().until(() -> received.get().contains(last == 0 ? " " : "1\n "));
                 return ++last;
             }
         };
         CompletionStage<String> body = JsonLines.of(slow, INTERVAL)
                 .entity()
                 .getDataBytes()
-                .runFold("", (text, bytes) -> text + bytes.utf8String(), SYSTEM);
+                .runFold("", (text, bytes) -> received.accumulateAndGet(bytes.utf8String(), String::concat), SYSTEM);
         assertThat(await(body)).matches(" +1\n +2\n");
     }
 }

@@ -50,9 +50,10 @@ class MetadataActorTest extends MetadataActorFixture {
         for (Outcome outcome : List.of(
                 new Outcome.Accepted(new BucketId(5)), new Outcome.Rejected(Fault.CONFLICT, "no copy is pending"))) {
             CompletableFuture<Object> result =
-                    tell(actor, new Command.CreateBucket(LedgerState.name(1)), Duration.ofMillis(100));
+                    tell(actor, new Command.CreateBucket(LedgerState.name(1)), Duration.ofSeconds(4));
             Proposal first = log.next();
-            Thread.sleep(100);
+            // A command may be proposed only in the first half of its time.
+            Thread.sleep(2_100);
             first.loseAnswer();
             Proposal again = log.next();
             assertThat(again.commands()).containsExactly(first.commands().get(0).with(Envelope.NO_EFFECT));

@@ -263,6 +263,8 @@ class SessionKeeperTest {
         if (next == null) {
             throw new AssertionError("nothing was submitted");
         }
+        // Otherwise, the next tick could reach the actor before the result does.
+        await().pollInterval(Duration.ofMillis(2)).until(() -> next.result.getNumberOfDependents() > 0);
         return next;
     }
 

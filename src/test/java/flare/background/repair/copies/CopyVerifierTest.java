@@ -21,14 +21,13 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 
 class CopyVerifierTest {
 
-    private static final Duration LIMIT = Duration.ofMillis(200);
+    private static final Duration LIMIT = Duration.ofMinutes(1);
     private final Map<NodeId, DataNode> nodes = new HashMap<>();
 
     /** Adds a node that supports only verification. */
@@ -40,7 +39,7 @@ class CopyVerifierTest {
                 }));
     }
 
-    private CopyVerifier verifier(int perNode) {
+    private CopyVerifier verifier(int perNode, Duration limit) {
         DataNodes found = new DataNodes() {
             @Override
             public Optional<DataNode> find(NodeId node) {
@@ -52,7 +51,7 @@ class CopyVerifierTest {
                 return false;
             }
         };
-        return new CopyVerifier(found, node -> node.value() < 9, perNode, LIMIT);
+        return new CopyVerifier(found, node -> node.value() < 9, perNode, limit);
     }
 
     private static ChunkRecord chunk(int ordinal, int... on) {
@@ -85,7 +84,7 @@ class CopyVerifierTest {
         node(9, chunk -> {
             throw new AssertionError("a node that is down was asked");
         });
-        assertThat(verifier(2).verify(List.of(chunk(0, 1, 2, 3, 4, 5, 6, 7, 8, 9))))
+        assertThat(verifier(2, LIMIT).verify(List.of(chunk(0, 1, 2, 3, 4, 5, 6, 7, 8, 9))))
                 .isEqualTo(Map.of(
                         chunk(0).id(),
                         Map.of(
@@ -106,10 +105,10 @@ class CopyVerifierTest {
         AtomicInteger mostOnOne = new AtomicInteger();
         AtomicInteger onAll = new AtomicInteger();
         AtomicInteger mostOnAll = new AtomicInteger();
+        CompletableFuture<Void> replies = new CompletableFuture<>();
         Function<ChunkId, CompletionStage<CopyReceipt>> slow = chunk -> {
             mostOnAll.accumulateAndGet(onAll.incrementAndGet(), Math::max);
-            return new CompletableFuture<CopyReceipt>()
-                    .completeOnTimeout(new CopyReceipt(10, chunk.ordinal()), 5, TimeUnit.MILLISECONDS)
+            return replies.thenCompose(released -> good(chunk))
                     .whenComplete((done, failure) -> onAll.decrementAndGet());
         };
         node(1, chunk -> {
@@ -122,7 +121,9 @@ class CopyVerifierTest {
         for (int i = 0; i < 15; i++) {
             chunks.add(chunk(i, 1, 2, 3));
         }
-        Map<ChunkId, Map<NodeId, Verdict>> verdicts = verifier(2).verify(chunks);
+        var verifying = verifier(2, LIMIT).start(chunks);
+        replies.complete(null);
+        Map<ChunkId, Map<NodeId, Verdict>> verdicts = verifying.join();
         assertThat(verdicts).hasSize(15);
         assertThat(verdicts.values()).allSatisfy(of -> assertThat(of).hasSize(3).containsValue(Verdict.GOOD));
         assertThat(mostOnOne).hasValue(2);
@@ -140,7 +141,7 @@ class CopyVerifierTest {
         for (int i = 0; i < 50; i++) {
             chunks.add(chunk(i, 1));
         }
-        assertThat(verifier(1).verify(chunks).values())
+        assertThat(verifier(1, Duration.ofMillis(200)).verify(chunks).values())
                 .allSatisfy(of -> assertThat(of).containsValue(Verdict.NO_RESPONSE));
         assertThat(asked).hasValue(1);
     }

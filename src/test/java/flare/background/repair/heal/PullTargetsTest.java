@@ -17,9 +17,10 @@ import org.junit.jupiter.api.Test;
 class PullTargetsTest {
 
     private final AtomicInteger pulls = new AtomicInteger();
+    private final CompletableFuture<Void> allPulling = new CompletableFuture<>();
     private final World world = new World(4, 3, call -> {
-        if (call.equals("pull")) {
-            pulls.incrementAndGet();
+        if (call.equals("pull") && pulls.incrementAndGet() == World.SETTINGS.parallel()) {
+            allPulling.complete(null);
         }
     });
 
@@ -30,7 +31,8 @@ class PullTargetsTest {
     @Test
     void aHungTargetIsWaitedForOnlyAsLongAsItIsHealthy() {
         world.put("key", 12, 3, 1, 2);
-        CompletableFuture.delayedExecutor(100, TimeUnit.MILLISECONDS).execute(() -> world.node(3).up = false);
+        var unused = allPulling.thenRunAsync(
+                () -> world.node(3).up = false, CompletableFuture.delayedExecutor(100, TimeUnit.MILLISECONDS));
         long began = System.nanoTime();
         HealWorker heal = world.heal(world.metadata, world.placement());
         World.untilIdle(heal);
