@@ -57,6 +57,7 @@ public final class MetaDirectory implements AutoCloseable {
     private final Path root;
     private final LockFile lock;
     private volatile boolean renamesDurable;
+    private volatile boolean identityRead;
 
     private MetaDirectory(Path root, LockFile lock) {
         this.root = root;
@@ -107,9 +108,12 @@ public final class MetaDirectory implements AutoCloseable {
         }
     }
 
-    /** Returns true if the directory does not belong to a peer yet. */
+    /**
+     * Returns true if the directory does not belong to a peer yet. It stays false once the identity has been read, so that a peer
+     * whose disk is unmounted during its start is not created again without its log and votes.
+     */
     public boolean unidentified() {
-        return Files.notExists(identityFile());
+        return !identityRead && Files.notExists(identityFile());
     }
 
     /** Deletes the Raft groups that a failed import left behind. */
@@ -169,6 +173,7 @@ public final class MetaDirectory implements AutoCloseable {
         rejectUnfinishedImport();
         Optional<Identity> found = readIdentity(root);
         if (found.isPresent()) {
+            identityRead = true;
             check(found.get(), name);
             // Remove the bootstrap marker. If it remained and all other files were lost, this peer could vote again.
             unmarkFounding();
@@ -221,7 +226,7 @@ public final class MetaDirectory implements AutoCloseable {
     }
 
     public void writeIdentity(Identity identity) throws IOException {
-        if (Files.notExists(identityFile())) {
+        if (unidentified()) {
             DurableFiles.sync(raft());
             DurableFiles.sync(root);
             // Ratis created directories after open(). On btrfs they don't inherit synchronous updates (chattr +D).

@@ -7,7 +7,6 @@ import flare.util.io.DiskSet;
 import flare.util.io.IoReason;
 import flare.util.io.MetadataDirsRecord;
 import flare.util.io.SpaceReserve;
-import flare.util.io.Volume;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -30,8 +29,10 @@ public final class MetadataDisks implements DiskSet, AutoCloseable {
 
     private final long startedNanos = System.nanoTime();
     private final DiskSet data;
+    private final Mount.Finder mounts;
     private final List<Path> directories;
     private final Map<Integer, Disk> present = new ConcurrentSkipListMap<>();
+    private final Map<Path, Path> mountPoints = new ConcurrentSkipListMap<>();
     private final Map<Path, String> problems = new ConcurrentSkipListMap<>();
     private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
 
@@ -40,6 +41,11 @@ public final class MetadataDisks implements DiskSet, AutoCloseable {
 
     /** Starts to check the directories. It never creates one, because its file system may not be mounted. */
     public MetadataDisks(DiskSet data, List<Path> metadataDirs, DataSettings settings) {
+        this(data, metadataDirs, settings, Mount::of);
+    }
+
+    MetadataDisks(DiskSet data, List<Path> metadataDirs, DataSettings settings, Mount.Finder mounts) {
+        this.mounts = mounts;
         this.data = data;
         this.directories = Stream.concat(data.directories().stream(), metadataDirs.stream())
                 .toList();
@@ -69,7 +75,22 @@ public final class MetadataDisks implements DiskSet, AutoCloseable {
             report(
                     directory,
                     "was in use, but is empty now. Mount its disk, or wait until Flare accepts it as a new one");
-        } else if (admit(new Disk(index, directory, Volume.of(directory), System.nanoTime(), true))) {
+        } else {
+            try {
+                use(directory, mounts.find(directory), reserve);
+            } catch (IOException e) {
+                report(directory, "cannot be examined: " + IoReason.of(e));
+            }
+        }
+    }
+
+    private void use(Path directory, Mount mount, SpaceReserve reserve) {
+        Path formerPoint = mountPoints.getOrDefault(directory, mount.point());
+        if (!formerPoint.equals(mount.point()) && formerPoint.startsWith(mount.point())) {
+            report(directory, "was on a disk mounted at " + formerPoint + ". Mount the disk or its replacement there");
+        } else if (admit(
+                new Disk(directories.indexOf(directory), directory, mount.volume(), System.nanoTime(), true))) {
+            mountPoints.put(directory, mount.point());
             problems.remove(directory);
             reserve.create();
             listeners.forEach(Runnable::run);

@@ -26,6 +26,8 @@ import org.apache.ratis.thirdparty.io.grpc.StatusRuntimeException;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Write errors in the files that Ratis replaces: the vote and the configuration. */
 @Tag("slow")
@@ -157,16 +159,17 @@ class FailedReplacementTest {
     }
 
     /** To Ratis, a directory that cannot be listed looks like this empty one. */
-    @Test
-    void aUsedDirectoryIsNeverFormatted() throws Exception {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aUsedDirectoryIsNeverFormatted(boolean isUnmounted) throws Exception {
         try (RaftCluster cluster = new RaftCluster(root, 1)) {
             cluster.start("a");
             awaitSessions(cluster);
             cluster.stopAll();
-            Path group = group("a");
+            Path hidden = isUnmounted ? cluster.directory("a") : group("a");
 
-            assertThatThrownBy(() -> startWithout(cluster, group)).isInstanceOf(IOException.class);
-            assertThat(group).doesNotExist();
+            assertThatThrownBy(() -> startWithout(cluster, hidden)).isInstanceOf(IOException.class);
+            assertThat(hidden).doesNotExist();
         }
     }
 

@@ -8,11 +8,13 @@ import flare.config.Settings;
 import flare.testing.ManualDisks;
 import flare.util.io.DiskSet;
 import flare.util.io.MetadataDirsRecord;
+import flare.util.io.Volume;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -56,6 +58,28 @@ class MetadataDisksTest {
                 new MetadataDisks(data, List.of(ssd), Settings.load("").data())) {
             assertThat(disks.problems().toString()).contains("is empty now");
             assertThat(ssd).isEmptyDirectory();
+        }
+    }
+
+    @Test
+    void doesNotReturnToADirectoryOnTheFileSystemUnderItsMountPoint() throws IOException {
+        Path point = root.resolve("ssd");
+        Path listed = Files.createDirectories(point.resolve("flare"));
+        Mount mounted = new Mount(Volume.of(listed), point, false);
+        AtomicReference<Mount> mount = new AtomicReference<>(mounted);
+        Settings settings = Settings.load("flare.data.disk-check-interval = 20ms");
+        try (MetadataDisks disks = new MetadataDisks(
+                ManualDisks.create(root, 2), List.of(listed), settings.data(), directory -> mount.get())) {
+            Files.move(point, root.resolve("unmounted"));
+            mount.set(new Mount("root", root.getRoot(), true));
+            await().until(() -> inUse(disks).isEmpty());
+
+            Files.createDirectories(listed);
+            await().until(() -> disks.problems().toString().contains("mounted at " + point));
+            assertThat(listed).isEmptyDirectory();
+
+            mount.set(mounted);
+            await().until(() -> inUse(disks).contains(listed));
         }
     }
 
