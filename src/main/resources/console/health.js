@@ -17,6 +17,7 @@ export const WORKERS = /** @type {Record<string, string>} */ ({
   'auto-coding': 'Choosing the erasure coding scheme',
   space: 'Calculating space usage',
   upgrade: 'Finishing an upgrade',
+  'upgrade-time': 'Recording the time of an upgrade',
   'change-trim': 'Trimming change logs',
   'history-jobs': 'Restoring, forking and purging',
   'history-trim': 'Removing expired history',

@@ -2,7 +2,6 @@ package flare.admin;
 
 import flare.admin.json.NodeStatus;
 import flare.admin.json.Status;
-import flare.auth.iam.UserService;
 import flare.metadata.ClusterSettings;
 import flare.metadata.ClusterState;
 import flare.metadata.Command;
@@ -30,18 +29,13 @@ import org.jspecify.annotations.Nullable;
 public final class SettingsAdministration {
     private final MetadataReader reader;
     private final ClusterNodes dataNodes;
-    private final UserService users;
     private final Function<ClusterSettings, CompletionStage<?>> awaitInUse;
 
     /** @param awaitInUse completes when this process uses the given settings for uploads, or after a timeout */
     public SettingsAdministration(
-            MetadataReader reader,
-            ClusterNodes dataNodes,
-            UserService users,
-            Function<ClusterSettings, CompletionStage<?>> awaitInUse) {
+            MetadataReader reader, ClusterNodes dataNodes, Function<ClusterSettings, CompletionStage<?>> awaitInUse) {
         this.reader = reader;
         this.dataNodes = dataNodes;
-        this.users = users;
         this.awaitInUse = awaitInUse;
     }
 
@@ -135,18 +129,8 @@ public final class SettingsAdministration {
                                 + ", because these voters are down or do not support it: " + String.join(", ", missing)
                                 + ". Start them with a version that supports it, or remove them");
             }
-            return get().thenCompose(cluster -> recordUpgrade(cluster.featureLevel(), level, sessions.live())
-                    .thenCompose(recorded -> raise(cluster.featureLevel(), level)));
+            return get().thenCompose(cluster -> raise(cluster.featureLevel(), level));
         });
-    }
-
-    /** Another process may have been killed after it opened its session, but before it recorded the time of its upgrade. */
-    private CompletionStage<Void> recordUpgrade(int from, int to, List<Query.SessionInfo> live) {
-        boolean enablesRevocations =
-                from >= FeatureLevel.IDENTITY && from < FeatureLevel.REVOCATIONS && to >= FeatureLevel.REVOCATIONS;
-        long processes =
-                live.stream().map(Query.SessionInfo::process).distinct().count();
-        return enablesRevocations && processes > 1 ? users.recordUpgradeNow() : CompletableFuture.allOf();
     }
 
     /** Raises the feature level one step at a time, because the state machine rejects jumps and downgrades. */

@@ -93,7 +93,7 @@ final class AdminFactory {
                         !settings.node().disks().isEmpty(),
                         servingCheck(opened.metadata(), localReasons, disks)),
                 nodes,
-                new SettingsAdministration(reader, nodes, parts.users(), parts.nodes()::awaitSettings),
+                new SettingsAdministration(reader, nodes, parts.nodes()::awaitSettings),
                 work,
                 new Locations(parts.locator()::page, parts.health()),
                 IdentityAdministration.of(parts.users(), opened.metadata(), settings, InstantSource.system()),

@@ -17,7 +17,9 @@ import flare.auth.iam.SessionIssuer;
 import flare.auth.iam.UserService;
 import flare.auth.oidc.BrowserLogins;
 import flare.auth.oidc.Providers;
+import flare.background.housekeeping.UpgradeTimeWorker;
 import flare.background.repair.Repair;
+import flare.background.worker.BlockingMetadata;
 import flare.config.Settings;
 import flare.data.wire.ConnectedDataNodes;
 import flare.data.wire.DataNodeClients;
@@ -112,8 +114,9 @@ final class ApiRole {
                 local.nodes().keySet(),
                 writes);
         UserService users = new UserService(metadata, settings.object().commitTimeout());
+        RepairFactory repairFactory = new RepairFactory(system, settings, metrics, opened, shutdown);
         if (isUpgrading && state.featureLevel() >= FeatureLevel.IDENTITY) {
-            recordUpgrade(users, writes);
+            recordUpgrade(users, writes, repairFactory);
         }
         if (!opened.raft().isReadOnly()) {
             // Node updates are rejected until these writes commit. Waiting here is faster than a retry.
@@ -127,7 +130,7 @@ final class ApiRole {
         ObjectEnvironment environment = objectsFactory.environment(local, secret, cluster, nodes, heap);
         StreamingObjectService objects = new StreamingObjectService(environment);
         ReplicationFactory replication = new ReplicationFactory(system, settings, metrics, metadata, objects);
-        Repair repair = new RepairFactory(system, settings, metrics, opened, shutdown)
+        Repair repair = repairFactory
                 .withLeaderWorker(replication::createWorker)
                 .start(local, clients, nodes, objects.rewriter(), audit);
         nodes.onFeatureLevel(level -> {
@@ -244,8 +247,12 @@ final class ApiRole {
                         : warnings);
     }
 
-    private void recordUpgrade(UserService users, StartupWrites writes) {
+    private void recordUpgrade(UserService users, StartupWrites writes, RepairFactory repair) {
         users.recordUpgrade(writes);
+        repair.withLeaderWorker(term -> new UpgradeTimeWorker(
+                new BlockingMetadata(opened.metadata(), settings.repair().callTimeout()),
+                () -> opened.metadata().status().voters(),
+                users::recordUpgradeNow));
         if (opened.initial().upgradedByRestore()) {
             CompletionStage<Void> recorded = writes.whenCommitted();
             var clearFlag = new Command.ControlWorker(WorkerCursor.RESTORED_UPGRADE, Command.WorkerAction.RESUME);

@@ -41,7 +41,7 @@ final class RevocationRecords {
         REMOVAL
     }
 
-    /** The first and the last start of a process below the feature level, or 0 if there was none. */
+    /** The first and the last recorded time of the upgrade, or 0 if there was none. */
     private record Upgrade(long firstMillis, long lastMillis) {}
 
     private static final Logger LOG = LoggerFactory.getLogger(RevocationRecords.class);
@@ -146,7 +146,8 @@ final class RevocationRecords {
         if (hasUnrecordedEnd || createdMillis > upgrade.lastMillis()) {
             return upgrade.lastMillis();
         }
-        return createdMillis > upgrade.firstMillis() ? upgrade.firstMillis() : 0;
+        // During a rolling upgrade, an older version may have removed the previous user at any time until then.
+        return createdMillis > upgrade.firstMillis() ? createdMillis : 0;
     }
 
     /** Returns true if the login asks for the name of another person's removed user. */

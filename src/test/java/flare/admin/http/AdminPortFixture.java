@@ -129,11 +129,7 @@ abstract class AdminPortFixture {
                         false,
                         serving),
                 nodes,
-                new SettingsAdministration(
-                        reader,
-                        nodes,
-                        new UserService(reader.metadata(), reader.timeout()),
-                        CompletableFuture::completedStage),
+                new SettingsAdministration(reader, nodes, CompletableFuture::completedStage),
                 work,
                 new Locations(this::locate, () -> List.copyOf(health)),
                 identity,

@@ -228,14 +228,18 @@ class ExternalUsersTest extends ProviderFixture {
         assertFails(people.logInWithToken(older), DENIED, "Request a new token");
     }
 
-    @Test
-    void restartDoesNotReviveATokenOfAUserThatAnOlderVersionRemoved() {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void restartDoesNotReviveATokenOfAUserThatAnOlderVersionRemoved(boolean duringRollingUpgrade) {
+        if (duringRollingUpgrade) {
+            startNewVersion();
+        }
         Providers.Verified older = withGroups("dev");
         await(metadata.submit(
                 new Command.RemoveUser(await(people.logInWithToken(older)).id())));
         startNewVersion();
+        await(people.logInWithToken(withGroups("dev")));
         Providers.Verified newer = withGroups("dev");
-        await(people.logInWithToken(newer));
         startNewVersion();
 
         assertFails(people.logInWithToken(older), DENIED, "Request a new token");

@@ -1,8 +1,10 @@
-package flare.admin;
+package flare.background.housekeeping;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import flare.auth.iam.UserService;
+import flare.background.worker.BlockingMetadata;
+import flare.background.worker.Worker;
 import flare.metadata.ClusterSettings;
 import flare.metadata.Command;
 import flare.metadata.FeatureLevel;
@@ -13,8 +15,8 @@ import flare.metadata.StartupWrites;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
-import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.Test;
@@ -27,23 +29,50 @@ class UpgradeTimeTest {
     private final InMemoryMetadata metadata =
             new InMemoryMetadata(new ClusterSettings(1, 1 << 20, "x"), () -> 0, FeatureLevel.REVOCATIONS - 1);
     private final StartupWrites writes = new StartupWrites();
+    private Set<String> voters = Set.of("api-1", "api-2");
+    private long nowMillis;
+    private final Worker worker = new UpgradeTimeWorker(
+            new BlockingMetadata(metadata, LIMIT),
+            () -> voters,
+            () -> processAt(nowMillis, metadata).recordUpgradeNow());
 
     @Test
-    void finishingCoversAProcessThatWasKilledBeforeItRecordedItsStart() {
-        processAt(1000, metadata).recordUpgrade(writes);
-        await(metadata.submit(new Command.OpenSession(Command.OpenSession.processOf("api-2"), Optional.empty())));
+    void coversAProcessThatWasKilledBeforeItRecordedItsStart() {
+        stepAt(1000);
+        openSession("api-2", FeatureLevel.REVOCATIONS);
+        await(metadata.submit(new Command.RaiseFeatureLevel(FeatureLevel.REVOCATIONS)));
 
-        finishAt(3000);
-        assertThat(storedMillis()).isEqualTo(3000);
-
-        finishAt(4000);
+        assertThat(stepAt(3000)).isInstanceOf(Worker.Step.Done.class);
         assertThat(storedMillis()).isEqualTo(3000);
     }
 
     @Test
-    void finishingKeepsTheTimeOfASingleServer() {
+    void coversAnOlderProcessThatIsNeverUpgraded() {
+        long older = openSession("api-2", FeatureLevel.REVOCATIONS - 1);
+        stepAt(1000);
+        stepAt(2000);
+        assertThat(storedMillis()).isEqualTo(1000);
+
+        await(metadata.submit(new Command.CloseSession(older)));
+        stepAt(3000);
+        assertThat(storedMillis()).isEqualTo(3000);
+    }
+
+    @Test
+    void aNewLeaderCoversItsStoppedPredecessor() {
+        stepAt(3000);
+        assertThat(storedMillis()).isEqualTo(3000);
+    }
+
+    @Test
+    void keepsTheTimeOfASingleServerThatWasKilledBeforeItsUpgrade() {
+        voters = Set.of("api-1");
+        long killed = openSession("api-1", FeatureLevel.REVOCATIONS - 1);
+        openSession("api-1", FeatureLevel.REVOCATIONS);
         processAt(1000, metadata).recordUpgrade(writes);
-        finishAt(3000);
+        stepAt(2000);
+        await(metadata.submit(new Command.CloseSession(killed)));
+        stepAt(3000);
         assertThat(storedMillis()).isEqualTo(1000);
     }
 
@@ -66,11 +95,14 @@ class UpgradeTimeTest {
         assertThat(storedMillis()).isEqualTo(2000);
     }
 
-    private void finishAt(long millis) {
-        MetadataReader reader = new MetadataReader(metadata, LIMIT);
-        ClusterNodes nodes = new ClusterNodes(reader, List::of, (node, state) -> CompletableFuture.allOf(), 0);
-        await(new SettingsAdministration(reader, nodes, processAt(millis, metadata), CompletableFuture::completedStage)
-                .raiseFeatureLevel(FeatureLevel.REVOCATIONS));
+    private long openSession(String peer, int level) {
+        return await(
+                metadata.submit(new Command.OpenSession(Command.OpenSession.processOf(peer), Optional.empty(), level)));
+    }
+
+    private Worker.Step stepAt(long millis) {
+        nowMillis = millis;
+        return worker.step();
     }
 
     private long storedMillis() {
