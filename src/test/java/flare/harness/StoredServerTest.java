@@ -70,6 +70,12 @@ class StoredServerTest {
                 // A first login needs a token that was issued after the upgrade.
                 issuedSeconds = Instant.now().getEpochSecond() + 1;
                 logins(flare, issuedSeconds).createUsers();
+                await().atMost(Duration.ofMinutes(1))
+                        .ignoreExceptionsInstanceOf(IOException.class)
+                        .until(() -> Admin.status(flare.admin())
+                                .path("workers")
+                                .findValuesAsText("name")
+                                .contains("upgrade-time"));
             }
             new GoldenServer(flare.objects()).put("/open/later", "later");
             assertThat(featureLevel(flare))
