@@ -59,7 +59,10 @@ record BackupFactory(Settings settings, Optional<DiskSet> disks, OpenedMetadata 
         thread.execute(schedule::refresh);
         var unused =
                 thread.scheduleWithFixedDelay(schedule::runIfDue, periodMillis, periodMillis, TimeUnit.MILLISECONDS);
-        shutdown.add("metadata backups", thread::shutdownNow);
+        shutdown.add("metadata backups", () -> {
+            thread.shutdownNow();
+            DaemonThreads.stop(thread, "A metadata backup");
+        });
         return schedule;
     }
 

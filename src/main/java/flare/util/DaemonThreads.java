@@ -1,12 +1,17 @@
 package flare.util;
 
+import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.slf4j.LoggerFactory;
 
 /** Creates named daemon threads. Callers share no threads, so a hung disk or connection blocks only its own user. */
 public final class DaemonThreads {
+
+    private static final long STOP_SECONDS = 5;
 
     private DaemonThreads() {}
 
@@ -36,5 +41,22 @@ public final class DaemonThreads {
     /** Returns a new scheduler with one thread. */
     public static ScheduledExecutorService scheduler(String name) {
         return Executors.newSingleThreadScheduledExecutor(named(name));
+    }
+
+    /**
+     * Shuts an executor down, and waits for its tasks, so that they write no files afterward. Gives up with a warning after five
+     * seconds, because a disk may hang.
+     *
+     * @param task the subject of the warning, such as "A metadata backup"
+     */
+    public static void stop(ExecutorService executor, String task) {
+        executor.shutdown();
+        try {
+            if (!executor.awaitTermination(STOP_SECONDS, TimeUnit.SECONDS)) {
+                LoggerFactory.getLogger(DaemonThreads.class).warn("{} is still waiting for the disk", task);
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
     }
 }

@@ -26,7 +26,6 @@ final class CommitRecorder {
 
     private static final Logger LOG = LoggerFactory.getLogger(CommitRecorder.class);
     private static final Duration PERIOD = Duration.ofSeconds(5);
-    private static final Duration STOP_LIMIT = Duration.ofSeconds(5);
 
     private final Identity identity;
     private final LocalDivision division;
@@ -111,13 +110,7 @@ final class CommitRecorder {
             timer.execute(this::write);
         }
         stop();
-        try {
-            if (!timer.awaitTermination(STOP_LIMIT.toMillis(), TimeUnit.MILLISECONDS)) {
-                LOG.warn("A write of {} or {} is still waiting for the disk", inPeer, inDataDir);
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
+        DaemonThreads.stop(timer, "A write of " + inPeer + " or " + inDataDir);
     }
 
     void stop() {

@@ -29,7 +29,6 @@ final class DirectoryWatch implements Closeable {
 
     private static final Logger LOG = LoggerFactory.getLogger(DirectoryWatch.class);
     private static final Duration PERIOD = Duration.ofSeconds(1);
-    private static final Duration STOP_LIMIT = Duration.ofSeconds(5);
 
     private static final String RESCUE =
             "Do not restart this process: it may hold the last copy of the metadata. Move the"
@@ -214,14 +213,7 @@ final class DirectoryWatch implements Closeable {
 
     @Override
     public void close() throws IOException {
-        timer.shutdown();
-        try {
-            if (!timer.awaitTermination(STOP_LIMIT.toMillis(), TimeUnit.MILLISECONDS)) {
-                LOG.warn("A check of the metadata directory {} is still waiting for the disk", directory.root());
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
+        DaemonThreads.stop(timer, "A check of the metadata directory " + directory.root());
         files.close();
     }
 }

@@ -204,5 +204,6 @@ public final class ManagedDisks implements DiskSet, AutoCloseable {
                 })
                 .toArray(CompletableFuture<?>[]::new);
         CompletableFuture.allOf(stopped).join();
+        DaemonThreads.stop(dataDirThread, "A write to flare.data-dir");
     }
 }

@@ -199,5 +199,6 @@ public final class MetadataDisks implements DiskSet, AutoCloseable {
     @Override
     public void close() {
         threads.forEach(ScheduledExecutorService::shutdown);
+        threads.forEach(thread -> DaemonThreads.stop(thread, "A check of flare.metadata-dirs"));
     }
 }

@@ -14,6 +14,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -81,6 +83,23 @@ class MetadataDisksTest {
             mount.set(mounted);
             await().until(() -> inUse(disks).contains(listed));
         }
+    }
+
+    @Test
+    void closeWaitsForARunningCheck() throws Exception {
+        Path listed = root.resolve("ssd");
+        Settings settings = Settings.load("flare.data.disk-check-interval = 20ms");
+        CompletableFuture<Void> started = new CompletableFuture<>();
+        CompletableFuture<Boolean> finished = new CompletableFuture<>();
+        try (MetadataDisks disks = new MetadataDisks(ManualDisks.create(root, 2), List.of(listed), settings.data())) {
+            disks.onChange(() -> {
+                started.complete(null);
+                finished.completeOnTimeout(true, 300, TimeUnit.MILLISECONDS).join();
+            });
+            Files.createDirectory(listed);
+            started.get(1, TimeUnit.MINUTES);
+        }
+        assertThat(finished).isDone();
     }
 
     @ParameterizedTest
