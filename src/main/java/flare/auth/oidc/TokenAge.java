@@ -60,7 +60,9 @@ record TokenAge(long issuedMillis, boolean isEstimated, TokenCutoffs cutoffs) {
                     OidcException.Kind.DENIED,
                     "The token's claim iat does not show a time after " + Instant.ofEpochMilli(cutoffs.sessionMillis())
                             + ", when the user's sessions were ended, the user was removed, or Flare was upgraded."
-                            + " Request a new token");
+                            + (isEstimated
+                                    ? " Request a new token in a day, or configure the provider to send iat"
+                                    : " Request a new token"));
         }
     }
 

@@ -1,13 +1,19 @@
 package flare.background.housekeeping;
 
+import static java.util.Comparator.comparingLong;
+import static java.util.function.BinaryOperator.maxBy;
+import static java.util.stream.Collectors.toMap;
+
 import flare.background.worker.BlockingMetadata;
 import flare.background.worker.Worker;
 import flare.metadata.ClusterState;
 import flare.metadata.FeatureLevel;
 import flare.metadata.Query;
+import flare.metadata.Query.SessionInfo;
 import java.time.Duration;
-import java.util.HashSet;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
@@ -21,7 +27,7 @@ public final class UpgradeTimeWorker implements Worker {
 
     private static final Duration INTERVAL = Duration.ofSeconds(2);
 
-    /** The live processes with an older version, and the voters that have an older version or are down. */
+    /** The live processes with an older version, and the voters that are not known to be upgraded. */
     private record Outdated(Set<String> processes, List<String> voters) {
         static final Outdated NONE = new Outdated(Set.of(), List.of());
     }
@@ -29,6 +35,7 @@ public final class UpgradeTimeWorker implements Worker {
     private final BlockingMetadata metadata;
     private final Supplier<Set<String>> voters;
     private final Supplier<CompletionStage<Void>> recordNow;
+    private final Map<String, SessionInfo> lastSeen = new HashMap<>();
     private Outdated recorded = Outdated.NONE;
     private long done;
 
@@ -61,15 +68,15 @@ public final class UpgradeTimeWorker implements Worker {
     }
 
     private Outdated findOutdated() {
-        List<Query.SessionInfo> live = metadata.read(new Query.ListSessions()).live();
-        Set<String> older = new HashSet<>();
-        Set<String> upgraded = new HashSet<>();
-        for (Query.SessionInfo session : live) {
-            (session.featureLevel() < FeatureLevel.REVOCATIONS ? older : upgraded).add(session.process());
-        }
         // A process that was killed and then upgraded has two live sessions for a while.
-        older.removeAll(upgraded);
-        return new Outdated(older, FeatureLevel.votersWithout(FeatureLevel.REVOCATIONS, voters.get(), live));
+        Map<String, SessionInfo> live = metadata.read(new Query.ListSessions()).live().stream()
+                .collect(toMap(
+                        SessionInfo::process, session -> session, maxBy(comparingLong(SessionInfo::id)), HashMap::new));
+        lastSeen.putAll(live);
+        live.values().removeIf(session -> session.featureLevel() >= FeatureLevel.REVOCATIONS);
+        return new Outdated(
+                live.keySet(),
+                FeatureLevel.votersWithout(FeatureLevel.REVOCATIONS, voters.get(), List.copyOf(lastSeen.values())));
     }
 
     @Override

@@ -59,6 +59,16 @@ class UpgradeTimeTest {
     }
 
     @Test
+    void keepsTheTimeWhenAnUpgradedProcessStops() {
+        long upgraded = openSession("api-2", FeatureLevel.REVOCATIONS);
+        processAt(1000, metadata).recordUpgrade(writes);
+        stepAt(2000);
+        await(metadata.submit(new Command.CloseSession(upgraded)));
+        stepAt(3000);
+        assertThat(storedMillis()).isEqualTo(1000);
+    }
+
+    @Test
     void aNewLeaderCoversItsStoppedPredecessor() {
         stepAt(3000);
         assertThat(storedMillis()).isEqualTo(3000);
