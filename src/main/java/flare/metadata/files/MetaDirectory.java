@@ -66,9 +66,15 @@ public final class MetaDirectory implements AutoCloseable {
 
     /** Creates the directory if necessary and locks it. Throws {@link IOException} if it is in use. */
     public static MetaDirectory open(Path root) throws IOException {
+        return openOnDisk(
+                DurableFiles.createPrivateDirectory(root.toAbsolutePath().normalize()));
+    }
+
+    /** Like {@link #open}, but fails if the parent directory is missing, which means that its disk is not mounted. */
+    public static MetaDirectory openOnDisk(Path root) throws IOException {
         Path absolute = root.toAbsolutePath().normalize();
         // The metadata contains the secret keys of all users.
-        DurableFiles.createPrivateDirectory(absolute);
+        DurableFiles.ensurePrivateDirectory(absolute);
         DurableFiles.ensureDirectory(absolute.resolve("raft"));
         DurableFiles.ensureDirectory(absolute.resolve("state"));
         LockFile lock = LockFile.tryAcquire(absolute.resolve(LOCK))

@@ -67,7 +67,7 @@ public final class PeerStart {
     public RatisNode start(Path metaDir, RaftMembers members, Enrollment enrollment) throws IOException {
         // Ratis would otherwise exit the JVM if another program takes the peer's port.
         ExitUtils.disableSystemExit();
-        MetaDirectory directory = MetaDirectory.open(metaDir);
+        MetaDirectory directory = local.hasDisks() ? MetaDirectory.openOnDisk(metaDir) : MetaDirectory.open(metaDir);
         try {
             directory.reserve(local.hasDisks()).releaseIfNeeded();
             return openUninterruptibly(directory, members, enrollment.of(directory));

@@ -41,9 +41,9 @@ public final class DurableFiles {
      * Creates a directory unless it exists. Fails if the parent is missing, because its disk may have been unmounted.
      * The caller must sync the parent if necessary.
      */
-    public static Path ensureDirectory(Path directory) throws IOException {
+    public static Path ensureDirectory(Path directory, FileAttribute<?>... attributes) throws IOException {
         try {
-            return Files.createDirectory(directory);
+            return Files.createDirectory(directory, attributes);
         } catch (IOException e) {
             if (Files.isDirectory(directory)) {
                 return directory;
@@ -64,10 +64,15 @@ public final class DurableFiles {
         if (parent != null && !Files.isDirectory(parent)) {
             Files.createDirectories(parent);
         }
+        return ensurePrivateDirectory(directory);
+    }
+
+    /** Like {@link #createPrivateDirectory}, but fails if the parent is missing. */
+    public static Path ensurePrivateDirectory(Path directory) throws IOException {
         return directory.getFileSystem().supportedFileAttributeViews().contains("posix")
-                ? Files.createDirectories(
+                ? ensureDirectory(
                         directory, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")))
-                : Files.createDirectories(directory);
+                : ensureDirectory(directory);
     }
 
     /**

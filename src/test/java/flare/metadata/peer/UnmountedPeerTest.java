@@ -93,6 +93,14 @@ class UnmountedPeerTest {
     }
 
     @Test
+    void doesNotCreateTheListedDirectory() {
+        assertThatThrownBy(() ->
+                        MetaDirectory.openOnDisk(root.resolve("flare/meta")).close())
+                .isInstanceOf(NoSuchFileException.class);
+        assertThat(root).isEmptyDirectory();
+    }
+
+    @Test
     void createsNoState() {
         assertThatThrownBy(() -> Store.open(root.resolve("meta/state/generation-1"), new StoreMemory(1 << 20, 1 << 20))
                         .close())
