@@ -11,13 +11,14 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -37,7 +38,7 @@ public final class MetadataDisks implements DiskSet, AutoCloseable {
     private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
 
     /** One thread per directory, because its disk may hang. */
-    private final List<ScheduledExecutorService> threads = new ArrayList<>();
+    private final ScheduledExecutorService threads;
 
     /** Starts to check the directories. It never creates one, because its file system may not be mounted. */
     public MetadataDisks(DiskSet data, List<Path> metadataDirs, DataSettings settings) {
@@ -47,17 +48,20 @@ public final class MetadataDisks implements DiskSet, AutoCloseable {
     MetadataDisks(DiskSet data, List<Path> metadataDirs, DataSettings settings, Mount.Finder mounts) {
         this.mounts = mounts;
         this.data = data;
+        this.threads = Executors.newScheduledThreadPool(metadataDirs.size(), DaemonThreads.named("metadata-dir"));
         this.directories = Stream.concat(data.directories().stream(), metadataDirs.stream())
                 .toList();
         DaemonThreads.start("metadata-dir", this::warnOfUnlisted);
         long period = settings.diskCheckInterval().toNanos();
         for (Path directory : metadataDirs) {
-            ScheduledExecutorService thread = DaemonThreads.scheduler("metadata-dir");
-            threads.add(thread);
             SpaceReserve reserve = new SpaceReserve(directory);
-            Runnable check = () -> check(directory, reserve);
-            DiskStartup.await(thread.submit(check)::isDone, settings.diskCheckTimeout());
-            var unused = thread.scheduleWithFixedDelay(check, period, period, TimeUnit.NANOSECONDS);
+            AtomicBoolean checked = new AtomicBoolean();
+            Runnable check = () -> {
+                check(directory, reserve);
+                checked.set(true);
+            };
+            var unused = threads.scheduleWithFixedDelay(check, 0, period, TimeUnit.NANOSECONDS);
+            DiskStartup.await(checked::get, settings.diskCheckTimeout());
         }
     }
 
@@ -87,7 +91,10 @@ public final class MetadataDisks implements DiskSet, AutoCloseable {
     private void use(Path directory, Mount mount, SpaceReserve reserve) {
         Path formerPoint = mountPoints.getOrDefault(directory, mount.point());
         if (!formerPoint.equals(mount.point()) && formerPoint.startsWith(mount.point())) {
-            report(directory, "was on a disk mounted at " + formerPoint + ". Mount the disk or its replacement there");
+            report(
+                    directory,
+                    "was on a disk mounted at " + formerPoint
+                            + ". Mount the disk or its replacement there, or restart the server if the mount point has changed");
         } else if (admit(
                 new Disk(directories.indexOf(directory), directory, mount.volume(), System.nanoTime(), true))) {
             mountPoints.put(directory, mount.point());
@@ -198,7 +205,6 @@ public final class MetadataDisks implements DiskSet, AutoCloseable {
 
     @Override
     public void close() {
-        threads.forEach(ScheduledExecutorService::shutdown);
-        threads.forEach(thread -> DaemonThreads.stop(thread, "A check of flare.metadata-dirs"));
+        DaemonThreads.stop(threads, "A check of flare.metadata-dirs");
     }
 }

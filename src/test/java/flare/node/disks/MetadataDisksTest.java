@@ -14,6 +14,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
@@ -71,7 +72,10 @@ class MetadataDisksTest {
         AtomicReference<Mount> mount = new AtomicReference<>(mounted);
         Settings settings = Settings.load("flare.data.disk-check-interval = 20ms");
         try (MetadataDisks disks = new MetadataDisks(
-                ManualDisks.create(root, 2), List.of(listed), settings.data(), directory -> mount.get())) {
+                ManualDisks.create(root, 2),
+                List.of(listed),
+                settings.data(),
+                directory -> Objects.requireNonNull(mount.get()))) {
             Files.move(point, root.resolve("unmounted"));
             mount.set(new Mount("root", root.getRoot(), true));
             await().until(() -> inUse(disks).isEmpty());
