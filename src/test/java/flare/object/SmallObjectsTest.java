@@ -129,6 +129,7 @@ class SmallObjectsTest extends ReadFixture {
 
     @Test
     void nothingIsCommittedBeforeItIsDurable() {
+        settings = ObjectFixture.shortTimeouts();
         ObjectFixture flare = cluster(1, 1);
         CompletableFuture<Void> durable = new CompletableFuture<>();
         flare.node(1).durable = durable;

@@ -307,7 +307,7 @@ class WriteFaultsTest {
 
     @Test
     void nothingIsCommittedBeforeEveryChunkIsDurableOnAQuorum() {
-        try (ObjectFixture flare = ObjectFixture.of(system, 3, 3)) {
+        try (ObjectFixture flare = ObjectFixture.withShortTimeouts(system, 3, 3)) {
             byte[] bytes = randomBytes(5, 2 * CHUNK_BYTES);
             CompletableFuture<Void> durable = new CompletableFuture<>();
             flare.nodes.subList(0, 2).forEach(node -> node.durable = durable);
@@ -324,7 +324,7 @@ class WriteFaultsTest {
 
     @Test
     void uploadMemoryStaysBoundedWhileCopyLags() {
-        try (ObjectFixture flare = ObjectFixture.of(system, 2, 2)) {
+        try (ObjectFixture flare = ObjectFixture.withShortTimeouts(system, 2, 2)) {
             CompletableFuture<Done> none = new CompletableFuture<>();
             flare.nodes.forEach(node -> node.stallPutAt = CHUNK_BYTES / 2);
             java.util.concurrent.atomic.AtomicLong taken = new java.util.concurrent.atomic.AtomicLong();

@@ -79,7 +79,7 @@ class SlowResponsesTest {
 
             @Override
             public Integer next() {
-                Awaitility.await().until(() -> received.get().contains(last == 0 ? " " : "1\n "));
+                Awaitility.await().until(() -> String.valueOf(received.get()).contains(last == 0 ? " " : "1\n "));
                 return ++last;
             }
         };

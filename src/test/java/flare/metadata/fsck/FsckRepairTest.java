@@ -255,7 +255,7 @@ class FsckRepairTest {
     @EnumSource(names = {"EXTENTS", "BLOB", "CHUNK"})
     void commandsStillWorkAfterLostRowsAreRepaired(Family family) throws Exception {
         try (Replica replica = new Replica(directory.resolve("replica"))) {
-            for (long seed = 1; seed <= 5 * TRIES; seed++) {
+            for (long seed = 1; seed <= 5L * TRIES; seed++) {
                 replica.clear();
                 ModelState model = new ModelState();
                 RandomCommands commands = new RandomCommands(new Random(seed), model);
