@@ -43,7 +43,7 @@ DOCUMENTED = [
     Difference("Aborting an unknown upload", "AbortMultipartUpload", "^204", "NoSuchUpload"),
     Difference("Copying a missing key onto itself", "CopyObject", "NoSuchKey", "InvalidRequest"),
     Difference("PutBucketTagging", "PutBucketTagging", "^200$", "^204$"),
-    Difference("PutObjectTagging with Signature Version 2", "PutObjectTagging", "SignatureDoesNotMatch", ""),
+    Difference("Changing object tags with Signature Version 2", "(Put|Delete)ObjectTagging", "SignatureDoesNotMatch", ""),
     Difference("A preflight from an origin that is not allowed", "Preflight", r"^204 \|$", r"^40. \w+ \|$"),
     Difference("Reading back", "GetEmptyPolicy", "^200", "NoSuchBucketPolicy"),
     Difference("Reading back", "GetExclusions", "^200 true", "^200$"),
