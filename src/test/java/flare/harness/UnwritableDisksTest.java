@@ -158,7 +158,6 @@ class UnwritableDisksTest {
     }
 
     @Test
-    @Tag("full")
     void readOnlyDisksServeTheLastShardsAndReturnToService() throws Exception {
         List<Path> disks = IntStream.range(0, 6)
                 .mapToObj(number -> mount("d" + number, 256).mountPoint())
@@ -188,7 +187,6 @@ class UnwritableDisksTest {
     }
 
     @Test
-    @Tag("full")
     void startsAndDeletesWithoutFreeInodes() throws Exception {
         LoopImage image = mount("disk", 256, "-N", "3000");
         ServerProcess server = create(List.of(image.mountPoint().resolve("data")));
