@@ -146,7 +146,7 @@ final class RevocationRecords {
         if (hasUnrecordedEnd || createdMillis > upgrade.lastMillis()) {
             return upgrade.lastMillis();
         }
-        // During a rolling upgrade, an older version may have removed the previous user at any time until then.
+        // An older node may have removed an earlier user of this person at any time before this one was created.
         return createdMillis > upgrade.firstMillis() ? createdMillis : 0;
     }
 
