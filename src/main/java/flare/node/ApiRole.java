@@ -251,6 +251,7 @@ final class ApiRole {
         users.recordUpgrade(writes);
         repair.withLeaderWorker(term -> new UpgradeTimeWorker(
                 new BlockingMetadata(opened.metadata(), settings.repair().callTimeout()),
+                term,
                 () -> opened.metadata().status().voters(),
                 users::recordUpgradeNow));
         if (opened.initial().upgradedByRestore()) {

@@ -31,10 +31,7 @@ class UpgradeTimeTest {
     private final StartupWrites writes = new StartupWrites();
     private Set<String> voters = Set.of("api-1", "api-2");
     private long nowMillis;
-    private final Worker worker = new UpgradeTimeWorker(
-            new BlockingMetadata(metadata, LIMIT),
-            () -> voters,
-            () -> processAt(nowMillis, metadata).recordUpgradeNow());
+    private Worker worker = workerOfNewLeader();
 
     @Test
     void coversAProcessThatWasKilledBeforeItRecordedItsStart() {
@@ -75,6 +72,22 @@ class UpgradeTimeTest {
     }
 
     @Test
+    void aNewLeaderCoversARemovalThatItsPredecessorMissed() {
+        long older = openSession("api-2", FeatureLevel.REVOCATIONS - 1);
+        stepAt(1000);
+        await(metadata.submit(new Command.CloseSession(older)));
+        voters = Set.of("api-1");
+
+        worker = workerOfNewLeader();
+        stepAt(3000);
+        assertThat(storedMillis()).isEqualTo(3000);
+
+        worker = workerOfNewLeader();
+        stepAt(5000);
+        assertThat(storedMillis()).isEqualTo(3000);
+    }
+
+    @Test
     void keepsTheTimeOfASingleServerThatWasKilledBeforeItsUpgrade() {
         voters = Set.of("api-1");
         long killed = openSession("api-1", FeatureLevel.REVOCATIONS - 1);
@@ -103,6 +116,14 @@ class UpgradeTimeTest {
 
         later.confirmUpgrade(writes);
         assertThat(storedMillis()).isEqualTo(2000);
+    }
+
+    private Worker workerOfNewLeader() {
+        return new UpgradeTimeWorker(
+                new BlockingMetadata(metadata, LIMIT),
+                metadata.status().term(),
+                () -> voters,
+                () -> processAt(nowMillis, metadata).recordUpgradeNow());
     }
 
     private long openSession(String peer, int level) {
