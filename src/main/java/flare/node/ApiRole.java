@@ -107,12 +107,12 @@ final class ApiRole {
         boolean isUpgrading = opened.initial().isUpgrading();
         Optional<RootAccount> root = Secrets.root(settings.s3());
         StartupWrites writes = opened.startupWrites();
-        boolean credentialsMissing = RootCredentialsFlag.recordOrDetectMissing(
+        boolean credentialsMissing = shutdown.runInterruptibly(() -> RootCredentialsFlag.recordOrDetectMissing(
                 opened.initial().hadRootCredentials(),
                 settings,
                 metadata,
                 local.nodes().keySet(),
-                writes);
+                writes));
         UserService users = new UserService(metadata, settings.object().commitTimeout());
         RepairFactory repairFactory = new RepairFactory(system, settings, metrics, opened, shutdown);
         if (isUpgrading && state.featureLevel() >= FeatureLevel.IDENTITY) {

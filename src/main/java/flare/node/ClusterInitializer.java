@@ -9,14 +9,10 @@ import flare.metadata.FeatureLevel;
 import flare.metadata.Metadata;
 import flare.metadata.Query;
 import flare.metadata.WorkerCursor;
-import flare.model.Fault;
-import flare.model.FlareException;
 import flare.model.layout.CodingChoice;
 import flare.node.process.Await;
 import java.time.Duration;
-import java.util.Optional;
 import java.util.UUID;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -54,20 +50,19 @@ final class ClusterInitializer {
     }
 
     private static final Logger LOG = LoggerFactory.getLogger(ClusterInitializer.class);
-    private static final Duration LOG_INTERVAL = Duration.ofSeconds(30);
-    private static final Duration RETRY_PAUSE = Duration.ofMillis(100);
+    private static final Duration READ_LIMIT = Duration.ofSeconds(60);
 
     private final Metadata metadata;
     private final Settings settings;
     private final boolean usesDisks;
-    private final Supplier<String> step;
+    private final StartupRequests requests;
 
     /** @param step supplies the current startup step for log messages */
     ClusterInitializer(Metadata metadata, Settings settings, boolean usesDisks, Supplier<String> step) {
         this.metadata = metadata;
         this.settings = settings;
         this.usesDisks = usesDisks;
-        this.step = step;
+        this.requests = new StartupRequests("Initializing the cluster", step);
     }
 
     /**
@@ -84,19 +79,19 @@ final class ClusterInitializer {
                 settings.object().chunkSize().toInt(),
                 settings.placement().strategy().spelling());
         if (!coding.isOff()) {
-            retry(() -> markIfNew(WorkerCursor.INITIAL_CODING));
+            requests.retry(() -> markIfNew(WorkerCursor.INITIAL_CODING));
         }
         // Also check the object count, because older versions store objects without clearing NEW_STORE.
         boolean incomplete = usesDisks
-                && retry(() -> markIfNew(WorkerCursor.NEW_STORE))
-                && retry(() -> metadata.read(new Query.GetCounts())).objects() == 0;
+                && requests.retry(() -> markIfNew(WorkerCursor.NEW_STORE))
+                && requests.retry(() -> metadata.read(new Query.GetCounts())).objects() == 0;
         boolean restored = usesDisks && isFlagSet(WorkerCursor.RESTORED_STORE);
         boolean backsUpByDefault =
-                settings.node().hasSeveralDisks() && retry(() -> markIfNew(WorkerCursor.DEFAULT_BACKUPS));
+                settings.node().hasSeveralDisks() && requests.retry(() -> markIfNew(WorkerCursor.DEFAULT_BACKUPS));
         boolean createdForMinio = settings.s3().minioCompatible() == MinioBehavior.Choice.AUTO
-                && retry(() -> markIfNew(WorkerCursor.MINIO_STORE));
+                && requests.retry(() -> markIfNew(WorkerCursor.MINIO_STORE));
         UUID proposed = UUID.randomUUID();
-        ClusterState state = retry(() -> metadata.submit(new Command.InitCluster(proposed, seed)));
+        ClusterState state = requests.retry(() -> metadata.submit(new Command.InitCluster(proposed, seed)));
         warnIfCopiesAreIgnored(state.settings().wantedCopies());
         return new Result(
                 state,
@@ -107,6 +102,15 @@ final class ClusterInitializer {
                 createdForMinio,
                 isFlagSet(RootCredentialsFlag.NAME),
                 isFlagSet(WorkerCursor.RESTORED_UPGRADE));
+    }
+
+    /** Returns false if the level is lower or cannot be read at the moment, for example during an election. */
+    static boolean hasSupportedLevel(Metadata metadata) {
+        CompletionStage<Boolean> reached = metadata.read(new Query.GetCluster())
+                .thenApply(cluster -> cluster.filter(state -> state.featureLevel() < FeatureLevel.SUPPORTED)
+                        .isEmpty());
+        return Await.started("Reading the cluster state", StartupRequests.unlessUnavailable(reached), READ_LIMIT)
+                .orElse(false);
     }
 
     private void warnIfCopiesAreIgnored(int copies) {
@@ -123,7 +127,7 @@ final class ClusterInitializer {
 
     /** The read is linearizable, because a peer that is still catching up would miss the flag. */
     private boolean isFlagSet(String flag) {
-        return retry(() -> metadata.read(new Query.GetWorker(flag))).paused();
+        return requests.retry(() -> metadata.read(new Query.GetWorker(flag))).paused();
     }
 
     /** Sets a flag if the cluster does not exist yet. Returns true if the flag is set, also from an earlier start. */
@@ -133,33 +137,5 @@ final class ClusterInitializer {
                         ? metadata.read(new Query.GetWorker(flag)).thenApply(state -> state.paused())
                         : metadata.submit(new Command.ControlWorker(flag, Command.WorkerAction.PAUSE))
                                 .thenApply(done -> true));
-    }
-
-    /** Retries a request for as long as it fails with UNAVAILABLE, for example during an election. */
-    private <R> R retry(Supplier<CompletionStage<R>> request) {
-        long warnAtNanos = System.nanoTime() + LOG_INTERVAL.toNanos();
-        while (true) {
-            Optional<R> result = await(request.get()
-                    .thenApply(Optional::of)
-                    .exceptionallyCompose(failure -> FlareException.unwrap(failure) instanceof FlareException error
-                                    && error.fault() == Fault.UNAVAILABLE
-                            ? CompletableFuture.completedStage(Optional.empty())
-                            : CompletableFuture.failedStage(failure)));
-            if (result.isPresent()) {
-                return result.get();
-            }
-            if (System.nanoTime() - warnAtNanos > 0) {
-                LOG.warn("Still starting: this process {}", step.get());
-                warnAtNanos = System.nanoTime() + LOG_INTERVAL.toNanos();
-            }
-            Await.pause(RETRY_PAUSE);
-        }
-    }
-
-    private <R> R await(CompletionStage<R> result) {
-        while (!Await.done("Initializing the cluster", result, LOG_INTERVAL)) {
-            LOG.warn("Still starting: this process {}", step.get());
-        }
-        return Await.started("Initializing the cluster", result, LOG_INTERVAL);
     }
 }

@@ -4,8 +4,6 @@ import flare.metadata.Metadata;
 import flare.metadata.Query;
 import flare.model.AddressBlock;
 import flare.model.user.UserInfo;
-import flare.node.process.Await;
-import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
@@ -18,7 +16,8 @@ import java.util.UUID;
  */
 record CredentialTraces(Metadata metadata, Set<UUID> ownNodes) {
 
-    private static final Duration READ_LIMIT = Duration.ofSeconds(60);
+    private static final StartupRequests REQUESTS =
+            new StartupRequests("Reading the metadata", () -> "is waiting until it can read the metadata");
     private static final int PAGE_ROWS = 1000;
 
     /** Must run before the data nodes register their current addresses. */
@@ -71,7 +70,8 @@ record CredentialTraces(Metadata metadata, Set<UUID> ownNodes) {
                 && user.trustRules().isEmpty();
     }
 
+    /** The read is linearizable, because a retry may reach a peer that is still catching up. */
     private <T> T read(Query<T> query) {
-        return Await.started("Reading the metadata", metadata.readStale(query), READ_LIMIT);
+        return REQUESTS.retry(() -> metadata.read(query));
     }
 }

@@ -3,17 +3,14 @@ package flare.node;
 import flare.StartFailedException;
 import flare.config.Settings;
 import flare.metadata.ClusterState;
-import flare.metadata.FeatureLevel;
 import flare.metadata.Metadata;
 import flare.metadata.MeteredMetadata;
-import flare.metadata.Query;
 import flare.metadata.RaftStatus;
 import flare.metadata.StartupWrites;
 import flare.metadata.peer.RaftMetadata;
 import flare.metadata.peer.RaftSupervisor;
 import flare.metadata.peer.RetiredDirectories;
 import flare.node.disks.MetadataDisks;
-import flare.node.process.Await;
 import flare.node.process.ListenPort;
 import flare.node.process.ShutdownStack;
 import flare.telemetry.Metrics;
@@ -46,7 +43,6 @@ import org.slf4j.LoggerFactory;
 final class OpenedMetadata {
 
     private static final Logger LOG = LoggerFactory.getLogger(OpenedMetadata.class);
-    private static final Duration START_LIMIT = Duration.ofSeconds(60);
     private static final Duration RESERVE_PERIOD = Duration.ofSeconds(1);
 
     private final ActorSystem<?> system;
@@ -139,9 +135,7 @@ final class OpenedMetadata {
     boolean hasInitialLevel() {
         return !initial().isFirstStart()
                 || !settings.raft().peers().isEmpty()
-                || Await.started("Reading the cluster state", metadata().read(new Query.GetCluster()), START_LIMIT)
-                        .filter(state -> state.featureLevel() < FeatureLevel.SUPPORTED)
-                        .isEmpty();
+                || ClusterInitializer.hasSupportedLevel(metadata());
     }
 
     /**
