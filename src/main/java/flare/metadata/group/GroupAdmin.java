@@ -4,12 +4,12 @@ import flare.metadata.RaftChange;
 import flare.metadata.RaftChange.Transfer;
 import flare.metadata.RaftPeerView;
 import flare.metadata.RaftPeers;
+import flare.metadata.Unavailable;
 import flare.util.DaemonThreads;
 import java.io.Closeable;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -42,29 +42,33 @@ public final class GroupAdmin implements RaftPeers, Closeable {
 
     @Override
     public CompletionStage<List<RaftPeerView>> list() {
-        return CompletableFuture.supplyAsync(() -> client.withLocations(client.fetchView()), threads);
+        return supplyAsync(() -> client.withLocations(client.fetchView()));
     }
 
     @Override
     public CompletionStage<Void> change(RaftChange change) {
-        return CompletableFuture.runAsync(() -> changes.run(change), threads);
+        return runAsync(() -> changes.run(change));
     }
 
     <T> CompletionStage<T> supplyAsync(Supplier<T> blocking) {
-        return CompletableFuture.supplyAsync(blocking, threads);
+        return Unavailable.supplyUnlessStopped(blocking, threads);
+    }
+
+    private CompletionStage<Void> runAsync(Runnable blocking) {
+        return supplyAsync(() -> {
+                    blocking.run();
+                    return true;
+                })
+                .thenAccept(done -> {});
     }
 
     CompletionStage<Void> transferAwayFrom(RaftPeerId peer) {
-        return CompletableFuture.runAsync(
-                () -> {
-                    GroupView view = client.fetchView();
-                    if (view.leader()
-                            .filter(leader -> leader.getId().equals(peer))
-                            .isPresent()) {
-                        changes.transfer(view, new Transfer(Optional.empty()));
-                    }
-                },
-                threads);
+        return runAsync(() -> {
+            GroupView view = client.fetchView();
+            if (view.leader().filter(leader -> leader.getId().equals(peer)).isPresent()) {
+                changes.transfer(view, new Transfer(Optional.empty()));
+            }
+        });
     }
 
     @Override

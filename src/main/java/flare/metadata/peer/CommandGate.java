@@ -26,6 +26,8 @@ final class CommandGate {
     /** The cluster's last known feature level, which never decreases. */
     private volatile int featureLevel = 1;
 
+    private volatile boolean stopped;
+
     CommandGate(Peers peers, LogDiskReserve diskReserve, ActorRef<MetadataActor.Message> commands) {
         this.peers = peers;
         this.diskReserve = diskReserve;
@@ -49,7 +51,17 @@ final class CommandGate {
         } catch (FlareException e) {
             return CompletableFuture.failedFuture(e);
         }
+        // Checked after the send, because a message that follows Stop gets no response.
+        if (stopped) {
+            result.completeExceptionally(Unavailable.stopped());
+        }
         return typed(mustBeDurable ? acknowledged(result) : result);
+    }
+
+    /** Fails all unfinished and all later commands. An unfinished command may still be committed. */
+    void stop() {
+        stopped = true;
+        commands.tell(new MetadataActor.Stop());
     }
 
     /** Fails a committed command if metadata files were lost while it was in flight. Other failures pass unchanged. */

@@ -22,6 +22,7 @@ final class LinearizableReads {
 
     private final Peers peers;
     private final ActorRef<ReadActor.Message<OpenPeer>> confirmations;
+    private volatile boolean stopped;
 
     LinearizableReads(ActorSystem<?> system, String actorName, Peers peers, Duration timeout) {
         this.peers = peers;
@@ -54,7 +55,8 @@ final class LinearizableReads {
     CompletionStage<OpenPeer> confirm() {
         CompletableFuture<OpenPeer> confirmed = new CompletableFuture<>();
         confirmations.tell(new ReadActor.Confirm<>(confirmed));
-        return confirmed;
+        // Checked after the send, because a message that follows Stop gets no response.
+        return stopped ? CompletableFuture.failedFuture(Unavailable.stopped()) : confirmed;
     }
 
     private <R> CompletionStage<R> moveOnFailure(
@@ -70,6 +72,7 @@ final class LinearizableReads {
     }
 
     void stop() {
+        stopped = true;
         confirmations.tell(new ReadActor.Stop<>());
     }
 }

@@ -2,6 +2,7 @@ package flare.metadata.peer;
 
 import flare.metadata.FsckReport;
 import flare.metadata.Referent;
+import flare.metadata.Unavailable;
 import flare.metadata.backup.BackupSource;
 import flare.model.ChunkId;
 import flare.model.Fault;
@@ -57,7 +58,7 @@ final class MetadataScans implements Closeable {
             return CompletableFuture.failedFuture(
                     new FlareException(Fault.SLOW_DOWN, "A metadata check is already running. Wait for it to finish."));
         }
-        return CompletableFuture.supplyAsync(walk, peers.serving().readers())
+        return Unavailable.supplyUnlessStopped(walk, peers.serving().readers())
                 .whenComplete((result, failure) -> checking.set(false));
     }
 
@@ -69,7 +70,7 @@ final class MetadataScans implements Closeable {
         // The confirmed peer's state contains everything that was committed before the call.
         return reads.confirm()
                 .thenCompose(peer ->
-                        CompletableFuture.supplyAsync(() -> exports.begin(() -> runExport(peer)), peer.readers()));
+                        Unavailable.supplyUnlessStopped(() -> exports.begin(() -> runExport(peer)), peer.readers()));
     }
 
     private BackupSource runExport(OpenPeer peer) {

@@ -106,7 +106,6 @@ public final class RaftMetadata implements Metadata, AutoCloseable {
     private final boolean founder;
     private final StoreMemory.SharedCache cache;
     private final LiveSession session;
-    private final ActorRef<MetadataActor.Message> commands;
     private final LinearizableReads reads;
     private final ActorRef<SessionKeeper.Message> keeper;
     private final CommandGate gate;
@@ -126,7 +125,7 @@ public final class RaftMetadata implements Metadata, AutoCloseable {
         this.cache = cache;
         this.session = new LiveSession(peers::appliedIndex);
         String suffix = "-" + INSTANCES.incrementAndGet();
-        this.commands = system.systemActorOf(
+        ActorRef<MetadataActor.Message> commands = system.systemActorOf(
                 MetadataActor.create(options.raft, MetadataActor.PIPELINE_THRESHOLD, peers, session::idOrZero),
                 "metadata" + suffix,
                 Props.empty());
@@ -362,7 +361,7 @@ public final class RaftMetadata implements Metadata, AutoCloseable {
     void abandon() throws IOException {
         keeper.tell(new SessionKeeper.Stop());
         scans.close();
-        commands.tell(new MetadataActor.Stop());
+        gate.stop();
         reads.stop();
         try (cache) {
             peers.close();

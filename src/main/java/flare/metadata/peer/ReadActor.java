@@ -121,7 +121,7 @@ final class ReadActor<P> extends AbstractBehavior<ReadActor.Message<P>> {
     private Behavior<Message<P>> onStop() {
         List<Waiting<P>> all = new ArrayList<>(confirming);
         all.addAll(waiting);
-        fail(all, Unavailable.because("The metadata service is stopped"));
+        fail(all, Unavailable.stopped());
         return Behaviors.stopped();
     }
 

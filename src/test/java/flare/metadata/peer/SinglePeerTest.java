@@ -4,12 +4,14 @@ import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assertions.assertAll;
 
 import flare.metadata.ChangeSignal;
 import flare.metadata.Command;
 import flare.metadata.Query;
 import flare.metadata.RaftStatus;
 import flare.model.BucketId;
+import flare.model.Fault;
 import flare.model.FlareException;
 import flare.util.io.DurableFiles;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
@@ -23,6 +25,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -58,6 +61,30 @@ public class SinglePeerTest {
         RaftMetadata again = startReady();
         assertThat(find(again, 1)).contains(1L);
         assertThat(create(again, 2).get(10, SECONDS)).isEqualTo(new BucketId(2));
+    }
+
+    /** A caller may still hold the instance when a disk fault suspends it. */
+    @Test
+    void callsAfterTheStopFailAsUnavailable() throws Exception {
+        RaftMetadata metadata = startReady();
+        cluster.stop(PEER);
+
+        assertAll(
+                () -> assertUnavailable(create(metadata, 1)),
+                () -> assertUnavailable(metadata.read(new Query.ListNodes())),
+                () -> assertUnavailable(metadata.readStale(new Query.ListNodes())),
+                () -> assertUnavailable(metadata.peers().list()),
+                () -> assertUnavailable(metadata.export()),
+                () -> assertUnavailable(metadata.fsck()),
+                // The rejected check must not count as running.
+                () -> assertUnavailable(metadata.fsck()));
+    }
+
+    private static void assertUnavailable(CompletionStage<?> call) {
+        assertThatThrownBy(() -> call.toCompletableFuture().get(10, SECONDS))
+                .cause()
+                .isInstanceOfSatisfying(
+                        FlareException.class, e -> assertThat(e.fault()).isEqualTo(Fault.UNAVAILABLE));
     }
 
     @Test
