@@ -115,7 +115,7 @@ final class ApiRole {
                 writes));
         UserService users = new UserService(metadata, settings.object().commitTimeout());
         RepairFactory repairFactory = new RepairFactory(system, settings, metrics, opened, shutdown);
-        if (isUpgrading && state.featureLevel() >= FeatureLevel.IDENTITY) {
+        if ((isUpgrading || isUpgradeTimePending()) && state.featureLevel() >= FeatureLevel.IDENTITY) {
             recordUpgrade(users, writes, repairFactory);
         }
         if (!opened.raft().isReadOnly()) {
@@ -245,6 +245,11 @@ final class ApiRole {
                 isUpgrading && root.isEmpty() && !credentialsMissing
                         ? List.of(RootCredentialsFlag.UPGRADE_WARNING)
                         : warnings);
+    }
+
+    private boolean isUpgradeTimePending() {
+        return shutdown.runInterruptibly(
+                () -> StartupRequests.READS.retry(() -> UpgradeTimeWorker.isPending(opened.metadata())));
     }
 
     private void recordUpgrade(UserService users, StartupWrites writes, RepairFactory repair) {

@@ -16,8 +16,6 @@ import java.util.UUID;
  */
 record CredentialTraces(Metadata metadata, Set<UUID> ownNodes) {
 
-    private static final StartupRequests REQUESTS =
-            new StartupRequests("Reading the metadata", () -> "is waiting until it can read the metadata");
     private static final int PAGE_ROWS = 1000;
 
     /** Must run before the data nodes register their current addresses. */
@@ -72,6 +70,6 @@ record CredentialTraces(Metadata metadata, Set<UUID> ownNodes) {
 
     /** The read is linearizable, because a retry may reach a peer that is still catching up. */
     private <T> T read(Query<T> query) {
-        return REQUESTS.retry(() -> metadata.read(query));
+        return StartupRequests.READS.retry(() -> metadata.read(query));
     }
 }

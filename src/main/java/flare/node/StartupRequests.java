@@ -19,6 +19,9 @@ import org.slf4j.LoggerFactory;
  */
 record StartupRequests(String action, Supplier<String> step) {
 
+    static final StartupRequests READS =
+            new StartupRequests("Reading the metadata", () -> "is waiting until it can read the metadata");
+
     private static final Logger LOG = LoggerFactory.getLogger(StartupRequests.class);
     private static final Duration LOG_INTERVAL = Duration.ofSeconds(30);
     private static final Duration RETRY_PAUSE = Duration.ofMillis(100);

@@ -9,6 +9,7 @@ import flare.background.worker.Worker;
 import flare.metadata.ClusterState;
 import flare.metadata.Command;
 import flare.metadata.FeatureLevel;
+import flare.metadata.Metadata;
 import flare.metadata.Query;
 import flare.metadata.Query.SessionInfo;
 import flare.metadata.WorkerCursor;
@@ -32,6 +33,7 @@ import java.util.function.Supplier;
  */
 public final class UpgradeTimeWorker implements Worker {
 
+    private static final String NAME = "upgrade-time";
     private static final Duration INTERVAL = Duration.ofSeconds(2);
 
     private final BlockingMetadata metadata;
@@ -53,9 +55,15 @@ public final class UpgradeTimeWorker implements Worker {
         this.recordNow = recordNow;
     }
 
+    /** Returns true if the stop of an older process is not recorded yet, which is possible even after the upgrade has finished. */
+    public static CompletionStage<Boolean> isPending(Metadata metadata) {
+        return metadata.read(new Query.GetWorker(NAME))
+                .thenApply(state -> !state.cursor().equals(WorkerCursor.NONE));
+    }
+
     @Override
     public String name() {
-        return "upgrade-time";
+        return NAME;
     }
 
     @Override
@@ -65,9 +73,9 @@ public final class UpgradeTimeWorker implements Worker {
                         .orElseThrow()
                 >= FeatureLevel.REVOCATIONS;
         WorkerCursor current = isFinished ? WorkerCursor.NONE : hashOutdated();
-        if (!current.equals(metadata.read(new Query.GetWorker(name())).cursor())) {
+        if (!current.equals(metadata.read(new Query.GetWorker(NAME)).cursor())) {
             metadata.await(recordNow.get());
-            metadata.submit(new Command.SaveCursor(name(), current, term));
+            metadata.submit(new Command.SaveCursor(NAME, current, term));
             done++;
         }
         return isFinished ? new Step.Done() : new Step.Idle(INTERVAL);

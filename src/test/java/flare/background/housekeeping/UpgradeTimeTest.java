@@ -38,8 +38,11 @@ class UpgradeTimeTest {
         stepAt(1000);
         openSession("api-2", FeatureLevel.REVOCATIONS);
         await(metadata.submit(new Command.RaiseFeatureLevel(FeatureLevel.REVOCATIONS)));
+        assertThat(await(UpgradeTimeWorker.isPending(metadata))).isTrue();
 
+        worker = workerOfNewLeader();
         assertThat(stepAt(3000)).isInstanceOf(Worker.Step.Done.class);
+        assertThat(await(UpgradeTimeWorker.isPending(metadata))).isFalse();
         assertThat(storedMillis()).isEqualTo(3000);
     }
 
