@@ -12,6 +12,7 @@ import flare.metadata.WorkerCursor;
 import flare.model.layout.CodingChoice;
 import flare.node.process.Await;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
@@ -109,7 +110,11 @@ final class ClusterInitializer {
         CompletionStage<Boolean> reached = metadata.read(new Query.GetCluster())
                 .thenApply(cluster -> cluster.filter(state -> state.featureLevel() < FeatureLevel.SUPPORTED)
                         .isEmpty());
-        return Await.started("Reading the cluster state", StartupRequests.unlessUnavailable(reached), READ_LIMIT)
+        return Await.orElse(
+                        "Reading the cluster state",
+                        StartupRequests.unlessUnavailable(reached),
+                        READ_LIMIT,
+                        Optional.empty())
                 .orElse(false);
     }
 

@@ -98,8 +98,8 @@ final class DeclaredStartup {
         }
         BooleanSupplier isWritable = () -> {
             refreshNodes.run();
-            return Await.started("Checking readiness", status.notReadyReasons(), WAIT_LIMIT)
-                    .isEmpty();
+            return Await.orElse(
+                    "Checking readiness", status.notReadyReasons().thenApply(List::isEmpty), WAIT_LIMIT, false);
         };
         retry(isWritable, POLL_PAUSE, System.nanoTime() + WRITABLE_LIMIT.toNanos());
     }

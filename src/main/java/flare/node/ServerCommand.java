@@ -136,6 +136,8 @@ public final class ServerCommand implements Callable<Integer> {
                 if (removeHook(stop)) {
                     throw e;
                 }
+                // The shutdown may have interrupted the start, which must not end the wait below.
+                Thread.interrupted();
             }
             stopped.await();
             return 0;

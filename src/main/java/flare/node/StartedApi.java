@@ -13,7 +13,9 @@ import flare.node.process.Await;
 import flare.s3.S3Endpoint;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -64,20 +66,20 @@ record StartedApi(
 
     /** Logs the cluster's status warnings once at startup. */
     void warn() {
-        List<String> warnings = Await.started(
-                        "Reading the status", admin.status().status(), READ_LIMIT)
-                .warnings();
-        if (warnings != null) {
-            // Skip the disk-loss warning, because a single disk is the default. The status still shows it.
-            warnings.stream()
-                    .filter(warning -> !DiskLossRisk.isSubjectOf(warning))
-                    .forEach(LOG::warn);
-        }
+        CompletionStage<List<String>> warnings =
+                admin.status().status().thenApply(status -> Objects.requireNonNullElse(status.warnings(), List.of()));
+        // Skip the disk-loss warning, because a single disk is the default. The status still shows it.
+        Await.orElse("Reading the status", warnings, READ_LIMIT, List.of()).stream()
+                .filter(warning -> !DiskLossRisk.isSubjectOf(warning))
+                .forEach(LOG::warn);
     }
 
     private List<String> notReadyReasons() {
-        List<String> reasons =
-                Await.started("Checking readiness", admin.status().notReadyReasons(), READ_LIMIT);
+        List<String> reasons = Await.orElse(
+                "Checking readiness",
+                admin.status().notReadyReasons(),
+                READ_LIMIT,
+                List.of("the metadata does not respond"));
         return reasons.isEmpty() && !level.getAsBoolean()
                 ? List.of("the new cluster is still being initialized")
                 : reasons;

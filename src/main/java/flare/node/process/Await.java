@@ -32,9 +32,14 @@ public final class Await {
 
     /** Returns true if the step finishes in time. Throws {@link StartFailedException} if it fails. */
     public static boolean done(String what, CompletionStage<?> stage, Duration limit) {
-        CompletableFuture<Boolean> done =
-                stage.toCompletableFuture().thenApply(result -> true).copy();
-        return started(what, done.completeOnTimeout(false, limit.toMillis(), TimeUnit.MILLISECONDS), limit.plus(limit));
+        return orElse(what, stage.thenApply(result -> true), limit, false);
+    }
+
+    /** Returns the result of the step, or {@code late} on a timeout. Throws {@link StartFailedException} if it fails. */
+    public static <T> T orElse(String what, CompletionStage<T> stage, Duration limit, T late) {
+        CompletableFuture<T> result = stage.toCompletableFuture().copy();
+        return started(
+                what, result.completeOnTimeout(late, limit.toMillis(), TimeUnit.MILLISECONDS), limit.plus(limit));
     }
 
     public static void stopped(CompletionStage<?> stage, Duration limit) throws Exception {
