@@ -2,10 +2,6 @@ package flare.metadata;
 
 import flare.model.Fault;
 import flare.model.FlareException;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.function.Supplier;
 
 public final class Unavailable {
 
@@ -22,14 +18,5 @@ public final class Unavailable {
     /** Returns the failure of a call that arrives after its peer has stopped. */
     public static FlareException stopped() {
         return because("The metadata service is stopped");
-    }
-
-    /** Runs a task on a peer's threads. The stage fails with UNAVAILABLE if they have been shut down. */
-    public static <T> CompletableFuture<T> supplyUnlessStopped(Supplier<T> task, Executor threads) {
-        try {
-            return CompletableFuture.supplyAsync(task, threads);
-        } catch (RejectedExecutionException e) {
-            return CompletableFuture.failedFuture(stopped());
-        }
     }
 }

@@ -10,9 +10,11 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Supplier;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeer;
@@ -51,7 +53,11 @@ public final class GroupAdmin implements RaftPeers, Closeable {
     }
 
     <T> CompletionStage<T> supplyAsync(Supplier<T> blocking) {
-        return Unavailable.supplyUnlessStopped(blocking, threads);
+        try {
+            return CompletableFuture.supplyAsync(blocking, threads);
+        } catch (RejectedExecutionException e) {
+            return CompletableFuture.failedFuture(Unavailable.stopped());
+        }
     }
 
     private CompletionStage<Void> runAsync(Runnable blocking) {

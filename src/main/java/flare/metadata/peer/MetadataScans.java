@@ -2,7 +2,6 @@ package flare.metadata.peer;
 
 import flare.metadata.FsckReport;
 import flare.metadata.Referent;
-import flare.metadata.Unavailable;
 import flare.metadata.backup.BackupSource;
 import flare.model.ChunkId;
 import flare.model.Fault;
@@ -58,7 +57,7 @@ final class MetadataScans implements Closeable {
             return CompletableFuture.failedFuture(
                     new FlareException(Fault.SLOW_DOWN, "A metadata check is already running. Wait for it to finish."));
         }
-        return Unavailable.supplyUnlessStopped(walk, peers.serving().readers())
+        return CompletableFuture.supplyAsync(walk, peers.serving().readers())
                 .whenComplete((result, failure) -> checking.set(false));
     }
 
@@ -70,7 +69,7 @@ final class MetadataScans implements Closeable {
         // The confirmed peer's state contains everything that was committed before the call.
         return reads.confirm()
                 .thenCompose(peer ->
-                        Unavailable.supplyUnlessStopped(() -> exports.begin(() -> runExport(peer)), peer.readers()));
+                        CompletableFuture.supplyAsync(() -> exports.begin(() -> runExport(peer)), peer.readers()));
     }
 
     private BackupSource runExport(OpenPeer peer) {

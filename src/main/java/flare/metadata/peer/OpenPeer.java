@@ -116,7 +116,7 @@ final class OpenPeer implements Closeable {
     }
 
     <R> CompletionStage<R> queryAsync(Query<R> query) {
-        return track(() -> Unavailable.supplyUnlessStopped(() -> query(query), readers));
+        return track(() -> CompletableFuture.supplyAsync(() -> query(query), readers));
     }
 
     /** Runs a query and blocks. An unreadable row means that the state is damaged, so the peer is stopped. */

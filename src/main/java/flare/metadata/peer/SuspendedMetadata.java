@@ -106,7 +106,7 @@ final class SuspendedMetadata implements Metadata, AutoCloseable {
     public <R> CompletionStage<R> read(Query<R> query) {
         return remote.isPresent()
                 ? remote.get().read(query)
-                : Unavailable.supplyUnlessStopped(() -> query(query), readers);
+                : CompletableFuture.supplyAsync(() -> query(query), readers);
     }
 
     private <R> R query(Query<R> query) {

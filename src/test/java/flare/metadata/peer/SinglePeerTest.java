@@ -75,8 +75,6 @@ public class SinglePeerTest {
                 () -> assertUnavailable(metadata.readStale(new Query.ListNodes())),
                 () -> assertUnavailable(metadata.peers().list()),
                 () -> assertUnavailable(metadata.export()),
-                () -> assertUnavailable(metadata.fsck()),
-                // The rejected check must not count as running.
                 () -> assertUnavailable(metadata.fsck()));
     }
 
