@@ -12,7 +12,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Makes metadata requests that the start cannot do without. The wait has no time limit, so a shutdown must interrupt the caller.
+ * Retries the metadata requests that startup requires. There is no timeout, so a shutdown must interrupt the calling thread.
  *
  * @param action names the requests in the message of a failure
  * @param step supplies the current startup step for log messages

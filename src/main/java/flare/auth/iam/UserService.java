@@ -65,7 +65,7 @@ public final class UserService {
 
     /**
      * Stores this process's upgrade time again if another process has overwritten it with an earlier one. Call it when the
-     * upgrade is finished, because no later start records a time. Repeated calls have no effect.
+     * upgrade is finished, because later starts normally record no time. Repeated calls have no effect.
      */
     public void confirmUpgrade(StartupWrites writes) {
         revocations.confirmUpgrade(writes);

@@ -51,7 +51,7 @@ final class CommandGate {
         } catch (FlareException e) {
             return CompletableFuture.failedFuture(e);
         }
-        // Checked after the send, because a message that follows Stop gets no response.
+        // Check after sending, because a concurrent stop() may enqueue Stop first, and the actor would never respond.
         if (stopped) {
             result.completeExceptionally(Unavailable.stopped());
         }

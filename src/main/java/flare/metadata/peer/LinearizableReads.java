@@ -55,7 +55,7 @@ final class LinearizableReads {
     CompletionStage<OpenPeer> confirm() {
         CompletableFuture<OpenPeer> confirmed = new CompletableFuture<>();
         confirmations.tell(new ReadActor.Confirm<>(confirmed));
-        // Checked after the send, because a message that follows Stop gets no response.
+        // Check after sending, because a concurrent stop() may enqueue Stop first, and the actor would never respond.
         return stopped ? CompletableFuture.failedFuture(Unavailable.stopped()) : confirmed;
     }
 

@@ -35,11 +35,11 @@ public final class Await {
         return orElse(what, stage.thenApply(result -> true), limit, false);
     }
 
-    /** Returns the result of the step, or {@code late} on a timeout. Throws {@link StartFailedException} if it fails. */
-    public static <T> T orElse(String what, CompletionStage<T> stage, Duration limit, T late) {
+    /** Returns the result of the step, or {@code fallback} on a timeout. Throws {@link StartFailedException} if it fails. */
+    public static <T> T orElse(String what, CompletionStage<T> stage, Duration limit, T fallback) {
         CompletableFuture<T> result = stage.toCompletableFuture().copy();
         return started(
-                what, result.completeOnTimeout(late, limit.toMillis(), TimeUnit.MILLISECONDS), limit.plus(limit));
+                what, result.completeOnTimeout(fallback, limit.toMillis(), TimeUnit.MILLISECONDS), limit.plus(limit));
     }
 
     public static void stopped(CompletionStage<?> stage, Duration limit) throws Exception {
