@@ -1,8 +1,9 @@
-/** Tests how the console shows a failed data node. The node runs in its own process and is killed. */
+/** Tests how the console shows failures: of its own download, and of a data node whose process is killed. */
+import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { seededBytes } from './bytes.js';
 import { Server } from './server.js';
-import { open, visitLong } from './world.js';
+import { open, visit, visitLong } from './world.js';
 
 const MIB = 1024 * 1024;
 const GOOD = 'Healthy, with warnings';
@@ -12,6 +13,18 @@ async function lacking(page) {
   const description = await page.getByText(/too few copies/).textContent();
   return Number(/(\d+) chunks?/.exec(description ?? '')?.[1]);
 }
+
+visit('asks for a reload if a script could not be downloaded', async (page) => {
+  await page.route('**/routes.js', (route) => route.abort(), { times: 1 });
+  await open(page, 'buckets');
+  const advice = page.getByText('If this message stays, reload the page.');
+  assert.ok(await advice.evaluate((message) => message.getBoundingClientRect().bottom < innerHeight));
+  assert.ok(await advice.isVisible());
+
+  await page.reload();
+  await page.getByRole('navigation', { name: 'Main' }).waitFor();
+  assert.equal(await advice.count(), 0);
+});
 
 visitLong('reports a killed data node within 15 seconds, and shows healing progress until it finishes', async (page) => {
   const server = await Server.start({ JAVA_TOOL_OPTIONS: '-Dflare.repair.rate=2MiB' });

@@ -31,7 +31,7 @@ export async function end() {
  * @param {import('playwright-core').BrowserContextOptions} [options]
  */
 export function visit(name, steps, options = {}) {
-  test(name, async () => {
+  test(name, async (report) => {
     const context = await browser.newContext({ viewport: { width: 1280, height: 800 }, ...options });
     const page = await context.newPage();
     page.setDefaultTimeout(15_000);
@@ -39,10 +39,14 @@ export function visit(name, steps, options = {}) {
     const faults = [];
     page.on('pageerror', (error) => faults.push(String(error.stack)));
     page.on('console', (message) => message.text().includes('Content Security Policy') && faults.push(message.text()));
+    /** @type {string[]} */
+    const failedRequests = [];
+    page.on('requestfailed', (request) => failedRequests.push(`${request.failure()?.errorText} ${new URL(request.url()).pathname}`));
     try {
       await steps(page);
       assert.deepEqual(faults, []);
     } catch (failure) {
+      report.diagnostic(`Last failed requests: ${failedRequests.slice(-5).join(', ') || 'none'}`);
       await page.screenshot({ path: join(tmpdir(), `console-${name.replace(/[^a-z0-9]+/gi, '-')}.png`) }).catch(() => {});
       throw failure;
     } finally {

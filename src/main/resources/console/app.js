@@ -161,6 +161,7 @@ class Console extends Part {
 
   connectedCallback() {
     super.connectedCallback();
+    document.getElementById('loading')?.remove();
     setTheme(localStorage.getItem('theme') ?? THEMES[0][0]);
     addEventListener('hashchange', () => this.move());
     addEventListener('beforeunload', (event) => uploads.open > 0 && event.preventDefault());
