@@ -11,6 +11,8 @@ import flare.metadata.wire.SetDocumentOrder;
 import flare.model.BucketInfo.Document;
 import flare.model.BucketInfo.DocumentKind;
 import flare.model.BucketName;
+import flare.model.Fault;
+import flare.model.FlareException;
 import flare.model.encryption.BucketEncryption;
 import java.util.EnumMap;
 import java.util.List;
@@ -91,13 +93,20 @@ final class BucketSpecs {
         if (kind == DocumentKind.POLICY) {
             return PolicyLevel.of(document);
         }
-        if (kind == DocumentKind.ENCRYPTION
-                && BucketEncryption.kmsKey(document.bytes()).isPresent()) {
+        if (kind == DocumentKind.ENCRYPTION && usesKms(document)) {
             return FeatureLevel.NAMED_KEYS;
         }
         boolean blocksCustomerKeys =
                 kind == DocumentKind.ENCRYPTION && BucketEncryption.blocksCustomerKeys(document.bytes());
         return blocksCustomerKeys ? 5 : kind.since();
+    }
+
+    private static boolean usesKms(Document encryption) {
+        try {
+            return BucketEncryption.kmsKey(encryption.bytes()).isPresent();
+        } catch (IllegalArgumentException e) {
+            throw new FlareException(Fault.INVALID_ARGUMENT, "Invalid encryption configuration: " + e.getMessage());
+        }
     }
 
     private static void write(Command.CreateBucket create, Operation.Builder to) {
