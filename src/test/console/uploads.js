@@ -26,6 +26,20 @@ const encoded = (key) => key.split('/').map(encodeURIComponent).join('/');
 /** @param {Uint8Array} bytes */
 const digest = (bytes) => createHash('sha256').update(bytes).digest('hex');
 
+/**
+ * Waits while the uploads make progress, and returns their summary. Only a stall times out, because the total time depends on the machine.
+ * @param {import('playwright-core').Page} page
+ */
+async function finalSummary(page) {
+  const heading = page.getByRole('region', { name: 'Uploads' }).getByRole('heading');
+  const timeout = 120_000;
+  let summary = await heading.innerText({ timeout });
+  while (summary.startsWith('Uploading')) {
+    summary = await heading.filter({ hasNotText: summary }).innerText({ timeout });
+  }
+  return summary;
+}
+
 /** @param {import('playwright-core').Page} page @param {number} count */
 async function dropsFolder(page, count) {
   const bucket = await newBucket();
@@ -43,7 +57,7 @@ async function dropsFolder(page, count) {
   for (const type of /** @type {const} */ (['dragEnter', 'dragOver', 'dragOver', 'drop'])) {
     await devtools.send('Input.dispatchDragEvent', { type, x: target.x + 50, y: target.y + 50, data });
   }
-  await page.getByText(`${count.toLocaleString('en')} files uploaded`).waitFor({ timeout: 120_000 });
+  assert.equal(await finalSummary(page), `${count.toLocaleString('en')} files uploaded`);
   const paths = readdirSync(join(directory, top), { recursive: true, withFileTypes: true }).filter((entry) => entry.isFile());
   assert.equal(paths.length, count);
   for (const entry of paths) {
