@@ -5,6 +5,7 @@ import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSyn
 import { tmpdir } from 'node:os';
 import { dirname, join, relative } from 'node:path';
 import { after } from 'node:test';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { seededBytes } from './bytes.js';
 import { choose, newBucket, open, saved, server, visit, visitLong } from './world.js';
 
@@ -68,6 +69,49 @@ async function dropsFolder(page, count) {
 
 visit('uploads a dropped folder of 200 files with its subfolders', (page) => dropsFolder(page, 200));
 visitLong('uploads a dropped folder of 5,000 files with its subfolders', (page) => dropsFolder(page, 5000));
+
+visit('updates and filters the listing while files are uploading', async (page) => {
+  const bucket = await newBucket();
+  await server.s3('PUT', `${bucket}/other.txt`, 'other');
+  // Answer one upload every 100 ms, so that the uploads never pause and outlast the test.
+  let turn = Promise.resolve();
+  await page.route(/steady-\d+\.txt/, async (route) => {
+    turn = turn.then(() => sleep(100));
+    await turn;
+    await route.fulfill({ status: 200 });
+  });
+  await open(page, `browse/${bucket}`);
+  const objects = page.getByRole('region', { name: 'Objects' });
+  const other = objects.getByRole('link', { name: 'other.txt', exact: true });
+  await other.waitFor();
+  const paths = Array.from({ length: 1000 }, (_, n) => file(`steady-${n}.txt`, 'content'));
+  await choose(page, 'Upload files', paths);
+  for (const name of ['new-1.txt', 'new-2.txt']) {
+    await server.s3('PUT', `${bucket}/${name}`, name);
+    await objects.getByRole('link', { name, exact: true }).waitFor();
+  }
+  await page.getByLabel('Find names that begin with').fill('new');
+  await other.waitFor({ state: 'detached' });
+  assert.match(await page.getByRole('region', { name: 'Uploads' }).getByRole('heading').innerText(), /^Uploading/);
+  await page.unrouteAll({ behavior: 'ignoreErrors' });
+});
+
+visit('keeps the focus in a long listing when an upload reloads it', async (page) => {
+  const bucket = await newBucket();
+  for (let n = 100; n < 210; n++) {
+    await server.s3('PUT', `${bucket}/${n}.txt`, 'content');
+  }
+  await open(page, `browse/${bucket}`);
+  const objects = page.getByRole('region', { name: 'Objects' });
+  const last = objects.getByRole('link', { name: '209.txt', exact: true });
+  await page.route(/late\.txt/, async (route) => {
+    await last.focus();
+    await route.continue();
+  });
+  await choose(page, 'Upload files', file('late.txt', 'content'));
+  await objects.getByRole('link', { name: 'late.txt', exact: true }).waitFor();
+  assert.ok(await last.evaluate((element) => element === document.activeElement));
+});
 
 const NAMES = [
   'Bericht (endgültig) – Kopie.txt', // Windows writes accents as one character

@@ -23,6 +23,8 @@ import { uploads } from '../uploads.js';
 
 const TYPING_MILLIS = 200;
 const AGAIN_MILLIS = 3000;
+const FIRST_RELOAD_MILLIS = 500;
+const NEXT_RELOAD_MILLIS = 2000;
 /** Number of rows rendered first. The remaining rows follow in the next frame. */
 const FIRST_ROWS = 100;
 
@@ -52,7 +54,12 @@ class Browse extends Part {
   shown = FIRST_ROWS;
   #request = new AbortController();
   /** @type {ReturnType<typeof setTimeout> | undefined} */
-  #timer;
+  #retryTimer;
+  /** @type {ReturnType<typeof setTimeout> | undefined} */
+  #typingTimer;
+  /** True if an upload has finished since the last reload started. */
+  #stale = false;
+  #reloading = false;
 
   connectedCallback() {
     super.connectedCallback();
@@ -63,12 +70,26 @@ class Browse extends Part {
     super.disconnectedCallback();
     uploads.removeEventListener('stored', this.stored);
     this.#request.abort();
+    clearTimeout(this.#retryTimer);
+    clearTimeout(this.#typingTimer);
   }
 
-  /** Reloads the listing after an upload. The reload is debounced, because thousands of files may be uploading. */
-  stored = () => {
-    clearTimeout(this.#timer);
-    this.#timer = setTimeout(() => this.load(), 500);
+  /** Reloads the listing after an upload into this folder. Reloads are throttled, because thousands of files may be uploading. */
+  stored = async (/** @type {Event} */ event) => {
+    const { bucket, key } = /** @type {CustomEvent<import('../uploads.js').Upload>} */ (event).detail;
+    this.#stale ||= bucket === this.route.name && key.startsWith(this.route.path);
+    if (this.#reloading) {
+      return;
+    }
+    this.#reloading = true;
+    for (let delay = FIRST_RELOAD_MILLIS; this.#stale; delay = NEXT_RELOAD_MILLIS) {
+      await new Promise((resolve) => setTimeout(resolve, delay));
+      this.#stale = false;
+      if (this.isConnected) {
+        await this.load();
+      }
+    }
+    this.#reloading = false;
   };
 
   /** @param {Map<string, unknown>} changed */
@@ -80,7 +101,7 @@ class Browse extends Part {
       }
       this.chosen = new Set();
       document.title = `${lastPart(this.route.path).replace(/\/$/, '') || this.route.name} – Flare`;
-      void this.load();
+      void this.load(true);
     }
   }
 
@@ -92,7 +113,9 @@ class Browse extends Part {
     }
   }
 
-  async load() {
+  /** @param {boolean} navigated false for a reload, which keeps all rows rendered to preserve the focus and the scroll position */
+  async load(navigated = false) {
+    clearTimeout(this.#retryTimer);
     this.#request.abort();
     this.#request = new AbortController();
     const { signal } = this.#request;
@@ -112,13 +135,13 @@ class Browse extends Part {
         this.items = page.items.filter((item) => item.key !== path);
         this.next = page.next;
         this.failure = undefined;
-        this.shown = FIRST_ROWS;
+        this.shown = navigated ? FIRST_ROWS : this.items.length;
       }
     } catch (failure) {
       if (!signal.aborted) {
         this.failure = failure;
         if (failure instanceof Unreachable) {
-          this.#timer = setTimeout(() => this.load(), AGAIN_MILLIS);
+          this.#retryTimer = setTimeout(() => this.load(navigated), AGAIN_MILLIS);
         }
       }
     }
@@ -133,8 +156,8 @@ class Browse extends Part {
   /** @param {InputEvent} event */
   find(event) {
     const find = /** @type {HTMLInputElement} */ (event.target).value;
-    clearTimeout(this.#timer);
-    this.#timer = setTimeout(() => {
+    clearTimeout(this.#typingTimer);
+    this.#typingTimer = setTimeout(() => {
       // Replace the history entry instead of adding one for each keystroke.
       location.replace(this.to({ find }));
     }, TYPING_MILLIS);
