@@ -26,6 +26,17 @@ visit('asks for a reload if a script could not be downloaded', async (page) => {
   assert.equal(await advice.count(), 0);
 });
 
+visit(
+  'does not ask for a reload if JavaScript is disabled',
+  async (page) => {
+    await open(page, 'buckets');
+    const advice = page.getByText('If this message stays, reload the page.');
+    assert.equal(await advice.count(), 1);
+    assert.equal(await advice.isVisible(), false);
+  },
+  { javaScriptEnabled: false },
+);
+
 visitLong('reports a killed data node within 15 seconds, and shows healing progress until it finishes', async (page) => {
   const server = await Server.start({ JAVA_TOOL_OPTIONS: '-Dflare.repair.rate=2MiB' });
   /** @type {Server | undefined} */
