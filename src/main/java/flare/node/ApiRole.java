@@ -115,9 +115,7 @@ final class ApiRole {
                 writes));
         UserService users = new UserService(metadata, settings.object().commitTimeout());
         RepairFactory repairFactory = new RepairFactory(system, settings, metrics, opened, shutdown);
-        if ((isUpgrading || isUpgradeTimePending()) && state.featureLevel() >= FeatureLevel.IDENTITY) {
-            recordUpgrade(users, writes, repairFactory);
-        }
+        trackUpgradeTime(state.featureLevel(), users, writes, repairFactory);
         if (!opened.raft().isReadOnly()) {
             // Node updates are rejected until these writes commit. Waiting here is faster than a retry.
             Await.done("Recording the start", writes.whenCommitted(), WRITE_WAIT);
@@ -252,13 +250,22 @@ final class ApiRole {
                 () -> StartupRequests.READS.retry(() -> UpgradeTimeWorker.isPending(opened.metadata())));
     }
 
-    private void recordUpgrade(UserService users, StartupWrites writes, RepairFactory repair) {
+    private void trackUpgradeTime(int level, UserService users, StartupWrites writes, RepairFactory repair) {
+        boolean followsOlderVersion = opened.initial().isUpgrading() || isUpgradeTimePending();
+        if (followsOlderVersion && level >= FeatureLevel.IDENTITY) {
+            recordUpgrade(users, writes);
+        }
+        if (followsOlderVersion || level < FeatureLevel.REVOCATIONS) {
+            repair.withLeaderWorker(term -> new UpgradeTimeWorker(
+                    new BlockingMetadata(opened.metadata(), settings.repair().callTimeout()),
+                    term,
+                    () -> opened.metadata().status().voters(),
+                    users::recordUpgradeNow));
+        }
+    }
+
+    private void recordUpgrade(UserService users, StartupWrites writes) {
         users.recordUpgrade(writes);
-        repair.withLeaderWorker(term -> new UpgradeTimeWorker(
-                new BlockingMetadata(opened.metadata(), settings.repair().callTimeout()),
-                term,
-                () -> opened.metadata().status().voters(),
-                users::recordUpgradeNow));
         if (opened.initial().upgradedByRestore()) {
             CompletionStage<Void> recorded = writes.whenCommitted();
             var clearFlag = new Command.ControlWorker(WorkerCursor.RESTORED_UPGRADE, Command.WorkerAction.RESUME);

@@ -70,6 +70,8 @@ class StoredServerTest {
                 // A first login needs a token that was issued after the upgrade.
                 issuedSeconds = Instant.now().getEpochSecond() + 1;
                 logins(flare, issuedSeconds).createUsers();
+            }
+            if (level < FeatureLevel.REVOCATIONS) {
                 await().atMost(Duration.ofMinutes(1))
                         .ignoreExceptionsInstanceOf(IOException.class)
                         .until(() -> Admin.status(flare.admin())

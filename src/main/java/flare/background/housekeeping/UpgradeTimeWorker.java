@@ -68,10 +68,14 @@ public final class UpgradeTimeWorker implements Worker {
 
     @Override
     public Step step() {
-        boolean isFinished = metadata.read(new Query.GetCluster())
-                        .map(ClusterState::featureLevel)
-                        .orElseThrow()
-                >= FeatureLevel.REVOCATIONS;
+        int level = metadata.read(new Query.GetCluster())
+                .map(ClusterState::featureLevel)
+                .orElseThrow();
+        if (level < FeatureLevel.IDENTITY) {
+            // There are no tokens yet, but a staged upgrade can enable them while older processes still run.
+            return Step.Idle.untilChange(INTERVAL);
+        }
+        boolean isFinished = level >= FeatureLevel.REVOCATIONS;
         WorkerCursor current = isFinished ? WorkerCursor.NONE : hashOutdated();
         if (!current.equals(metadata.read(new Query.GetWorker(NAME)).cursor())) {
             metadata.await(recordNow.get());

@@ -26,8 +26,7 @@ class UpgradeTimeTest {
 
     private static final Duration LIMIT = Duration.ofSeconds(30);
 
-    private final InMemoryMetadata metadata =
-            new InMemoryMetadata(new ClusterSettings(1, 1 << 20, "x"), () -> 0, FeatureLevel.REVOCATIONS - 1);
+    private InMemoryMetadata metadata = metadataAt(FeatureLevel.REVOCATIONS - 1);
     private final StartupWrites writes = new StartupWrites();
     private Set<String> voters = Set.of("api-1", "api-2");
     private long nowMillis;
@@ -53,6 +52,21 @@ class UpgradeTimeTest {
         stepAt(2000);
         assertThat(storedMillis()).isEqualTo(1000);
 
+        await(metadata.submit(new Command.CloseSession(older)));
+        stepAt(3000);
+        assertThat(storedMillis()).isEqualTo(3000);
+    }
+
+    @Test
+    void startsRecordingWhenAStagedUpgradeEnablesLogins() {
+        metadata = metadataAt(FeatureLevel.IDENTITY - 1);
+        worker = workerOfNewLeader();
+        long older = openSession("api-2", FeatureLevel.REVOCATIONS - 1);
+        assertThat(stepAt(1000)).isInstanceOf(Worker.Step.Idle.class);
+        assertThat(storedMillis()).isZero();
+
+        await(metadata.submit(new Command.RaiseFeatureLevel(FeatureLevel.IDENTITY)));
+        stepAt(2000);
         await(metadata.submit(new Command.CloseSession(older)));
         stepAt(3000);
         assertThat(storedMillis()).isEqualTo(3000);
@@ -119,6 +133,10 @@ class UpgradeTimeTest {
 
         later.confirmUpgrade(writes);
         assertThat(storedMillis()).isEqualTo(2000);
+    }
+
+    private static InMemoryMetadata metadataAt(int level) {
+        return new InMemoryMetadata(new ClusterSettings(1, 1 << 20, "x"), () -> 0, level);
     }
 
     private Worker workerOfNewLeader() {
