@@ -184,15 +184,18 @@ class BootstrapTest {
 
         try (MetaDirectory directory = MetaDirectory.open(root.resolve("joiner"));
                 BootstrapPort port = openAsEmpty("a")) {
-            assertThatThrownBy(() -> Membership.of(
-                            directory,
-                            members,
-                            Membership.chooseId(members),
-                            LOOPBACK,
-                            Duration.ofSeconds(3),
-                            transport))
-                    .hasMessageContainingAll(
-                            listed.own() + " has no cluster yet", listed.all().get(1) + " does not respond");
+            // In a new JVM, the first request can time out while gRPC loads.
+            await().atMost(LIMIT)
+                    .untilAsserted(() -> assertThatThrownBy(() -> Membership.of(
+                                    directory,
+                                    members,
+                                    Membership.chooseId(members),
+                                    LOOPBACK,
+                                    Duration.ofSeconds(3),
+                                    transport))
+                            .hasMessageContainingAll(
+                                    listed.own() + " has no cluster yet",
+                                    listed.all().get(1) + " does not respond"));
             assertThat(port.wasContactedByMember()).isFalse();
         }
     }
