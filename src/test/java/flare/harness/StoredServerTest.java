@@ -154,6 +154,8 @@ class StoredServerTest {
                 Settings.load("""
                 flare.data-dir = "%s", flare.http.port = 0, flare.admin.port = 0, flare.raft.port = 0, flare.data.port = 0
                 flare.repair.interval = 200ms
+                # The fixtures contain a multipart upload, which must not expire as they age.
+                flare.repair.upload-max-age = 36500d
                 flare.session { renew-every = 500ms, expire-after = 3s }
                 flare.cluster-secret = "%s", flare.s3 { root-access-key = root, root-secret-key = "%s" }
                 flare.oidc.corp { issuer = "%s", audience = flare, policy-claim = policy }

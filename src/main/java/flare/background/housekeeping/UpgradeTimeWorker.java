@@ -72,7 +72,7 @@ public final class UpgradeTimeWorker implements Worker {
                 .map(ClusterState::featureLevel)
                 .orElseThrow();
         if (level < FeatureLevel.IDENTITY) {
-            // There are no tokens yet, but a staged upgrade can enable them while older processes still run.
+            // OIDC logins are disabled at this level. Keep waiting, because it can rise while older nodes run.
             return Step.Idle.untilChange(INTERVAL);
         }
         boolean isFinished = level >= FeatureLevel.REVOCATIONS;
