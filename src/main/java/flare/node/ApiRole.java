@@ -134,9 +134,6 @@ final class ApiRole {
         nodes.onFeatureLevel(level -> {
             cluster.learnLevel(level);
             local.adoptLevel(level);
-            if (state.featureLevel() < FeatureLevel.REVOCATIONS && level >= FeatureLevel.REVOCATIONS) {
-                users.confirmUpgrade(writes);
-            }
             objectsFactory.createDefaultKey(objects.keys(), level);
         });
         nodes.refresh();
@@ -260,7 +257,7 @@ final class ApiRole {
                     new BlockingMetadata(opened.metadata(), settings.repair().callTimeout()),
                     term,
                     () -> opened.metadata().status().voters(),
-                    users::recordUpgradeNow));
+                    () -> users.recordUpgradeNow(term)));
         }
     }
 

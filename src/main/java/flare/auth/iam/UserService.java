@@ -41,7 +41,9 @@ import java.util.function.Function;
 public final class UserService {
 
     private final IdentityStore store;
+    private final UpgradeTime upgradeTime;
     private final RevocationRecords revocations;
+    private final UnchangedLogins unchangedLogins;
     private final SharedPolicyCache cache = new SharedPolicyCache();
 
     public UserService(Metadata metadata, Duration commitTimeout) {
@@ -50,25 +52,19 @@ public final class UserService {
 
     public UserService(Metadata metadata, Duration commitTimeout, InstantSource clock) {
         this.store = new IdentityStore(metadata, commitTimeout);
-        this.revocations = new RevocationRecords(metadata, commitTimeout, clock);
+        this.upgradeTime = new UpgradeTime(store, clock);
+        this.revocations = new RevocationRecords(store, upgradeTime, clock);
+        this.unchangedLogins = new UnchangedLogins(store, revocations);
     }
 
     /** Records that an older version, which stored no revocation times, may have run until now. */
     public void recordUpgrade(StartupWrites writes) {
-        revocations.recordUpgrade(writes);
+        upgradeTime.recordStart(writes);
     }
 
-    /** Stores the current time as the upgrade time. The stage fails if the write fails; there is no retry. */
-    public CompletionStage<Void> recordUpgradeNow() {
-        return revocations.recordUpgradeNow();
-    }
-
-    /**
-     * Stores this process's upgrade time again if another process has overwritten it with an earlier one. Call it when the
-     * upgrade is finished, because later starts normally record no time. Repeated calls have no effect.
-     */
-    public void confirmUpgrade(StartupWrites writes) {
-        revocations.confirmUpgrade(writes);
+    /** Stores the current time as the upgrade time. Only the leader may call it. A failed write is not retried. */
+    public CompletionStage<Void> recordUpgradeNow(long leaderTerm) {
+        return upgradeTime.recordStop(leaderTerm);
     }
 
     /** Returns the owner of an access key, even if the key is disabled. */
@@ -222,6 +218,22 @@ public final class UserService {
                     }
                     return submitLogin(login);
                 });
+    }
+
+    /** Works like {@link #logInExternal} for an existing user, which the caller must read before the token's cutoffs. */
+    public CompletionStage<UserInfo> logInAgain(ExternalLogin login, UserInfo user) {
+        return unchangedLogins
+                .canSkip(login, user)
+                .thenCompose(skip -> skip
+                        ? revocations
+                                .recordLogin(user, login.identity().issuedMillis())
+                                .thenApply(recorded -> user)
+                        : logInExternal(login));
+    }
+
+    /** Returns the issue time of the token of the user's last login in milliseconds, or 0 if it is unknown. */
+    public CompletionStage<Long> findLastLogin(UserInfo user) {
+        return revocations.findLastLogin(user);
     }
 
     private CompletionStage<UserInfo> submitLogin(ExternalLogin login) {

@@ -122,6 +122,14 @@ final class ClaimMapping {
                 .collect(Collectors.toSet());
     }
 
+    /** Returns true if a client has presented a token that is known to be older than the given time. */
+    boolean isOlderThan(long millis) {
+        return mayBeOutdated()
+                && claims.time(ExternalIdentity.ISSUED_AT)
+                        .filter(issued -> issued.toEpochMilli() < millis)
+                        .isPresent();
+    }
+
     /** Returns true if the token may be older than the last login or withdrawal, so that it must not add permissions. */
     boolean mayOnlyRemove() {
         return hasUnknownOrder || !mayAddGrants;

@@ -11,6 +11,7 @@ import java.security.SecureRandom;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 
 /** Creates and updates the users of people from a provider. A user is found only by provider and subject. */
 final class ExternalUsers {
@@ -63,8 +64,9 @@ final class ExternalUsers {
 
     private CompletionStage<UserInfo> store(ClaimMapping mapping, Optional<UserInfo> existing) {
         return rejectUnconfirmedDenies(mapping, existing)
-                .thenCompose(
-                        checked -> existing.map(user -> update(mapping, user)).orElseGet(() -> create(mapping)))
+                .thenCompose(checked -> existing.map(
+                                user -> unlessSuperseded(mapping, user, () -> update(mapping, user)))
+                        .orElseGet(() -> create(mapping)))
                 .exceptionallyCompose(failure -> CompletableFuture.failedFuture(translate(failure, mapping)))
                 .thenApply(user -> {
                     requireEnabled(user);
@@ -88,9 +90,8 @@ final class ExternalUsers {
             if (existing.isPresent()) {
                 ExternalLogin withdrawal =
                         mapping.toWithdrawal(newId(), existing.get().providerGrants(), denies);
-                if (!withdrawal.isSupersededBy(existing.get().origin().orElseThrow())) {
-                    withdrawn = users.logInExternal(withdrawal);
-                }
+                withdrawn =
+                        unlessSuperseded(mapping, existing.get(), () -> users.logInAgain(withdrawal, existing.get()));
             }
             return withdrawn.thenRun(() -> {
                 throw denied("Cannot determine whether a Deny applies to you. " + mapping.describePermissionClaims());
@@ -129,22 +130,26 @@ final class ExternalUsers {
         });
     }
 
+    /** The state machine repeats this check for concurrent logins, but only from feature level 12. */
+    private CompletionStage<UserInfo> unlessSuperseded(
+            ClaimMapping mapping, UserInfo user, Supplier<CompletionStage<UserInfo>> login) {
+        return users.findLastLogin(user)
+                .thenCompose(last -> mapping.isOlderThan(last) ? CompletableFuture.completedFuture(user) : login.get());
+    }
+
     /** A login that grants too many policies or groups fails, but still removes those that it no longer grants. */
     private CompletionStage<UserInfo> update(ClaimMapping mapping, UserInfo user) {
         // The id is new, because the login creates another user if this one is removed in the meantime.
         CanonicalId id = newId();
         ExternalLogin withdrawal = mapping.toWithdrawal(id, user.providerGrants(), ProviderGrants.NONE);
-        // The state machine repeats this check for concurrent logins, but only from feature level 12.
-        if (withdrawal.isSupersededBy(user.origin().orElseThrow())) {
-            return CompletableFuture.completedFuture(user);
-        }
         if (mapping.mayOnlyRemove()) {
-            return users.logInExternal(withdrawal);
+            return users.logInAgain(withdrawal, user);
         }
         return CompletableFuture.completedFuture(mapping)
-                .thenCompose(claims -> users.logInExternal(claims.toLogin(id, false)))
+                .thenCompose(claims -> users.logInAgain(claims.toLogin(id, false), user))
                 .exceptionallyCompose(failure -> isOverLimit(failure)
-                        ? users.logInExternal(withdrawal).thenCompose(done -> CompletableFuture.failedFuture(failure))
+                        ? users.logInAgain(withdrawal, user)
+                                .thenCompose(done -> CompletableFuture.failedFuture(failure))
                         : CompletableFuture.failedFuture(failure));
     }
 

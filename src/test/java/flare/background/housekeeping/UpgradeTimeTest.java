@@ -19,6 +19,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
 /** Tests that the stored time of an upgrade covers every process that ran the older version. */
@@ -117,22 +118,32 @@ class UpgradeTimeTest {
     }
 
     @Test
-    void aProcessRestoresItsTimeAfterASlowerOneOverwroteIt() {
+    void aStartThatCommitsInALaterTermStoresATimeOfThatTerm() {
         CompletableFuture<Void> arrival = new CompletableFuture<>();
-        Metadata slow = new ForwardingMetadata(() -> metadata) {
+        AtomicLong millis = new AtomicLong(1000);
+        new UserService(delayedUntil(arrival), LIMIT, () -> Instant.ofEpochMilli(millis.get())).recordUpgrade(writes);
+        metadata.elect();
+        millis.set(2000);
+        arrival.complete(null);
+        assertThat(storedMillis()).isEqualTo(2000);
+    }
+
+    @Test
+    void aSlowStartDoesNotOverwriteTheTimeThatTheLeaderRecorded() {
+        CompletableFuture<Void> arrival = new CompletableFuture<>();
+        processAt(1000, delayedUntil(arrival)).recordUpgrade(writes);
+        stepAt(2000);
+        arrival.complete(null);
+        assertThat(storedMillis()).isEqualTo(2000);
+    }
+
+    private Metadata delayedUntil(CompletableFuture<Void> arrival) {
+        return new ForwardingMetadata(() -> metadata) {
             @Override
             public <R> CompletionStage<R> submit(Command<R> command, Duration limit) {
                 return arrival.thenCompose(arrived -> super.submit(command, limit));
             }
         };
-        processAt(1000, slow).recordUpgrade(writes);
-        UserService later = processAt(2000, metadata);
-        later.recordUpgrade(writes);
-        arrival.complete(null);
-        assertThat(storedMillis()).isEqualTo(1000);
-
-        later.confirmUpgrade(writes);
-        assertThat(storedMillis()).isEqualTo(2000);
     }
 
     private static InMemoryMetadata metadataAt(int level) {
@@ -144,7 +155,7 @@ class UpgradeTimeTest {
                 new BlockingMetadata(metadata, LIMIT),
                 metadata.status().term(),
                 () -> voters,
-                () -> processAt(nowMillis, metadata).recordUpgradeNow());
+                () -> processAt(nowMillis, metadata).recordUpgradeNow(metadata.term()));
     }
 
     private long openSession(String peer, int level) {

@@ -1,0 +1,62 @@
+package flare.auth.iam;
+
+import flare.metadata.Command;
+import flare.metadata.Query;
+import flare.metadata.WorkerCursor;
+import flare.model.Fault;
+import flare.model.FlareException;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+
+/** Stores small records as the cursors of workers that do not exist, which older versions store and ignore. */
+record CursorStore(IdentityStore store) {
+
+    private static final int SAVE_ATTEMPTS = 10;
+    private static final Duration SAVE_BACKOFF = Duration.ofMillis(200);
+
+    CompletionStage<WorkerCursor> read(String key) {
+        return store.read(new Query.GetWorker(workerName(key))).thenApply(Query.WorkerState::cursor);
+    }
+
+    long term() {
+        return store.metadata().status().term();
+    }
+
+    /** Fails with CONFLICT unless the write commits in the given Raft term. */
+    CompletionStage<Void> saveInTerm(String key, WorkerCursor value, long term) {
+        return store.submit(new Command.SaveCursor(workerName(key), value, term));
+    }
+
+    CompletionStage<Void> save(String key, WorkerCursor value) {
+        return save(key, value, SAVE_ATTEMPTS);
+    }
+
+    /** Retries after a conflict, which means that this process did not know the current term. */
+    private CompletionStage<Void> save(String key, WorkerCursor value, int attempts) {
+        return saveInTerm(key, value, term()).exceptionallyCompose(failure -> {
+            if (attempts > 1
+                    && FlareException.unwrap(failure) instanceof FlareException known
+                    && known.fault() == Fault.CONFLICT) {
+                return CompletableFuture.allOf()
+                        .thenComposeAsync(
+                                waited -> save(key, value, attempts - 1),
+                                CompletableFuture.delayedExecutor(SAVE_BACKOFF.toMillis(), TimeUnit.MILLISECONDS));
+            }
+            return CompletableFuture.failedFuture(failure);
+        });
+    }
+
+    /** Encodes a hash of the key in letters, because the name of a worker cannot contain digits. */
+    private static String workerName(String key) {
+        StringBuilder name = new StringBuilder("revocation-");
+        UUID.nameUUIDFromBytes(key.getBytes(StandardCharsets.UTF_8))
+                .toString()
+                .chars()
+                .forEach(c -> name.append((char) (Character.isDigit(c) ? c - '0' + 'g' : c)));
+        return name.toString();
+    }
+}

@@ -1,0 +1,72 @@
+package flare.auth.iam;
+
+import flare.metadata.FeatureLevel;
+import flare.metadata.Query;
+import flare.model.user.Change;
+import flare.model.user.ExternalIdentity;
+import flare.model.user.ExternalLogin;
+import flare.model.user.PolicyName;
+import flare.model.user.UserInfo;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+
+/**
+ * Detects logins with a token that need not write the user's row. Below {@link FeatureLevel#REVOCATIONS}, the state machine applies
+ * every login, so a client that keeps logging in would otherwise undo a concurrent removal of its user, group or policy.
+ */
+record UnchangedLogins(IdentityStore store, RevocationRecords revocations) {
+
+    /** Returns true if the feature level cannot order the login, and the login would at most advance the issue time. */
+    CompletionStage<Boolean> canSkip(ExternalLogin login, UserInfo user) {
+        if (!login.source().mayBeOutdated() || !keepsEverything(login, user)) {
+            return CompletableFuture.completedFuture(false);
+        }
+        return revocations
+                .areNeeded()
+                .thenCompose(needed -> needed ? addsNothing(login, user) : CompletableFuture.completedFuture(false));
+    }
+
+    private static boolean keepsEverything(ExternalLogin login, UserInfo user) {
+        ExternalIdentity stored = user.origin().orElseThrow();
+        return (stored.issuedMillis() > 0 || login.identity().issuedMillis() == 0)
+                && undatedClaims(stored).equals(undatedClaims(login.identity()))
+                && login.profile().displayName().equals(user.profile().displayName())
+                && login.profile().email().equals(user.profile().email())
+                && login.policies().containsAll(user.providerGrants().policies())
+                && login.groups().containsAll(user.providerGrants().groups());
+    }
+
+    private static Map<String, String> undatedClaims(ExternalIdentity identity) {
+        Map<String, String> claims = new HashMap<>(identity.claims());
+        claims.remove(ExternalIdentity.ISSUED_AT);
+        return claims;
+    }
+
+    /** Claims often have names that do not exist here, and a login ignores them. */
+    private CompletionStage<Boolean> addsNothing(ExternalLogin login, UserInfo user) {
+        Set<PolicyName> policies =
+                Change.between(user.attachedPolicies(), login.policies()).add();
+        if (policies.stream().anyMatch(PolicyName::isBuiltin)) {
+            return CompletableFuture.completedFuture(false);
+        }
+        return noneExists(policies, Query.GetPolicy::new)
+                .thenCombine(
+                        noneExists(Change.between(user.groups(), login.groups()).add(), Query.GetGroup::new),
+                        Boolean::logicalAnd);
+    }
+
+    private <N, T> CompletionStage<Boolean> noneExists(Set<N> names, Function<N, Query<Optional<T>>> query) {
+        CompletionStage<Boolean> result = CompletableFuture.completedFuture(true);
+        for (N name : names) {
+            result = result.thenCompose(none -> none
+                    ? store.read(query.apply(name)).thenApply(Optional::isEmpty)
+                    : CompletableFuture.completedFuture(false));
+        }
+        return result;
+    }
+}

@@ -1,0 +1,149 @@
+package flare.auth.oidc;
+
+import static flare.auth.oidc.OidcException.Kind.DENIED;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import flare.auth.iam.UserService;
+import flare.metadata.ClusterSettings;
+import flare.metadata.Command;
+import flare.metadata.ForwardingMetadata;
+import flare.metadata.InMemoryMetadata;
+import flare.metadata.Metadata;
+import flare.metadata.rows.Replica;
+import flare.model.user.Change;
+import flare.model.user.GroupName;
+import flare.model.user.PolicyName;
+import flare.model.user.ProviderGrants;
+import flare.model.user.UserInfo;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Tests that a login that overlaps a revocation has the same result before and after an upgrade is finalized. */
+@Tag("slow")
+@ParameterizedClass
+@ValueSource(ints = {11, 12})
+class ConcurrentRevocationTest extends ProviderFixture {
+
+    private static final GroupName ADMINS = new GroupName("admins");
+    private static final GroupName DEVS = new GroupName("devs");
+    private static final ProviderGrants REMAINING = new ProviderGrants(Set.of(), Set.of(DEVS));
+
+    private final Providers providers = providers("groups = [\"adm=admins\", \"dev=devs\"], policy-claim = policy");
+    private final CompletableFuture<Void> loginCommit = new CompletableFuture<>();
+    private final Replica replica;
+    private final InMemoryMetadata metadata;
+    private final UserService users;
+    private final UserInfo user;
+
+    ConcurrentRevocationTest(int level, @TempDir Path directory) throws IOException {
+        replica = new Replica(directory);
+        metadata = new InMemoryMetadata(new ClusterSettings(1, 1 << 20, "x"), clock::millis, level, replica.state());
+        users = service(metadata);
+        await(users.policies().putGroup(ADMINS, Change.none()));
+        await(users.policies().putGroup(DEVS, Change.none()));
+        user = await(new ExternalUsers(users).logInWithToken(newToken()));
+    }
+
+    @AfterEach
+    void checkConsistency() throws IOException {
+        try (replica) {
+            assertThat(replica.fsck(100).first()).isEmpty();
+        }
+    }
+
+    @Test
+    void aLateLoginDoesNotRestoreARemovedUser() {
+        CompletionStage<UserInfo> login = startDelayedLogin();
+        await(users.remove(user.id()));
+        loginCommit.complete(null);
+
+        assertFails(login, DENIED, "was removed");
+        assertThat(await(users.find(user.name()))).isEmpty();
+    }
+
+    @Test
+    void aLateLoginDoesNotRestoreWithdrawnPermissions() {
+        CompletionStage<UserInfo> login = startDelayedLogin();
+        await(withdraw());
+        loginCommit.complete(null);
+
+        await(login);
+        assertThat(storedGrants()).isEqualTo(REMAINING);
+
+        await(new ExternalUsers(users).logInWithToken(newToken()));
+        assertThat(storedGrants()).isEqualTo(user.providerGrants());
+    }
+
+    @Test
+    void aLoginThatChangesNothingStillSupersedesOlderTokens() {
+        Providers.Verified older = newToken(List.of("dev"));
+        await(new ExternalUsers(users).logInWithToken(newToken()));
+
+        await(new ExternalUsers(users).logInWithToken(older));
+        assertThat(storedGrants()).isEqualTo(user.providerGrants());
+    }
+
+    @Test
+    void aLoginAddsAClaimedPolicyOnceItExists() {
+        PolicyName policy = new PolicyName("unknown");
+        await(users.policies().putPolicy(policy, "{}".getBytes(StandardCharsets.UTF_8)));
+
+        await(new ExternalUsers(users).logInWithToken(newToken()));
+        assertThat(storedGrants().policies()).contains(policy);
+    }
+
+    /** Returns when the login has made its checks. Its command then waits for {@link #loginCommit}. */
+    private CompletionStage<UserInfo> startDelayedLogin() {
+        CompletableFuture<Void> submitted = new CompletableFuture<>();
+        Metadata slow = new ForwardingMetadata(() -> metadata) {
+            @Override
+            public <R> CompletionStage<R> submit(Command<R> command, Duration limit) {
+                submitted.complete(null);
+                return loginCommit.thenCompose(released -> super.submit(command, limit));
+            }
+        };
+        CompletionStage<UserInfo> login = new ExternalUsers(service(slow)).logInWithToken(newToken());
+        await(submitted);
+        return login;
+    }
+
+    private CompletionStage<Void> withdraw() {
+        return users.policies()
+                .changeUser(
+                        user.id(),
+                        Change.removing(Set.of(new PolicyName("readwrite"))),
+                        Change.removing(Set.of(ADMINS)));
+    }
+
+    private ProviderGrants storedGrants() {
+        return await(users.find(user.id())).orElseThrow().providerGrants();
+    }
+
+    private UserService service(Metadata view) {
+        return new UserService(view, Duration.ofSeconds(30), clock);
+    }
+
+    private Providers.Verified newToken() {
+        return newToken(List.of("adm", "dev"));
+    }
+
+    private Providers.Verified newToken(List<String> groups) {
+        clock.move(Duration.ofSeconds(1));
+        long issued = clock.instant().getEpochSecond();
+        return await(providers.verify(
+                mock.token(Map.of("iat", issued, "groups", groups, "policy", List.of("readwrite", "unknown")))));
+    }
+}
