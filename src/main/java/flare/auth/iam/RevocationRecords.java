@@ -51,10 +51,7 @@ final class RevocationRecords {
 
     /** Must complete before the revocation is submitted, so that no token is accepted between the two. */
     CompletionStage<Void> record(CanonicalId id, Kind kind) {
-        return areNeeded()
-                .thenCompose(needed -> needed
-                        ? store.read(new Query.GetUser(id))
-                        : CompletableFuture.completedFuture(Optional.<UserInfo>empty()))
+        return store.read(new Query.GetUser(id))
                 .thenCompose(found -> found.map(user -> record(user, kind)).orElseGet(RevocationRecords::done));
     }
 
@@ -62,8 +59,12 @@ final class RevocationRecords {
         if (user.origin().isEmpty() && kind != Kind.END_OF_SESSIONS) {
             return done();
         }
-        // The provider's clock may be ahead.
-        return findLastLogin(user).thenCompose(issued -> record(user, kind, Math.max(clock.millis(), issued)));
+        // The provider's clock may be ahead, and the state machine knows only the issue time in the row.
+        return areNeeded()
+                .thenCompose(needed -> findLastLogin(user)
+                        .thenCompose(issued -> needed || issued > issuedInRow(user)
+                                ? record(user, kind, Math.max(clock.millis(), issued))
+                                : done()));
     }
 
     private CompletionStage<Void> record(UserInfo user, Kind kind, long millis) {
@@ -90,7 +91,7 @@ final class RevocationRecords {
     }
 
     CompletionStage<Long> findLastLogin(UserInfo user) {
-        long inRow = user.origin().map(ExternalIdentity::issuedMillis).orElse(0L);
+        long inRow = issuedInRow(user);
         // An older version clears the time in the row, and its login may be newer than the record.
         return inRow == 0
                 ? CompletableFuture.completedFuture(0L)
@@ -153,6 +154,10 @@ final class RevocationRecords {
                         ? CompletableFuture.completedFuture(Duration.ofMillis(stored.number(MILLIS)))
                         : cursors.save(key, new WorkerCursor("", Map.of(MILLIS, observed.toMillis())))
                                 .thenApply(saved -> observed));
+    }
+
+    private static long issuedInRow(UserInfo user) {
+        return user.origin().map(ExternalIdentity::issuedMillis).orElse(0L);
     }
 
     private static String account(UserInfo user) {

@@ -2,6 +2,8 @@ package flare.auth.iam;
 
 import flare.metadata.FeatureLevel;
 import flare.metadata.Query;
+import flare.model.Fault;
+import flare.model.FlareException;
 import flare.model.user.Change;
 import flare.model.user.ExternalIdentity;
 import flare.model.user.ExternalLogin;
@@ -16,7 +18,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
 /**
- * Detects logins with a token that need not write the user's row. Below {@link FeatureLevel#REVOCATIONS}, the state machine applies
+ * Handles logins with a token that need not write the user's row. Below {@link FeatureLevel#REVOCATIONS}, the state machine applies
  * every login, so a client that keeps logging in would otherwise undo a concurrent removal of its user, group or policy.
  */
 record UnchangedLogins(IdentityStore store, RevocationRecords revocations) {
@@ -29,6 +31,33 @@ record UnchangedLogins(IdentityStore store, RevocationRecords revocations) {
         return revocations
                 .areNeeded()
                 .thenCompose(needed -> needed ? addsNothing(login, user) : CompletableFuture.completedFuture(false));
+    }
+
+    /** Records the issue time, and returns the current user. Fails with PRECONDITION_FAILED if the user has been removed. */
+    CompletionStage<UserInfo> skip(ExternalLogin login, UserInfo user) {
+        return revocations
+                .recordLogin(user, login.identity().issuedMillis())
+                .thenCompose(recorded -> store.read(new Query.GetUser(user.id())))
+                .thenApply(found -> found.orElseThrow(
+                        () -> new FlareException(Fault.PRECONDITION_FAILED, "The user was removed during the login")));
+    }
+
+    /** A token without an issue time keeps the time of the last login, even if that login was skipped. */
+    CompletionStage<ExternalLogin> withLastIssueTime(ExternalLogin login, UserInfo user) {
+        ExternalIdentity identity = login.identity();
+        if (login.source() != ExternalLogin.Source.UNDATED_TOKEN || identity.issuedMillis() == 0) {
+            return CompletableFuture.completedFuture(login);
+        }
+        return revocations.findLastLogin(user).thenApply(millis -> {
+            Map<String, String> claims = new HashMap<>(identity.claims());
+            claims.put(ExternalIdentity.ISSUED_AT, Long.toString(millis / 1000));
+            return new ExternalLogin(
+                    login.profile(),
+                    new ExternalIdentity(identity.provider(), identity.subject(), claims),
+                    login.policies(),
+                    login.groups(),
+                    login.source());
+        });
     }
 
     private static boolean keepsEverything(ExternalLogin login, UserInfo user) {

@@ -224,11 +224,9 @@ public final class UserService {
     public CompletionStage<UserInfo> logInAgain(ExternalLogin login, UserInfo user) {
         return unchangedLogins
                 .canSkip(login, user)
-                .thenCompose(skip -> skip
-                        ? revocations
-                                .recordLogin(user, login.identity().issuedMillis())
-                                .thenApply(recorded -> user)
-                        : logInExternal(login));
+                .thenCompose(canSkip -> canSkip
+                        ? unchangedLogins.skip(login, user)
+                        : unchangedLogins.withLastIssueTime(login, user).thenCompose(this::logInExternal));
     }
 
     /** Returns the issue time of the token of the user's last login in milliseconds, or 0 if it is unknown. */

@@ -135,12 +135,8 @@ final class ClaimMapping {
         return hasUnknownOrder || !mayAddGrants;
     }
 
-    /** Returns the claimed groups and policies that the user lacks, or none if a later login has replaced these claims. */
+    /** Returns the claimed groups and policies that the user lacks. */
     ProviderGrants unappliedGrants(UserInfo user) {
-        ExternalLogin login = toWithdrawal(user.id(), ProviderGrants.NONE, ProviderGrants.NONE);
-        if (login.isSupersededBy(user.origin().orElseThrow())) {
-            return ProviderGrants.NONE;
-        }
         Set<PolicyName> policies = new HashSet<>(policies());
         policies.removeAll(user.attachedPolicies());
         Set<GroupName> groups = new HashSet<>(groups());

@@ -40,7 +40,9 @@ final class ExternalUsers {
                 .thenCompose(existing -> TokenAge.of(token, existing, users).thenCompose(age -> {
                     ClaimMapping mapping = ClaimMapping.ofToken(token, existing, age);
                     existing.ifPresentOrElse(user -> rejectOmissions(mapping, user), age::requireNotRevoked);
-                    return store(mapping, existing).thenCompose(user -> requireClaimedDenies(mapping, user));
+                    return store(mapping, existing)
+                            .thenCompose(
+                                    user -> unlessSuperseded(mapping, user, () -> requireClaimedDenies(mapping, user)));
                 }))
                 // The cutoffs are read again, because the sessions may have been ended during the login.
                 .thenCompose(user -> TokenAge.of(token, Optional.of(user), users)
@@ -130,11 +132,11 @@ final class ExternalUsers {
         });
     }
 
-    /** The state machine repeats this check for concurrent logins, but only from feature level 12. */
+    /** Skips the step for a token that is older than the last login. From feature level 12, the state machine also checks that. */
     private CompletionStage<UserInfo> unlessSuperseded(
-            ClaimMapping mapping, UserInfo user, Supplier<CompletionStage<UserInfo>> login) {
+            ClaimMapping mapping, UserInfo user, Supplier<CompletionStage<UserInfo>> step) {
         return users.findLastLogin(user)
-                .thenCompose(last -> mapping.isOlderThan(last) ? CompletableFuture.completedFuture(user) : login.get());
+                .thenCompose(last -> mapping.isOlderThan(last) ? CompletableFuture.completedFuture(user) : step.get());
     }
 
     /** A login that grants too many policies or groups fails, but still removes those that it no longer grants. */

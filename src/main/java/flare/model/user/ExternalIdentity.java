@@ -15,7 +15,7 @@ public record ExternalIdentity(String provider, String subject, Map<String, Stri
     public static final int MAX_SUBJECT_LENGTH = 255;
     public static final int MAX_CLAIM_LENGTH = Claims.MAX_VALUE_LENGTH;
 
-    /** The claim with the issue time of the last login's token, in seconds since the epoch. */
+    /** The claim with the issue time of the last token that was written to the user, in seconds since the epoch. */
     public static final String ISSUED_AT = "iat";
 
     private static final Pattern SECONDS = Pattern.compile("[0-9]{1,12}");

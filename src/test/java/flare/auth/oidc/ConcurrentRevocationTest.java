@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import flare.auth.iam.UserService;
 import flare.metadata.ClusterSettings;
 import flare.metadata.Command;
+import flare.metadata.FeatureLevel;
 import flare.metadata.ForwardingMetadata;
 import flare.metadata.InMemoryMetadata;
 import flare.metadata.Metadata;
@@ -31,7 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests that a login that overlaps a revocation has the same result before and after an upgrade is finalized. */
+/** Tests that a login that overlaps a revocation does not undo it, before and after an upgrade is finalized. */
 @Tag("slow")
 @ParameterizedClass
 @ValueSource(ints = {11, 12})
@@ -43,18 +44,20 @@ class ConcurrentRevocationTest extends ProviderFixture {
 
     private final Providers providers = providers("groups = [\"adm=admins\", \"dev=devs\"], policy-claim = policy");
     private final CompletableFuture<Void> loginCommit = new CompletableFuture<>();
+    private final int initialLevel;
     private final Replica replica;
     private final InMemoryMetadata metadata;
     private final UserService users;
     private final UserInfo user;
 
     ConcurrentRevocationTest(int level, @TempDir Path directory) throws IOException {
+        initialLevel = level;
         replica = new Replica(directory);
         metadata = new InMemoryMetadata(new ClusterSettings(1, 1 << 20, "x"), clock::millis, level, replica.state());
         users = service(metadata);
         await(users.policies().putGroup(ADMINS, Change.none()));
         await(users.policies().putGroup(DEVS, Change.none()));
-        user = await(new ExternalUsers(users).logInWithToken(newToken()));
+        user = logIn(newToken());
     }
 
     @AfterEach
@@ -83,16 +86,16 @@ class ConcurrentRevocationTest extends ProviderFixture {
         await(login);
         assertThat(storedGrants()).isEqualTo(REMAINING);
 
-        await(new ExternalUsers(users).logInWithToken(newToken()));
+        logIn(newToken());
         assertThat(storedGrants()).isEqualTo(user.providerGrants());
     }
 
     @Test
     void aLoginThatChangesNothingStillSupersedesOlderTokens() {
         Providers.Verified older = newToken(List.of("dev"));
-        await(new ExternalUsers(users).logInWithToken(newToken()));
+        logIn(newToken());
 
-        await(new ExternalUsers(users).logInWithToken(older));
+        logIn(older);
         assertThat(storedGrants()).isEqualTo(user.providerGrants());
     }
 
@@ -101,8 +104,69 @@ class ConcurrentRevocationTest extends ProviderFixture {
         PolicyName policy = new PolicyName("unknown");
         await(users.policies().putPolicy(policy, "{}".getBytes(StandardCharsets.UTF_8)));
 
-        await(new ExternalUsers(users).logInWithToken(newToken()));
+        logIn(newToken());
         assertThat(storedGrants().policies()).contains(policy);
+    }
+
+    @Test
+    void aUsedTokenDoesNotRestoreWhatAnUndatedTokenRemoved() {
+        Providers.Verified used = newToken();
+        logIn(used);
+        finishUpgrade();
+        logIn(await(providers.verify(mock.token(Map.of("groups", "dev", "policy", "unknown")))));
+
+        assertThat(logIn(used).providerGrants()).isEqualTo(REMAINING);
+    }
+
+    @Test
+    void aWithdrawalCoversAUsedTokenOfAProviderWhoseClockIsAhead() {
+        clock.move(Duration.ofSeconds(50));
+        Providers.Verified used = newToken();
+        clock.move(Duration.ofSeconds(-50));
+        logIn(used);
+        finishUpgrade();
+        await(withdraw());
+
+        assertThat(logIn(used).providerGrants()).isEqualTo(REMAINING);
+    }
+
+    @Test
+    void aSessionDoesNotLackADenyThatAConcurrentLoginRemoved() {
+        addDenyToAdmins();
+        Providers.Verified older = newToken(List.of("dev"));
+        CompletionStage<UserInfo> login = startDelayedLogin();
+        logIn(older);
+        loginCommit.complete(null);
+
+        if (initialLevel < FeatureLevel.REVOCATIONS) {
+            assertFails(login, DENIED, "with a Deny");
+        } else {
+            assertThat(await(login).groups()).contains(ADMINS);
+        }
+    }
+
+    @Test
+    void aSupersededTokenGetsTheCurrentPermissions() {
+        addDenyToAdmins();
+        logIn(newToken(List.of("dev")));
+        Providers.Verified older = newToken();
+        logIn(newToken(List.of("dev")));
+
+        assertThat(logIn(older).groups()).containsExactly(DEVS);
+    }
+
+    private void addDenyToAdmins() {
+        await(users.policies().enableGroup(ADMINS, false));
+    }
+
+    private void finishUpgrade() {
+        if (initialLevel < FeatureLevel.REVOCATIONS) {
+            await(metadata.submit(new Command.RaiseFeatureLevel(FeatureLevel.REVOCATIONS)));
+        }
+    }
+
+    private UserInfo logIn(Providers.Verified token) {
+        return await(new ExternalUsers(users).logInWithToken(token));
     }
 
     /** Returns when the login has made its checks. Its command then waits for {@link #loginCommit}. */
