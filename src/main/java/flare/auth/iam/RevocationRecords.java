@@ -59,7 +59,8 @@ final class RevocationRecords {
         if (user.origin().isEmpty() && kind != Kind.END_OF_SESSIONS) {
             return done();
         }
-        // The provider's clock may be ahead, and the state machine knows only the issue time in the row.
+        // The cutoff must cover the last login's token, even if the provider's clock is ahead.
+        // A skipped login is not in the user's row, so it needs a record at any feature level.
         return areNeeded()
                 .thenCompose(needed -> findLastLogin(user)
                         .thenCompose(issued -> needed || issued > issuedInRow(user)

@@ -23,7 +23,7 @@ import java.util.function.Function;
  */
 record UnchangedLogins(IdentityStore store, RevocationRecords revocations) {
 
-    /** Returns true if the feature level cannot order the login, and the login would at most advance the issue time. */
+    /** Returns true for a token login below level 12 that would change nothing except the issue time. */
     CompletionStage<Boolean> canSkip(ExternalLogin login, UserInfo user) {
         if (!login.source().mayBeOutdated() || !keepsEverything(login, user)) {
             return CompletableFuture.completedFuture(false);

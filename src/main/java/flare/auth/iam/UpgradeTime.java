@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Stores until when an older version, which recorded no revocation times, may have run.
+ * Stores the latest time at which an older version, which recorded no revocation times, may have been running.
  *
  * <p>Older feature levels have no compare-and-set, so starting processes can overwrite each other's time. However, each time
  * is from the Raft term in which it commits, so it covers the processes that stopped in earlier terms. An upgraded leader
@@ -55,7 +55,7 @@ final class UpgradeTime {
                         (starts, stops) -> starts.including(stops.firstMillis()).including(stops.lastMillis()));
     }
 
-    /** Adds this process's start to the stored times, which lack it until the store can write. */
+    /** Includes this process's start time, which may not be committed yet. */
     private CompletionStage<Span> read(String key) {
         return cursors.read(key)
                 .thenApply(stored ->
