@@ -42,13 +42,19 @@ record UnchangedLogins(IdentityStore store, RevocationRecords revocations) {
                         () -> new FlareException(Fault.PRECONDITION_FAILED, "The user was removed during the login")));
     }
 
-    /** A token without an issue time keeps the time of the last login, even if that login was skipped. */
-    CompletionStage<ExternalLogin> withLastIssueTime(ExternalLogin login, UserInfo user) {
+    /**
+     * A token without an issue time keeps the time of the last login, even if that login was skipped. The token of that
+     * login is therefore not superseded, and needs a cutoff if this one removes a group or policy.
+     */
+    CompletionStage<ExternalLogin> prepareWrite(ExternalLogin login, UserInfo user) {
         ExternalIdentity identity = login.identity();
         if (login.source() != ExternalLogin.Source.UNDATED_TOKEN || identity.issuedMillis() == 0) {
             return CompletableFuture.completedFuture(login);
         }
-        return revocations.findLastLogin(user).thenApply(millis -> {
+        CompletionStage<Void> recorded = keepsGrants(login, user)
+                ? CompletableFuture.allOf()
+                : revocations.record(user.id(), RevocationRecords.Kind.WITHDRAWAL);
+        return recorded.thenCompose(done -> revocations.findLastLogin(user)).thenApply(millis -> {
             Map<String, String> claims = new HashMap<>(identity.claims());
             claims.put(ExternalIdentity.ISSUED_AT, Long.toString(millis / 1000));
             return new ExternalLogin(
@@ -66,7 +72,11 @@ record UnchangedLogins(IdentityStore store, RevocationRecords revocations) {
                 && undatedClaims(stored).equals(undatedClaims(login.identity()))
                 && login.profile().displayName().equals(user.profile().displayName())
                 && login.profile().email().equals(user.profile().email())
-                && login.policies().containsAll(user.providerGrants().policies())
+                && keepsGrants(login, user);
+    }
+
+    private static boolean keepsGrants(ExternalLogin login, UserInfo user) {
+        return login.policies().containsAll(user.providerGrants().policies())
                 && login.groups().containsAll(user.providerGrants().groups());
     }
 

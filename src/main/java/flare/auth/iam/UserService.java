@@ -226,7 +226,7 @@ public final class UserService {
                 .canSkip(login, user)
                 .thenCompose(canSkip -> canSkip
                         ? unchangedLogins.skip(login, user)
-                        : unchangedLogins.withLastIssueTime(login, user).thenCompose(this::logInExternal));
+                        : unchangedLogins.prepareWrite(login, user).thenCompose(this::logInExternal));
     }
 
     /** Returns the issue time of the token of the user's last login in milliseconds, or 0 if it is unknown. */

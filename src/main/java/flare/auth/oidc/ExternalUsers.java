@@ -40,9 +40,7 @@ final class ExternalUsers {
                 .thenCompose(existing -> TokenAge.of(token, existing, users).thenCompose(age -> {
                     ClaimMapping mapping = ClaimMapping.ofToken(token, existing, age);
                     existing.ifPresentOrElse(user -> rejectOmissions(mapping, user), age::requireNotRevoked);
-                    return store(mapping, existing)
-                            .thenCompose(
-                                    user -> unlessSuperseded(mapping, user, () -> requireClaimedDenies(mapping, user)));
+                    return store(mapping, existing).thenCompose(user -> requireClaimedDenies(mapping, user));
                 }))
                 // The cutoffs are read again, because the sessions may have been ended during the login.
                 .thenCompose(user -> TokenAge.of(token, Optional.of(user), users)

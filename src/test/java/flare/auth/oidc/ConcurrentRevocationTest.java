@@ -30,6 +30,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests that a login that overlaps a revocation does not undo it, before and after an upgrade is finalized. */
@@ -108,11 +109,14 @@ class ConcurrentRevocationTest extends ProviderFixture {
         assertThat(storedGrants().policies()).contains(policy);
     }
 
-    @Test
-    void aUsedTokenDoesNotRestoreWhatAnUndatedTokenRemoved() {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aUsedTokenDoesNotRestoreWhatAnUndatedTokenRemoved(boolean upgrades) {
         Providers.Verified used = newToken();
         logIn(used);
-        finishUpgrade();
+        if (upgrades) {
+            finishUpgrade();
+        }
         logIn(await(providers.verify(mock.token(Map.of("groups", "dev", "policy", "unknown")))));
 
         assertThat(logIn(used).providerGrants()).isEqualTo(REMAINING);
@@ -147,12 +151,23 @@ class ConcurrentRevocationTest extends ProviderFixture {
 
     @Test
     void aSupersededTokenGetsTheCurrentPermissions() {
-        addDenyToAdmins();
         logIn(newToken(List.of("dev")));
         Providers.Verified older = newToken();
         logIn(newToken(List.of("dev")));
 
         assertThat(logIn(older).groups()).containsExactly(DEVS);
+    }
+
+    @Test
+    void aRefusedLoginDoesNotLetAnOlderTokenAvoidItsDeny() {
+        addDenyToAdmins();
+        Providers.Verified older = newToken();
+        Providers.Verified newer = newToken();
+        await(withdraw());
+
+        for (Providers.Verified token : List.of(newer, older)) {
+            assertFails(new ExternalUsers(users).logInWithToken(token), DENIED, "with a Deny");
+        }
     }
 
     private void addDenyToAdmins() {
