@@ -273,6 +273,10 @@ final class PeerManager implements Closeable {
             throws ExecutionException, TimeoutException, InterruptedException {
         Set<String> running = new HashSet<>(
                 PeerPlan.ids(slots.states().stream().filter(SlotState::isActive).toList()));
+        // A stopping process closes this manager before its peers. Those peers must not be removed as dead.
+        if (closed) {
+            return false;
+        }
         Set<String> retiring = new HashSet<>(plan.retiring());
         retiring.retainAll(running);
         running.removeAll(retiring);
