@@ -18,6 +18,9 @@ import java.util.concurrent.atomic.AtomicLong;
 /** A set of disks that fail and return only when the test says so. Each directory counts as a separate volume. */
 public final class ManualDisks implements DiskSet {
 
+    /** Runs on each thread that lists the healthy disks. */
+    public volatile Runnable beforeListing = () -> {};
+
     private final List<Path> directories;
     private final Map<Integer, Disk> healthy = new ConcurrentSkipListMap<>();
     private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
@@ -102,6 +105,7 @@ public final class ManualDisks implements DiskSet {
 
     @Override
     public List<Disk> healthy() {
+        beforeListing.run();
         return List.copyOf(healthy.values());
     }
 

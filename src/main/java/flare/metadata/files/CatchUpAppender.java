@@ -1,18 +1,26 @@
 package flare.metadata.files;
 
 import java.io.IOException;
+import java.time.Duration;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
+import java.util.stream.StreamSupport;
 import org.apache.ratis.grpc.server.GrpcLogAppender;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
+import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.leader.LeaderState;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.server.raftlog.RaftLogIOException;
+import org.apache.ratis.statemachine.SnapshotInfo;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
- * Replicates the log to one follower, and avoids two ways in which Ratis 3.3.0 keeps a follower from catching up.
+ * Replicates the log to one follower, and avoids several ways in which Ratis 3.3.0 keeps a follower from catching up.
  *
  * <p>Ratis discards the entries that it has collected for a request if a heartbeat becomes due meanwhile. Reads on
  * followers trigger heartbeats, so the longer the backlog is, the less likely it is to be sent. This class sends the
@@ -25,10 +33,14 @@ import org.jspecify.annotations.Nullable;
  */
 final class CatchUpAppender extends GrpcLogAppender {
 
+    private static final Logger LOGGER = LoggerFactory.getLogger(CatchUpAppender.class);
+    private static final Duration RETRY_DELAY = Duration.ofMillis(500);
+
     /** The next index according to the last rejection. */
     private volatile long probeIndex = RaftLog.INVALID_LOG_INDEX;
 
     private volatile long lowestProbeIndex = Long.MAX_VALUE;
+    private volatile int snapshotChunks;
 
     /** Only the appender's thread uses this field. */
     private boolean collecting;
@@ -46,10 +58,55 @@ final class CatchUpAppender extends GrpcLogAppender {
     public void run() throws IOException {
         appenders.add(this);
         try {
-            super.run();
+            runWithRetries();
         } finally {
             appenders.remove(this);
         }
+    }
+
+    /** Ratis restarts the failed appender of a member. It drops that of a joining peer, but leaves the join pending. */
+    private void runWithRetries() throws IOException {
+        for (int attempt = 1; isRunning(); attempt++) {
+            try {
+                super.run();
+                return;
+            } catch (IOException | RuntimeException | Error e) {
+                if (!isRunning() || isMember()) {
+                    throw e;
+                }
+                if (attempt == 1) {
+                    LOGGER.warn("Cannot replicate to joining Raft peer {}, retrying", getFollowerId(), e);
+                }
+                LockSupport.parkNanos(RETRY_DELAY.toNanos());
+            }
+        }
+    }
+
+    private boolean isMember() {
+        return getServer().getRaftConf().getPeer(getFollowerId(), RaftPeerRole.FOLLOWER, RaftPeerRole.LISTENER) != null;
+    }
+
+    FollowerProgress progress() {
+        return new FollowerProgress(
+                getFollowerId().toString(),
+                getLeaderState().isFollowerBootstrapping(getFollower()),
+                getFollower().getMatchIndex(),
+                snapshotChunks);
+    }
+
+    @Override
+    public Iterable<InstallSnapshotRequestProto> newInstallSnapshotRequests(String requestId, SnapshotInfo snapshot) {
+        Iterable<InstallSnapshotRequestProto> requests = super.newInstallSnapshotRequests(requestId, snapshot);
+        return () -> StreamSupport.stream(requests.spliterator(), false)
+                .map(this::count)
+                .iterator();
+    }
+
+    private InstallSnapshotRequestProto count(InstallSnapshotRequestProto request) {
+        snapshotChunks = request.getSnapshotChunk().getDone()
+                ? 0
+                : request.getSnapshotChunk().getRequestIndex() + 1;
+        return request;
     }
 
     /**

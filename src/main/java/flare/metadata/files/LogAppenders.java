@@ -1,5 +1,6 @@
 package flare.metadata.files;
 
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
@@ -31,6 +32,13 @@ public final class LogAppenders {
         if (appender != null) {
             appender.announceCommit(index);
         }
+    }
+
+    public List<FollowerProgress> progress() {
+        return running.values().stream()
+                .filter(CatchUpAppender::isRunning)
+                .map(CatchUpAppender::progress)
+                .toList();
     }
 
     void add(CatchUpAppender appender) {

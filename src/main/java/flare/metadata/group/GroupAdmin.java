@@ -25,12 +25,18 @@ import org.apache.ratis.server.RaftConfiguration;
 public final class GroupAdmin implements RaftPeers, Closeable {
 
     private final ExecutorService threads = Executors.newCachedThreadPool(DaemonThreads.named("raft-members"));
+    private final String ownId;
     private final GroupClient client;
     private final RequestedChanges changes;
 
     public GroupAdmin(RaftGroupId group, String ownId, Supplier<RaftConfiguration> local, RaftTransport transport) {
+        this.ownId = ownId;
         this.client = new GroupClient(group, local, transport, threads);
         this.changes = new RequestedChanges(client, ownId);
+    }
+
+    String ownId() {
+        return ownId;
     }
 
     GroupClient client() {

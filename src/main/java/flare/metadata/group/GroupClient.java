@@ -13,6 +13,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeer;
@@ -81,16 +82,24 @@ final class GroupClient implements Closeable {
         return located.stream().map(CompletableFuture::join).toList();
     }
 
-    /** Makes one attempt to replace the members of {@code seen}. Transfers leadership first if the leader leaves. */
-    void compareAndSet(GroupView seen, List<String> voters, List<String> listeners) throws IOException {
+    /**
+     * Makes one attempt to replace the members of {@code seen}, and may fail after changing only some voters. Transfers
+     * leadership first if the leader leaves.
+     */
+    void compareAndSet(GroupView seen, List<String> voters, List<String> listeners, String executor)
+            throws IOException {
         GroupView view = transferIfLeaderLeaves(seen, voters);
         if (!view.hasMembers(seen.voterIds(), seen.listenerIds())) {
             throw new FlareException(Fault.CONFLICT, "The membership was changed concurrently");
         }
-        setMembers(
-                view,
-                voters.stream().map(view::peer).toList(),
-                listeners.stream().map(view::peer).toList());
+        for (List<String> step : SingleVoterChanges.toward(voters, view.views(), executor)) {
+            List<String> remainingListeners = Stream.concat(listeners.stream(), voters.stream())
+                    .filter(id -> !step.contains(id))
+                    .toList();
+            GroupView next = view.withMembers(step, remainingListeners);
+            setMembers(view, next.voters(), next.listeners());
+            view = next;
+        }
     }
 
     /**
@@ -159,6 +168,10 @@ final class GroupClient implements Closeable {
     }
 
     void setMembers(GroupView view, List<RaftPeer> voters, List<RaftPeer> listeners) throws IOException {
+        if (!SingleVoterChanges.isSingleChange(view.voters(), voters)) {
+            throw new IllegalArgumentException(
+                    "Cannot safely change the voters from " + view.voters() + " to " + voters);
+        }
         changeRpc.setConfiguration(
                 view.requireLeader(),
                 group,

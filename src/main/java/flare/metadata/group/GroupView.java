@@ -159,6 +159,15 @@ record GroupView(
                 .orElseThrow();
     }
 
+    /** Returns the view that results from a change, without asking the members again. */
+    GroupView withMembers(List<String> voting, List<String> listening) {
+        return new GroupView(
+                voting.stream().map(this::peer).toList(),
+                listening.stream().map(this::peer).toList(),
+                infos,
+                leader);
+    }
+
     List<String> voterIds() {
         return ids(voters);
     }

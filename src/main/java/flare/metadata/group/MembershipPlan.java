@@ -13,10 +13,7 @@ import java.util.stream.Collectors;
 /**
  * Plans a membership change from the current members, and rejects unsafe changes. Does no I/O.
  *
- * <p>Each step adds or replaces only one voter, because Ratis rejects a change in which half of the voters are new
- * (RATIS-1912). This also lets a new voter catch up before a majority depends on it.
- *
- * @param steps the voters after each step
+ * @param steps the voters after each step, from {@link SingleVoterChanges}
  * @param listeners the listeners after the last step
  */
 record MembershipPlan(List<List<String>> steps, List<String> listeners) {
@@ -34,8 +31,10 @@ record MembershipPlan(List<List<String>> steps, List<String> listeners) {
     }
 
     static MembershipPlan of(RaftChange.Add add, List<RaftPeerView> members) {
-        List<RaftPeerView> added =
-                add.peers().stream().map(name -> member(name, members)).toList();
+        List<RaftPeerView> added = add.peers().stream()
+                .map(name -> member(name, members))
+                .distinct()
+                .toList();
         for (RaftPeerView peer : added) {
             rejectAutomatic(peer, members);
             if (peer.voter()) {
@@ -51,21 +50,10 @@ record MembershipPlan(List<List<String>> steps, List<String> listeners) {
         Optional<RaftPeerView> replaced = add.replaced().map(name -> voter(name, members));
         replaced.ifPresent(peer -> rejectAutomatic(peer, members));
         List<String> voters = new ArrayList<>(ids(members, true));
-        List<List<String>> steps = new ArrayList<>();
-        for (int i = 0; i < added.size(); i++) {
-            // With one or two voters, add the new voter before removing the old one. Otherwise at least half of the
-            // voters would be new. The new voter may also have to take over as leader.
-            boolean exchanges = i == 0 && voters.size() > 2;
-            if (exchanges) {
-                replaced.ifPresent(peer -> voters.remove(peer.id()));
-            }
-            voters.add(added.get(i).id());
-            steps.add(List.copyOf(voters));
-            if (i == 0 && !exchanges && replaced.isPresent()) {
-                voters.remove(replaced.get().id());
-                steps.add(List.copyOf(voters));
-            }
-        }
+        added.forEach(peer -> voters.add(peer.id()));
+        replaced.ifPresent(peer -> voters.remove(peer.id()));
+        // At most one voter leaves, so the executor does not affect the order.
+        List<List<String>> steps = SingleVoterChanges.toward(voters, members, "");
         rejectEven(voters, add.even(), "Add two voters at once, or replace an existing one (--replace)");
         steps.forEach(step -> requireMajority(step, members));
         List<String> listeners = new ArrayList<>(ids(members, false));
@@ -101,31 +89,7 @@ record MembershipPlan(List<List<String>> steps, List<String> listeners) {
                     "Remove two voters at once, or replace this one (raft add --replace)");
             requireMajority(voters, members);
         }
-        return new MembershipPlan(removalSteps(voters, members, executor), listeners);
-    }
-
-    /**
-     * Splits a removal so that each step keeps a majority of the voters, or one of two. Otherwise, an election after a
-     * crash would need the vote of a leaving voter, which may have the longest log but cannot be elected.
-     */
-    private static List<List<String>> removalSteps(List<String> goal, List<RaftPeerView> members, String executor) {
-        // Healthy voters leave last, so that each step has a working majority. Among them, the executor leaves
-        // last, because its process stops once it is removed.
-        List<String> order = new ArrayList<>(goal);
-        members.stream()
-                .filter(peer -> peer.voter() && !goal.contains(peer.id()))
-                .sorted(Comparator.comparing((RaftPeerView peer) -> !keepsUp(peer))
-                        .thenComparing(peer -> !peer.isReachable())
-                        .thenComparing(peer -> !peer.id().equals(executor)))
-                .forEach(peer -> order.add(peer.id()));
-        List<List<String>> steps = new ArrayList<>();
-        int size = order.size();
-        while (size > 2 && size >= 2 * goal.size()) {
-            size = size / 2 + 1;
-            steps.add(order.subList(0, size));
-        }
-        steps.add(goal);
-        return steps;
+        return new MembershipPlan(SingleVoterChanges.toward(voters, members, executor), listeners);
     }
 
     /**

@@ -26,9 +26,6 @@ public final class MembershipWatch implements Closeable {
             RaftPeer peer, boolean routable, BooleanSupplier isMember, BooleanSupplier hasLeader, LongSupplier term) {}
 
     public interface Events {
-        /** Records that the peer must rejoin the group, so that it still does so if the process restarts first. */
-        void joining() throws IOException;
-
         void joined() throws IOException;
 
         /**
@@ -60,10 +57,10 @@ public final class MembershipWatch implements Closeable {
     private long succeededNanos = System.nanoTime();
     private String lastProblem = "";
 
-    public MembershipWatch(Own own, GroupAdmin group, Events events, boolean joining) {
+    public MembershipWatch(Own own, GroupAdmin group, Events events, boolean joining, Duration joinSilence) {
         this.own = own;
         this.client = group.client();
-        this.membership = new OwnMembership(client);
+        this.membership = new OwnMembership(client, joinSilence);
         this.events = events;
         this.joining = joining;
         this.addressRecorded = !own.routable;
@@ -117,23 +114,12 @@ public final class MembershipWatch implements Closeable {
         }
     }
 
-    private void checkMembership() throws IOException {
-        Optional<GroupView> view = leadersView();
-        if (view.isEmpty()) {
-            return;
-        }
-        String id = own.peer.getId().toString();
-        if (!view.get().contains(id)) {
-            if (!joining) {
-                events.removed(isRemovalCommitted());
-            }
-        } else if (view.get().listenerIds().contains(id) && !view.get().leaderSendsTo(id)) {
-            // If one listener fails, Ratis stops replicating to all listeners that were added in the same term. Leaving
-            // and rejoining fixes this, and is safe because a listener does not vote.
-            LOG.warn("The Raft leader has stopped replicating to listener {}. Leaving and rejoining the group.", id);
-            events.joining();
-            joining = true;
-            membership.leaveAsListener(view.get(), own.peer);
+    private void checkMembership() {
+        if (!joining
+                && leadersView()
+                        .filter(view -> !view.contains(own.peer.getId().toString()))
+                        .isPresent()) {
+            events.removed(isRemovalCommitted());
         }
     }
 

@@ -2,6 +2,7 @@ package flare.metadata.group;
 
 import flare.metadata.PeerIds;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.ratis.protocol.RaftPeer;
@@ -10,15 +11,17 @@ import org.apache.ratis.server.RaftConfiguration;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Changes the local peer's own entry in the group's configuration: joining, leaving and moving. */
+/** Changes the local peer's own entry in the group's configuration: joining and moving. */
 final class OwnMembership {
 
     private static final Logger LOG = LoggerFactory.getLogger(OwnMembership.class);
 
     private final GroupClient client;
+    private final JoinBackoff backoff;
 
-    OwnMembership(GroupClient client) {
+    OwnMembership(GroupClient client, Duration joinSilence) {
         this.client = client;
+        this.backoff = new JoinBackoff(joinSilence, System::nanoTime);
     }
 
     /** Joins as a listener. Returns true once the join is committed, or false if the caller must try again. */
@@ -29,6 +32,10 @@ final class OwnMembership {
         boolean removes =
                 listeners.removeIf(peer -> isSibling(peer, own) && !view.infos().containsKey(peer));
         if (!removes && !view.contains(own.getId().toString())) {
+            boolean isCatchingUp = view.leaderSendsTo(own.getId().toString());
+            if (!isCatchingUp && !backoff.tryStart()) {
+                return false;
+            }
             listeners.add(own);
         }
         try {
@@ -81,16 +88,6 @@ final class OwnMembership {
         }
         // Check again later, because a concurrent change may have written the old address back.
         return false;
-    }
-
-    /** Removes this listener from the group. Throws if the membership has changed since {@code view} was fetched. */
-    void leaveAsListener(GroupView view, RaftPeer own) throws IOException {
-        client.setMembers(
-                view,
-                view.voters(),
-                view.listeners().stream()
-                        .filter(peer -> !peer.getId().equals(own.getId()))
-                        .toList());
     }
 
     private static boolean isSibling(RaftPeer peer, RaftPeer own) {

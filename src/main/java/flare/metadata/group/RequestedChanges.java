@@ -50,9 +50,7 @@ final class RequestedChanges {
             }
         } else if (change instanceof Remove remove) {
             LOG.info("Removing the Raft peers {}", remove.peers());
-            GroupView view = client.fetchLeaderView();
-            MembershipPlan plan = MembershipPlan.of(remove, view.views(), ownId);
-            apply(plan, view);
+            remove(remove, client.fetchLeaderView());
         } else if (change instanceof Transfer transfer) {
             LOG.info("Transferring Raft leadership to {}", transfer.to().orElse("another voter"));
             transfer(client.fetchLeaderView(), transfer);
@@ -74,6 +72,25 @@ final class RequestedChanges {
                     throw conflict("Cannot transfer leadership to " + to.id(), e);
                 }
             }
+        }
+    }
+
+    /** Plans again after a partial removal, because a process with local peers may promote a listener between two steps. */
+    private void remove(Remove remove, GroupView view) {
+        MembershipPlan plan = MembershipPlan.of(remove, view.views(), ownId);
+        List<String> leaving = view.views().stream()
+                .map(RaftPeerView::id)
+                .filter(id -> !plan.goal().contains(id) && !plan.listeners().contains(id))
+                .toList();
+        try {
+            apply(plan, view);
+        } catch (FlareException e) {
+            GroupView now = client.fetchView();
+            List<String> remaining = leaving.stream().filter(now::contains).toList();
+            if (now.leader().isEmpty() || remaining.isEmpty() || remaining.equals(leaving)) {
+                throw e;
+            }
+            remove(new Remove(remaining, true), now);
         }
     }
 
@@ -135,7 +152,7 @@ final class RequestedChanges {
                             voters.stream().map(view::peer).toList(),
                             listeners.stream().map(view::peer).toList());
                 }
-                return client.fetchView();
+                return view.withMembers(voters, listeners);
             } catch (IOException e) {
                 if (!isRetryable(e) || System.nanoTime() > deadline) {
                     throw conflict("Cannot change the voters to " + voters, e);

@@ -36,10 +36,11 @@ public final class VoterChanges {
             GroupAdmin admin, String process, Set<String> running, Set<String> retiring) {
         Set<String> staying = Set.copyOf(running);
         Set<String> leaving = Set.copyOf(retiring);
-        return admin.supplyAsync(() -> stepNow(admin.client(), process, staying, leaving));
+        return admin.supplyAsync(() -> stepNow(admin, process, staying, leaving));
     }
 
-    private static boolean stepNow(GroupClient client, String process, Set<String> running, Set<String> retiring) {
+    private static boolean stepNow(GroupAdmin admin, String process, Set<String> running, Set<String> retiring) {
+        GroupClient client = admin.client();
         GroupView view = client.fetchView();
         if (view.leader().isEmpty() || view.isChanging()) {
             return false;
@@ -51,7 +52,7 @@ public final class VoterChanges {
         }
         VoterStep.Change change = next.get();
         try {
-            client.compareAndSet(view, change.voters(), change.listeners());
+            client.compareAndSet(view, change.voters(), change.listeners(), admin.ownId());
             LOG.info("The Raft voters are now {}, and the listeners are {}", change.voters(), change.listeners());
             // Do not move the leader for a change to two voters, because another change follows soon.
             if (change.voters().size() > 2 && !view.voterIds().containsAll(change.voters())) {

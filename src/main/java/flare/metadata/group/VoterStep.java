@@ -12,7 +12,7 @@ import java.util.stream.Stream;
  * Chooses one process's next membership change toward the {@link VoterPlan}. Does no I/O.
  *
  * <p>A process removes only its own members, because only it knows that they are dead or retiring. It may promote the
- * listeners of other processes, so that a vote moves between machines in a single change. A voter is never demoted,
+ * listeners of other processes, so that it can move a vote to another machine by itself. A voter is never demoted,
  * because Ratis closes a demoted voter at the next election. It is removed instead, and its process starts a listener.
  */
 final class VoterStep {
@@ -64,7 +64,7 @@ final class VoterStep {
     }
 
     private Optional<Change> exchange() {
-        // Ratis rejects a change in which half of the voters are new.
+        // A small group grows first, because no other voter may be left to take over as leader.
         if (voters.size() < 3) {
             return Optional.empty();
         }

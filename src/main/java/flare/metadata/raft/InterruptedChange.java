@@ -61,7 +61,7 @@ final class InterruptedChange {
      * which Ratis never elects.
      *
      * <p>The candidate lacks no committed entry, because every majority of the two voters includes the candidate. That
-     * does not hold for three voters, so a removal of more voters is split into steps ({@code MembershipPlan}).
+     * does not hold for three voters, so a removal of more voters is split into steps ({@code SingleVoterChanges}).
      */
     static RequestVoteRequestProto favorRemainingVoter(RaftServer.Division division, RequestVoteRequestProto request) {
         // Read the log first. Ratis changes the configuration before it appends, and rejects if the log has grown.

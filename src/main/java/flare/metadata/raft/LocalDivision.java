@@ -2,6 +2,7 @@ package flare.metadata.raft;
 
 import flare.metadata.RaftStatus;
 import flare.metadata.Unavailable;
+import flare.metadata.files.LogAppenders;
 import flare.model.FlareException;
 import java.io.IOException;
 import java.time.Duration;
@@ -150,6 +151,17 @@ final class LocalDivision {
 
     StallWatch.Progress progress(long applied) {
         return new StallWatch.Progress(leads(), appended(), flushed(), committed(), applied);
+    }
+
+    /** Returns empty unless this peer is the leader. */
+    Optional<ReplicationWatch.Replication> replication(LogAppenders appenders) {
+        return Optional.of(info())
+                .filter(DivisionInfo::isLeader)
+                .map(info -> new ReplicationWatch.Replication(
+                        info.getCurrentTerm(),
+                        committed(),
+                        others().stream().map(peer -> peer.getId().toString()).toList(),
+                        appenders.progress()));
     }
 
     /** Returns true if this peer is the leader and there are other voters that could take over. */

@@ -1,5 +1,6 @@
 package flare.metadata.raft;
 
+import flare.metadata.files.LogAppenders;
 import flare.metadata.files.MetaDirectory;
 import flare.metadata.files.OpenPeerFiles;
 import flare.metadata.group.GroupAdmin;
@@ -9,6 +10,7 @@ import flare.metadata.group.MembershipWatch;
 import flare.util.io.SpaceReserve;
 import java.io.Closeable;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.Optional;
 
 /** The periodic checks of one peer's directory, membership and progress. */
@@ -24,6 +26,7 @@ final class PeerWatches implements Closeable {
     private final SpaceReserve reserve;
     private final int timeoutFactor;
     private final StallWatch stallWatch;
+    private final ReplicationWatch replicationWatch;
     private final AddressWatch addressWatch;
     private volatile Optional<DirectoryWatch> directoryWatch = Optional.empty();
 
@@ -35,7 +38,9 @@ final class PeerWatches implements Closeable {
             PeerFailure failure,
             GroupAdmin peers,
             GroupCalls calls,
-            LocalGroup local) {
+            LocalGroup local,
+            LogAppenders appenders,
+            Duration joinSilence) {
         this.membership = membership;
         this.directory = directory;
         this.division = division;
@@ -50,7 +55,8 @@ final class PeerWatches implements Closeable {
                         () -> division.info().getCurrentTerm()),
                 peers,
                 new MembershipEvents(),
-                membership.joins());
+                membership.joins(),
+                joinSilence);
         this.transfer = new LeadershipTransfer(peers, division.own(), division::leads);
         this.reserve = directory.reserve(local.hasDisks());
         // Without listed disks, a stalled leader keeps the time limit of earlier releases.
@@ -62,6 +68,8 @@ final class PeerWatches implements Closeable {
                 calls::stepDown,
                 // A peer that cannot be replaced waits for its disk.
                 local.hasDisks() ? failure::report : hang -> {});
+        this.replicationWatch =
+                new ReplicationWatch(() -> division.replication(appenders), joinSilence, calls::stepDown);
         this.addressWatch =
                 new AddressWatch(division::others, division::leads, AddressWatch::resolve, division::disconnect);
     }
@@ -78,6 +86,7 @@ final class PeerWatches implements Closeable {
         membershipWatch.start();
         addressWatch.start(membership.own().host());
         stallWatch.start(timeoutFactor);
+        replicationWatch.start();
     }
 
     /** Returns the directory's watch, which is absent until the peer has started. */
@@ -107,6 +116,7 @@ final class PeerWatches implements Closeable {
     void stopGroupChecks() {
         membershipWatch.close();
         stallWatch.close();
+        replicationWatch.close();
     }
 
     @Override
@@ -114,17 +124,11 @@ final class PeerWatches implements Closeable {
         if (directoryWatch.isPresent()) {
             directoryWatch.get().close();
         }
-        membershipWatch.close();
+        stopGroupChecks();
         addressWatch.close();
-        stallWatch.close();
     }
 
     private final class MembershipEvents implements MembershipWatch.Events {
-        @Override
-        public void joining() throws IOException {
-            directory.setJoining(true);
-        }
-
         @Override
         public void joined() throws IOException {
             directory.setJoining(false);

@@ -126,7 +126,17 @@ public final class RatisNode implements CommandLog, AutoCloseable {
                 ReadIndex.HEDGE_DELAY);
         this.confirmation = new ReadConfirmation(division, stateMachine, failure, local, readIndex, calls, this);
         this.peers = new GroupAdmin(groupId, own.toString(), division::conf, replicated.transport());
-        this.watches = new PeerWatches(membership, directory, division, stateMachine, failure, peers, calls, local);
+        this.watches = new PeerWatches(
+                membership,
+                directory,
+                division,
+                stateMachine,
+                failure,
+                peers,
+                calls,
+                local,
+                appenders,
+                settings.joinSilence());
         this.proposer = new Proposer(division, calls, clock, failure, watches);
     }
 

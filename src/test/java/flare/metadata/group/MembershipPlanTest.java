@@ -48,7 +48,7 @@ class MembershipPlanTest {
 
         MembershipPlan plan = MembershipPlan.of(new Add(List.of("d"), Optional.of("c"), false), members);
 
-        assertThat(plan.steps()).containsExactly(List.of("a", "b", "d"));
+        assertThat(plan.steps()).containsExactly(List.of("a", "b", "c", "d"), List.of("a", "b", "d"));
     }
 
     /** Ratis rejects a change that replaces half of the voters at once. */
@@ -85,18 +85,19 @@ class MembershipPlanTest {
         refused(() -> MembershipPlan.of(remove("a"), members, "a"), "would leave 4 voters");
         refused(() -> MembershipPlan.of(remove("a", "b"), members, "a"), "3 voters need a majority of 2");
         refused(() -> MembershipPlan.of(remove("a", "b", "c", "d", "e"), members, "a"), "Cannot remove all voters");
-        assertThat(MembershipPlan.of(remove("d", "e"), members, "a").steps()).containsExactly(List.of("a", "b", "c"));
+        assertThat(MembershipPlan.of(remove("d", "e"), members, "a").steps())
+                .containsExactly(List.of("a", "b", "c", "e"), List.of("a", "b", "c"));
     }
 
     @Test
-    void splitsARemovalThatKeepsNoMajorityAndRemovesFailedVotersFirst() {
+    void splitsARemovalAndRemovesFailedVotersFirst() {
         voters("a");
         silent("b", true);
         member("c", "follower", true, MembershipPlan.MAX_LAG + 1);
         voters("d", "e");
 
         assertThat(MembershipPlan.of(remove("b", "c", "d", "e"), members, "a").steps())
-                .containsExactly(List.of("a", "d", "e"), List.of("a", "d"), List.of("a"));
+                .containsExactly(List.of("a", "c", "d", "e"), List.of("a", "d", "e"), List.of("a", "e"), List.of("a"));
     }
 
     @Test
@@ -126,7 +127,7 @@ class MembershipPlanTest {
                 .containsExactly(List.of("a", "c", "d", "e"));
         assertThat(MembershipPlan.of(new Add(List.of("f"), Optional.of("b"), false), members)
                         .steps())
-                .containsExactly(List.of("a", "c", "d", "e", "f"));
+                .containsExactly(List.of("a", "b", "c", "d", "e", "f"), List.of("a", "c", "d", "e", "f"));
     }
 
     @Test

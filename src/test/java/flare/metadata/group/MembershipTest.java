@@ -183,7 +183,7 @@ class MembershipTest {
 
     /** When Ratis gives up on one listener, it stops replicating to all that joined in the leader's term. */
     @Test
-    void aListenerJoinsAgainWhenTheLeaderHasStoppedSendingToIt() throws Exception {
+    void replicationToAListenerResumesAfterAFailedJoin() throws Exception {
         cluster.joinSilence = Duration.ofMillis(1_500);
         cluster.start("a");
         String b = join("b");

@@ -71,7 +71,7 @@ class UncommittedMemberTest {
     /** A leader that hears from no follower for long steps down, and the call then fails. */
     private static boolean isMember(GroupAdmin admin, RaftPeer peer) {
         try {
-            return new OwnMembership(admin.client()).joinAsListener(peer);
+            return new OwnMembership(admin.client(), LIMIT).joinAsListener(peer);
         } catch (IOException | RuntimeException e) {
             return false;
         }

@@ -139,7 +139,7 @@ class VoterStepTest {
 
     @Test
     void staysSafeAndConvergesUnderRandomFailures() {
-        for (int seed = 0; seed < 100; seed++) {
+        for (int seed = 0; seed < 300; seed++) {
             context = "seed " + seed;
             Random random = new Random(seed);
             List<String> processes = List.of("a", "b", "c", "d", "e").subList(0, 1 + random.nextInt(5));
@@ -172,6 +172,7 @@ class VoterStepTest {
             case 4 -> failIfMajorityRemains(random.nextBoolean() ? lagging : retiring, peer);
             case 5 -> failIfMajorityRemains(stoppedProcesses, process);
             case 6 -> (random.nextBoolean() ? lagging : stoppedProcesses).clear();
+            case 7, 8 -> interruptStep(process, random);
             default -> applyStep(process);
         }
     }
@@ -230,6 +231,28 @@ class VoterStepTest {
                 .as(what)
                 .isGreaterThanOrEqualTo(shrinks ? Math.min(1, toleratedBefore) : toleratedBefore);
         return true;
+    }
+
+    /** Applies only the first few single-voter changes of the process's next change. */
+    private void interruptStep(String process, Random random) {
+        step(process)
+                .next()
+                .filter(change -> !stoppedProcesses.contains(process))
+                .ifPresent(change -> {
+                    List<List<String>> steps = SingleVoterChanges.toward(
+                            change.voters(),
+                            members.keySet().stream().map(this::view).toList(),
+                            "");
+                    for (List<String> voters : steps.subList(0, 1 + random.nextInt(steps.size()))) {
+                        int majorities = (ids(this::votes).size() / 2 + 1) + (voters.size() / 2 + 1);
+                        assertThat(ids(id -> votes(id) || voters.contains(id)))
+                                .as("The majorities must overlap. " + context)
+                                .hasSizeLessThan(majorities);
+                        ids(this::votes).forEach(members::remove);
+                        voters.forEach(id -> members.put(id, true));
+                        assertThat(tolerated()).as(context).isNotNegative();
+                    }
+                });
     }
 
     private VoterStep step(String process) {

@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
@@ -146,6 +147,11 @@ public final class RaftCluster implements AutoCloseable {
         if (metadata != null) {
             metadata.close();
         }
+    }
+
+    /** Stops a peer without closing its session, which would wait for the group. */
+    public void abandon(String peer) throws IOException {
+        Objects.requireNonNull(running.remove(peer)).abandon();
     }
 
     public Path directory(String peer) {

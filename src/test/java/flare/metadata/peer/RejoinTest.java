@@ -6,17 +6,25 @@ import static org.assertj.core.api.Assertions.assertThat;
 import flare.metadata.PeerIds;
 import flare.metadata.RaftChange;
 import flare.metadata.files.FoundPeer;
+import flare.metadata.raft.GroupMembers;
 import flare.metadata.raft.RemovedPeerException;
 import flare.testing.FreePorts;
+import flare.testing.Seed;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
+import java.util.Random;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -209,6 +217,126 @@ class RejoinTest {
             assertThat(c.metadata().node().members().group())
                     .isEqualTo(b.metadata().node().members().group());
         }
+    }
+
+    @Test
+    @Tag("slow")
+    void aStoppingProcessKeepsItsMembers() throws Exception {
+        List<String> settings = settingsOf(3);
+        try (DiskProcess a = new DiskProcess(root.resolve("a"), 2, settings.get(0));
+                DiskProcess b = new DiskProcess(root.resolve("b"), 2, settings.get(1));
+                DiskProcess c = new DiskProcess(root.resolve("c"), 2, settings.get(2))) {
+            startTogether(a, b, c);
+            awaitSettled(a, b, c);
+            List<String> members = a.metadata().node().members().ids();
+            // The peer manager resumes its round when the first peer takes its final snapshot.
+            CompletableFuture<Boolean> paused = new CompletableFuture<>();
+            CompletableFuture<Boolean> resumed = new CompletableFuture<>();
+            c.disks.beforeListing = () -> {
+                if (Thread.currentThread().getName().contains("peer-manager")) {
+                    paused.complete(true);
+                    resumed.join();
+                }
+            };
+            DiskProcess.get(paused);
+            List<FaultyState> states = List.of(c.state(0), c.state(1));
+            states.forEach(state -> {
+                state.checks.set(0);
+                state.mayCheck = new CompletableFuture<>();
+            });
+            FutureTask<Boolean> stop = new FutureTask<>(() -> {
+                c.abandon();
+                return true;
+            });
+            new Thread(stop).start();
+            await().atMost(LIMIT).until(() -> states.stream().anyMatch(state -> state.checks.get() > 0));
+
+            resumed.complete(true);
+
+            await().during(Duration.ofSeconds(3))
+                    .untilAsserted(() ->
+                            assertThat(a.metadata().node().members().ids()).hasSameElementsAs(members));
+            states.forEach(FaultyState::release);
+            stop.get();
+        }
+    }
+
+    @Test
+    @Tag("full")
+    void settlesAfterJoinsAreInterruptedUnderLoad() throws Exception {
+        List<String> settings = settingsOf(3).stream()
+                .map(own -> own + ", join-silence = 10s, snapshot-entries = 300")
+                .toList();
+        Random random = new Random(Seed.VALUE);
+        ScheduledExecutorService load = Executors.newSingleThreadScheduledExecutor();
+        try (DiskProcess a = new DiskProcess(root.resolve("a"), 2, settings.get(0));
+                DiskProcess b = new DiskProcess(root.resolve("b"), 2, settings.get(1));
+                DiskProcess c = new DiskProcess(root.resolve("c"), 2, settings.get(2))) {
+            startTogether(a, b, c);
+            awaitSettled(a, b, c);
+            var unused = load.scheduleWithFixedDelay(() -> c.submitPut("load", 0), 0, 20, TimeUnit.MILLISECONDS);
+            for (int round = 0; round < Integer.getInteger("storm.join-rounds", 9); round++) {
+                DiskProcess leader = random.nextBoolean() ? a : b;
+                makeLeader(leader);
+                leader.put("key", round);
+
+                int disk = random.nextInt(2);
+                replacePeer(c, disk);
+                Thread.sleep(random.nextInt(300));
+                if (round % 3 != 0) {
+                    c.disks.fail(disk);
+                }
+                if (round % 3 != 1) {
+                    leader.abandon();
+                    leader.open();
+                }
+                if (round % 3 != 0) {
+                    replacePeer(c, disk);
+                }
+
+                awaitSettled(a, b, c);
+                assertThat(c.read("key")).isEqualTo(round);
+            }
+        } finally {
+            load.shutdownNow();
+        }
+    }
+
+    /** Returns when the new peer has begun to start. */
+    private static void replacePeer(DiskProcess process, int disk) throws InterruptedException {
+        Optional<String> former = process.peerOn(disk);
+        process.disks.fail(disk);
+        Thread.sleep(1_000);
+        process.wipe(disk);
+        process.disks.restore(disk);
+        await().atMost(LIMIT)
+                .pollInterval(Duration.ofMillis(5))
+                .until(() -> process.peerOn(disk), id -> id.isPresent() && !id.equals(former));
+    }
+
+    private static void makeLeader(DiskProcess process) {
+        await().atMost(LIMIT)
+                .ignoreExceptions()
+                .untilAsserted(() -> DiskProcess.get(process.metadata()
+                        .peers()
+                        .change(new RaftChange.Transfer(
+                                process.peerOn(process.votingDisks().get(0))))));
+    }
+
+    /** Waits until each process has two members, and every process knows that configuration to be committed. */
+    private static void awaitSettled(DiskProcess... processes) {
+        await().atMost(LIMIT).ignoreExceptions().untilAsserted(() -> {
+            List<String> peers = Stream.of(processes)
+                    .flatMap(process -> Stream.of(process.peerOn(0), process.peerOn(1)))
+                    .map(id -> id.orElse("missing"))
+                    .toList();
+            for (DiskProcess process : processes) {
+                GroupMembers members = process.metadata().node().members();
+                assertThat(members.ids()).containsExactlyInAnyOrderElementsOf(peers);
+                assertThat(members.voterIds()).hasSize(5);
+                assertThat(members.isFinal()).isTrue();
+            }
+        });
     }
 
     private static List<String> retiredPeers(DiskProcess process, int disk) throws IOException {
