@@ -3,7 +3,6 @@ package flare.metadata.group;
 import flare.metadata.RaftChange.Transfer;
 import flare.metadata.RaftPeerView;
 import flare.metadata.Unavailable;
-import flare.model.Fault;
 import flare.model.FlareException;
 import java.io.Closeable;
 import java.io.IOException;
@@ -89,9 +88,7 @@ final class GroupClient implements Closeable {
     void compareAndSet(GroupView seen, List<String> voters, List<String> listeners, String executor)
             throws IOException {
         GroupView view = transferIfLeaderLeaves(seen, voters);
-        if (!view.hasMembers(seen.voterIds(), seen.listenerIds())) {
-            throw new FlareException(Fault.CONFLICT, "The membership was changed concurrently");
-        }
+        view.requireMembersOf(seen);
         for (List<String> step : SingleVoterChanges.toward(voters, view.views(), executor)) {
             List<String> remainingListeners = Stream.concat(listeners.stream(), voters.stream())
                     .filter(id -> !step.contains(id))

@@ -2,6 +2,8 @@ package flare.metadata.group;
 
 import flare.metadata.RaftPeerView;
 import flare.metadata.Unavailable;
+import flare.model.Fault;
+import flare.model.FlareException;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -179,6 +181,13 @@ record GroupView(
     boolean hasMembers(Collection<String> voting, Collection<String> listening) {
         return Set.copyOf(voterIds()).equals(Set.copyOf(voting))
                 && Set.copyOf(listenerIds()).equals(Set.copyOf(listening));
+    }
+
+    /** Fails with CONFLICT if the members differ from those of an earlier view. */
+    void requireMembersOf(GroupView earlier) {
+        if (!hasMembers(earlier.voterIds(), earlier.listenerIds())) {
+            throw new FlareException(Fault.CONFLICT, "The membership was changed concurrently");
+        }
     }
 
     private static List<String> ids(List<RaftPeer> peers) {

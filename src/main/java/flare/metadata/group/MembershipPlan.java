@@ -55,7 +55,8 @@ record MembershipPlan(List<List<String>> steps, List<String> listeners) {
         // At most one voter leaves, so the executor does not affect the order.
         List<List<String>> steps = SingleVoterChanges.toward(voters, members, "");
         rejectEven(voters, add.even(), "Add two voters at once, or replace an existing one (--replace)");
-        steps.forEach(step -> requireMajority(step, members));
+        // Adding up-to-date voters cannot cost the majority, so only the result is checked.
+        requireMajority(voters, members);
         List<String> listeners = new ArrayList<>(ids(members, false));
         listeners.removeAll(voters);
         return new MembershipPlan(steps, listeners);
@@ -119,11 +120,12 @@ record MembershipPlan(List<List<String>> steps, List<String> listeners) {
         if (missing.isEmpty() && !leaving.isEmpty()) {
             return voting + ". To continue, run 'flare raft remove " + String.join(" ", leaving) + even(goal) + "'";
         }
-        boolean halfWay = !added.isEmpty() && !missing.isEmpty() && leaving.isEmpty();
+        boolean halfWay = !added.isEmpty() && !missing.isEmpty() && leaving.size() <= 1 && before.containsAll(leaving);
         if (!halfWay) {
             return voting + (missing.isEmpty() ? ", as requested" : "");
         }
-        return voting + ". To continue, run 'flare raft add " + String.join(" ", missing) + even(goal) + "'"
+        return voting + ". To continue, run 'flare raft add " + String.join(" ", missing)
+                + (leaving.isEmpty() ? "" : " --replace " + leaving.get(0)) + even(goal) + "'"
                 + (without(before, now).isEmpty()
                         ? "; to undo, run 'flare raft remove " + String.join(" ", added) + even(before) + "'"
                         : "")

@@ -140,13 +140,12 @@ final class RequestedChanges {
                     view = client.pollForLeader(deadline);
                 }
                 if (!view.hasMembers(voters, listeners)) {
-                    if (!view.hasMembers(decidedFor.voterIds(), decidedFor.listenerIds())) {
-                        throw new FlareException(Fault.CONFLICT, "The membership was changed concurrently");
-                    }
+                    view.requireMembersOf(decidedFor);
                     view = client.transferIfLeaderLeaves(view, leaders);
                     if (view.leader().isEmpty()) {
                         view = client.pollForLeader(deadline);
                     }
+                    view.requireMembersOf(decidedFor);
                     client.setMembers(
                             view,
                             voters.stream().map(view::peer).toList(),

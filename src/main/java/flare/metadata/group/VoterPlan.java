@@ -12,7 +12,9 @@ import java.util.stream.Collectors;
 /** Decides which members of a Raft group with local peers should vote. Does no I/O. */
 public final class VoterPlan {
 
-    private static final List<Integer> SIZES = List.of(5, 3);
+    static final int MAX_VOTERS = 5;
+
+    private static final List<Integer> SIZES = List.of(MAX_VOTERS, 3);
 
     private VoterPlan() {}
 

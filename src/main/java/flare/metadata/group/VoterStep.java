@@ -88,7 +88,12 @@ final class VoterStep {
                 || members.stream().anyMatch(this::isCatchingUp);
         boolean weakens = (voters.size() >= 3 && planned.size() < 3)
                 || (VoterPlan.survivesMachineLoss(voters) && !VoterPlan.survivesMachineLoss(planned));
-        return surplus().isEmpty() || waits || weakens ? Optional.empty() : change(surplus(), List.of());
+        // An interrupted exchange can leave half of the votes on one machine.
+        boolean isUrgent = missing().isEmpty()
+                && planned.size() == VoterPlan.MAX_VOTERS
+                && !VoterPlan.survivesMachineLoss(voters)
+                && VoterPlan.survivesMachineLoss(planned);
+        return surplus().isEmpty() || (waits && !isUrgent) || weakens ? Optional.empty() : change(surplus(), List.of());
     }
 
     private Optional<Change> spreadChange(List<RaftPeerView> removed, List<RaftPeerView> promoted) {

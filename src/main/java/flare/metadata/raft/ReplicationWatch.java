@@ -12,6 +12,7 @@ import java.util.Optional;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import org.apache.ratis.server.RaftServerConfigKeys;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -128,7 +129,8 @@ final class ReplicationWatch implements Closeable {
             // The lag cannot shrink during the first snapshot transfer.
             if (now.matchIndex() > 0) {
                 long lag = committed - now.matchIndex();
-                sinceSmallestLag = lag < smallestLag ? Duration.ZERO : sinceSmallestLag.plus(PERIOD);
+                boolean keepsUp = lag < smallestLag || lag < RaftServerConfigKeys.STAGING_CATCHUP_GAP_DEFAULT;
+                sinceSmallestLag = keepsUp ? Duration.ZERO : sinceSmallestLag.plus(PERIOD);
                 smallestLag = Math.min(smallestLag, lag);
             }
         }

@@ -51,7 +51,24 @@ class MembershipPlanTest {
         assertThat(plan.steps()).containsExactly(List.of("a", "b", "c", "d"), List.of("a", "b", "d"));
     }
 
-    /** Ratis rejects a change that replaces half of the voters at once. */
+    @Test
+    void replacesADeadVoterWhileAnotherLags() {
+        voters("a");
+        member("b", "follower", true, MembershipPlan.MAX_LAG + 1);
+        silent("c", true);
+        listener("d", 0);
+
+        assertThat(MembershipPlan.of(new Add(List.of("d"), Optional.of("c"), false), members)
+                        .goal())
+                .containsExactly("a", "b", "d");
+    }
+
+    @Test
+    void explainsHowToContinueAnInterruptedReplacement() {
+        assertThat(MembershipPlan.describeProgress(List.of("a"), List.of("a", "x"), List.of("x", "y", "z")))
+                .contains("'flare raft add y z --replace a'");
+    }
+
     @Test
     void addsBeforeRemovingInASmallGroup() {
         voters("a");

@@ -118,6 +118,16 @@ class VoterStepTest {
     }
 
     @Test
+    void finishesAnInterruptedExchangeWhileAListenerLags() {
+        add("a", true, 3);
+        add("b", true, 2);
+        add("c", true);
+        lagging.add(add("c", false));
+        settle();
+        assertThat(votingProcesses()).isEqualTo("aabbc");
+    }
+
+    @Test
     void countsManualVotersAndLeavesManualPeersAlone() {
         members.putAll(Map.of("x", true, "y", true, "z", true, "listener", false));
         add("a", false, 3);

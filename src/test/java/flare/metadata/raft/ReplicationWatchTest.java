@@ -42,6 +42,13 @@ class ReplicationWatchTest {
     }
 
     @Test
+    void toleratesASmallConstantLagDuringALongSnapshotTransfer() {
+        assertThat(stepDownTime(second ->
+                        new Replication(1, second + 5L, MEMBERS, List.of(member(true, second), joiner(-1, second)))))
+                .isEmpty();
+    }
+
+    @Test
     void doesNotCountRepeatedSnapshotChunksAsProgress() {
         assertThat(stepDownTime(second -> leading(UP_TO_DATE, joiner(-1, second % 10))))
                 .hasValue(69);
