@@ -1,7 +1,7 @@
 package flare.metadata.files;
 
 /**
- * How far the leader has replicated to one peer.
+ * The replication progress of one peer, as the leader sees it.
  *
  * @param isNew true if Ratis treats the peer as catching up. A join waits for all such peers, which include those that
  *     joined earlier in the leader's term.

@@ -55,7 +55,7 @@ record MembershipPlan(List<List<String>> steps, List<String> listeners) {
         // At most one voter leaves, so the executor does not affect the order.
         List<List<String>> steps = SingleVoterChanges.toward(voters, members, "");
         rejectEven(voters, add.even(), "Add two voters at once, or replace an existing one (--replace)");
-        // Adding up-to-date voters cannot cost the majority, so only the result is checked.
+        // Adding an up-to-date voter preserves a working majority, so only the final voters are checked.
         requireMajority(voters, members);
         List<String> listeners = new ArrayList<>(ids(members, false));
         listeners.removeAll(voters);

@@ -21,7 +21,7 @@ public final class VoterChanges {
     private VoterChanges() {}
 
     /**
-     * Makes at most one membership change. Call it again soon if it returns false, and periodically otherwise.
+     * Applies at most one {@link VoterStep.Change}. Call it again soon if it returns false, and periodically otherwise.
      *
      * <p>Members of this process that are in neither {@code running} nor {@code retiring} are removed as dead, so
      * {@code running} must include the peers
