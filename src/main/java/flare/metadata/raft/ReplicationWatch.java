@@ -1,18 +1,17 @@
 package flare.metadata.raft;
 
 import flare.metadata.files.FollowerProgress;
-import flare.model.text.Durations;
 import flare.util.DaemonThreads;
 import java.io.Closeable;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
-import org.apache.ratis.server.RaftServerConfigKeys;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -33,16 +32,13 @@ final class ReplicationWatch implements Closeable {
     /** A member briefly has no log appender after an election, and while its appender restarts. */
     private static final Duration UNREPLICATED_LIMIT = Duration.ofSeconds(4);
 
-    /** A peer that advances without reducing its lag gets more time, because a burst of writes may end. */
-    private static final int LAG_LIMIT_FACTOR = 10;
-
     private static final Logger LOG = LoggerFactory.getLogger(ReplicationWatch.class);
 
     private final Supplier<Optional<Replication>> replication;
     private final Duration stallLimit;
     private final Runnable stepDown;
     private final ScheduledExecutorService timer = DaemonThreads.scheduler("raft-replication");
-    private final Map<String, Stall> stalls = new HashMap<>();
+    private final Map<String, CatchUpTimer> catchUps = new HashMap<>();
     private Duration unreplicated = Duration.ZERO;
     private long term;
 
@@ -72,7 +68,7 @@ final class ReplicationWatch implements Closeable {
     private Optional<String> findProblem(Replication now) {
         if (now.term != term) {
             term = now.term;
-            stalls.clear();
+            catchUps.clear();
             unreplicated = Duration.ZERO;
         }
         return findUnreplicatedMembers(now).or(() -> findStalledJoin(now));
@@ -90,15 +86,30 @@ final class ReplicationWatch implements Closeable {
 
     private Optional<String> findStalledJoin(Replication now) {
         boolean hasJoin = !now.members.containsAll(ids(now.followers));
-        List<FollowerProgress> awaited = now.followers.stream()
-                .filter(follower -> hasJoin && follower.isNew() && follower.matchIndex() < now.committed)
+        List<FollowerProgress> behind = now.followers.stream()
+                .filter(follower -> hasJoin && follower.matchIndex() < now.committed)
+                .filter(follower -> follower.isNew() || follower.snapshotChunks() > 0)
                 .toList();
-        stalls.keySet().retainAll(ids(awaited));
-        awaited.forEach(follower ->
-                stalls.computeIfAbsent(follower.id(), id -> new Stall(follower)).update(follower, now.committed));
-        return stalls.values().stream()
-                .flatMap(stall -> stall.describe(stallLimit).stream())
-                .findAny();
+        catchUps.keySet().retainAll(ids(behind));
+        behind.forEach(follower -> catchUps.computeIfAbsent(follower.id(), id -> new CatchUpTimer(follower, stallLimit))
+                .update(follower, now.committed, PERIOD));
+        // An election would restart the member's transfer, and the group may need its vote.
+        if (behind.stream()
+                .anyMatch(follower -> now.members.contains(follower.id())
+                        && follower.snapshotChunks() > 0
+                        && describeStall(follower).isEmpty())) {
+            return Optional.empty();
+        }
+        return behind.stream()
+                .filter(FollowerProgress::isNew)
+                .flatMap(follower -> describeStall(follower).stream()
+                        .map(stall ->
+                                "A Raft membership change is waiting for peer " + follower.id() + ", which " + stall))
+                .findFirst();
+    }
+
+    private Optional<String> describeStall(FollowerProgress follower) {
+        return Objects.requireNonNull(catchUps.get(follower.id())).describeStall();
     }
 
     private static List<String> ids(List<FollowerProgress> followers) {
@@ -108,42 +119,5 @@ final class ReplicationWatch implements Closeable {
     @Override
     public void close() {
         timer.shutdownNow();
-    }
-
-    private static final class Stall {
-        private FollowerProgress furthest;
-        private long smallestLag = Long.MAX_VALUE;
-        private Duration sinceAdvance = Duration.ZERO;
-        private Duration sinceSmallestLag = Duration.ZERO;
-
-        Stall(FollowerProgress first) {
-            furthest = first;
-        }
-
-        void update(FollowerProgress now, long committed) {
-            sinceAdvance = sinceAdvance.plus(PERIOD);
-            if (now.isAheadOf(furthest)) {
-                furthest = now;
-                sinceAdvance = Duration.ZERO;
-            }
-            // The lag cannot shrink during the first snapshot transfer.
-            if (now.matchIndex() > 0) {
-                long lag = committed - now.matchIndex();
-                boolean keepsUp = lag < smallestLag || lag < RaftServerConfigKeys.STAGING_CATCHUP_GAP_DEFAULT;
-                sinceSmallestLag = keepsUp ? Duration.ZERO : sinceSmallestLag.plus(PERIOD);
-                smallestLag = Math.min(smallestLag, lag);
-            }
-        }
-
-        /** Returns empty while the peer is within both limits. */
-        Optional<String> describe(Duration limit) {
-            String waiting = "A Raft membership change is waiting for peer " + furthest.id();
-            if (sinceAdvance.compareTo(limit) >= 0) {
-                return Optional.of(waiting + ", which has made no progress for " + Durations.format(sinceAdvance));
-            }
-            return sinceSmallestLag.compareTo(limit.multipliedBy(LAG_LIMIT_FACTOR)) >= 0
-                    ? Optional.of(waiting + ", which cannot keep up with the writes")
-                    : Optional.empty();
-        }
     }
 }

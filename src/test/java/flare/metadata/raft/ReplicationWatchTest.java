@@ -49,9 +49,47 @@ class ReplicationWatchTest {
     }
 
     @Test
-    void doesNotCountRepeatedSnapshotChunksAsProgress() {
+    void waitsForASnapshotTransferThatStartsAgain() {
+        assertThat(stepDownTime(second -> leading(UP_TO_DATE, joiner(-1, 1 + second % 400))))
+                .isEmpty();
+    }
+
+    @Test
+    void endsAJoinWhoseSnapshotTransferKeepsFailing() {
         assertThat(stepDownTime(second -> leading(UP_TO_DATE, joiner(-1, second % 10))))
-                .hasValue(69);
+                .hasValue(89);
+    }
+
+    @Test
+    void waitsForASecondSnapshotAfterTheLogWasPurged() {
+        assertThat(stepDownTime(second -> new Replication(
+                        1,
+                        COMMITTED * (second + 2),
+                        List.of(),
+                        List.of(second < 100 ? joiner(-1, second) : joiner(5, second - 100)))))
+                .isEmpty();
+    }
+
+    @Test
+    void endsAJoinThatNeedsOneSnapshotAfterAnother() {
+        assertThat(stepDownTime(second -> new Replication(
+                        1, COMMITTED * (second + 2), List.of(), List.of(joiner(second / 50, 1 + second % 50)))))
+                .hasValue(748);
+    }
+
+    @Test
+    void letsAMemberReceiveItsSnapshotBeforeEndingAJoin() {
+        assertThat(stepDownTime(
+                        second -> leading(second < 800 ? receiving(1 + second) : member(false, 5), joiner(-1, 0))))
+                .hasValue(800);
+    }
+
+    @Test
+    void doesNotWaitForAMemberWhoseSnapshotTransferIsStuck() {
+        assertThat(stepDownTime(second -> leading(receiving(Math.min(1 + second, 100)), joiner(-1, 0))))
+                .hasValue(159);
+        assertThat(stepDownTime(second -> leading(receiving(1 + second % 10), joiner(-1, 0))))
+                .hasValue(89);
     }
 
     @Test
@@ -95,6 +133,10 @@ class ReplicationWatchTest {
 
     private static FollowerProgress member(boolean isNew, long matchIndex) {
         return new FollowerProgress("member", isNew, matchIndex, 0);
+    }
+
+    private static FollowerProgress receiving(int snapshotChunks) {
+        return new FollowerProgress("member", false, 0, snapshotChunks);
     }
 
     private static FollowerProgress joiner(long matchIndex, int snapshotChunks) {

@@ -1,0 +1,66 @@
+package flare.metadata.raft;
+
+import flare.metadata.files.FollowerProgress;
+import flare.model.text.Durations;
+import java.time.Duration;
+import java.util.Optional;
+import org.apache.ratis.server.RaftServerConfigKeys;
+
+/** Decides from periodic samples whether a peer that is catching up with the leader has stalled. Not thread-safe. */
+final class CatchUpTimer {
+
+    /** A peer that advances without reducing its lag gets more time, because a burst of writes may end. */
+    private static final int LAG_LIMIT_FACTOR = 10;
+
+    /**
+     * The number of snapshot transfers that count as progress in full. A transfer starts again after a connection error,
+     * and another one follows if the leader has purged its log meanwhile. Either can also repeat forever.
+     */
+    private static final int MAX_TRANSFERS = 3;
+
+    private final Duration limit;
+    private FollowerProgress previous;
+    private FollowerProgress furthest;
+    private int transfers;
+    private long smallestLag = Long.MAX_VALUE;
+    private Duration sinceAdvance = Duration.ZERO;
+    private Duration sinceSmallestLag = Duration.ZERO;
+
+    CatchUpTimer(FollowerProgress first, Duration limit) {
+        this.limit = limit;
+        this.previous = first;
+        this.furthest = first;
+        this.transfers = first.snapshotChunks() > 0 ? 1 : 0;
+    }
+
+    void update(FollowerProgress now, long committed, Duration elapsed) {
+        int chunks = now.snapshotChunks();
+        boolean startsTransfer = chunks > 0 && (previous.snapshotChunks() == 0 || chunks < previous.snapshotChunks());
+        transfers += startsTransfer ? 1 : 0;
+        boolean transferCounts = chunks > 0 && transfers <= MAX_TRANSFERS;
+
+        sinceAdvance = sinceAdvance.plus(elapsed);
+        if (now.isAheadOf(furthest) || (startsTransfer && transferCounts)) {
+            furthest = now;
+            sinceAdvance = Duration.ZERO;
+        }
+        // The lag cannot shrink during a snapshot transfer.
+        if (now.matchIndex() > 0 && !(transferCounts && now.matchIndex() == previous.matchIndex())) {
+            long lag = committed - now.matchIndex();
+            boolean keepsUp = lag < smallestLag || lag < RaftServerConfigKeys.STAGING_CATCHUP_GAP_DEFAULT;
+            sinceSmallestLag = keepsUp ? Duration.ZERO : sinceSmallestLag.plus(elapsed);
+            smallestLag = Math.min(smallestLag, lag);
+        }
+        previous = now;
+    }
+
+    /** Returns a phrase such as "has made no progress for 60 s", or empty while the peer is within both limits. */
+    Optional<String> describeStall() {
+        if (sinceAdvance.compareTo(limit) >= 0) {
+            return Optional.of("has made no progress for " + Durations.format(sinceAdvance));
+        }
+        return sinceSmallestLag.compareTo(limit.multipliedBy(LAG_LIMIT_FACTOR)) >= 0
+                ? Optional.of("cannot keep up with the writes")
+                : Optional.empty();
+    }
+}
