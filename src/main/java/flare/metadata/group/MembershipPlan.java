@@ -93,6 +93,17 @@ record MembershipPlan(List<List<String>> steps, List<String> listeners) {
         return new MembershipPlan(SingleVoterChanges.toward(voters, members, executor), listeners);
     }
 
+    /** Returns the rest of an interrupted removal, or empty if none or all of its peers have been removed. */
+    Optional<RaftChange.Remove> remainder(RaftChange.Remove remove, List<RaftPeerView> before, List<RaftPeerView> now) {
+        List<String> leaving =
+                without(without(before.stream().map(RaftPeerView::id).toList(), goal()), listeners);
+        List<String> remaining =
+                now.stream().map(RaftPeerView::id).filter(leaving::contains).toList();
+        return remaining.isEmpty() || remaining.size() == leaving.size()
+                ? Optional.empty()
+                : Optional.of(new RaftChange.Remove(remaining, remove.even()));
+    }
+
     /**
      * Selects the next leader: the requested voter, or else the reachable remaining voter with the highest applied
      * index, because a new leader serves no requests until it has applied its log.

@@ -78,19 +78,14 @@ final class RequestedChanges {
     /** Plans again after a partial removal, because a process with local peers may promote a listener between two steps. */
     private void remove(Remove remove, GroupView view) {
         MembershipPlan plan = MembershipPlan.of(remove, view.views(), ownId);
-        List<String> leaving = view.views().stream()
-                .map(RaftPeerView::id)
-                .filter(id -> !plan.goal().contains(id) && !plan.listeners().contains(id))
-                .toList();
         try {
             apply(plan, view);
         } catch (FlareException e) {
             GroupView now = client.fetchView();
-            List<String> remaining = leaving.stream().filter(now::contains).toList();
-            if (now.leader().isEmpty() || remaining.isEmpty() || remaining.equals(leaving)) {
+            if (now.leader().isEmpty()) {
                 throw e;
             }
-            remove(new Remove(remaining, true), now);
+            remove(plan.remainder(remove, view.views(), now.views()).orElseThrow(() -> e), now);
         }
     }
 

@@ -90,7 +90,7 @@ final class VoterStep {
                 || (VoterPlan.survivesMachineLoss(voters) && !VoterPlan.survivesMachineLoss(planned));
         // An interrupted exchange can leave half of the votes on one machine.
         boolean isUrgent = missing().isEmpty()
-                && planned.size() == VoterPlan.MAX_VOTERS
+                && (planned.size() == VoterPlan.MAX_VOTERS || surplus().stream().allMatch(this::isRetiring))
                 && !VoterPlan.survivesMachineLoss(voters)
                 && VoterPlan.survivesMachineLoss(planned);
         return surplus().isEmpty() || (waits && !isUrgent) || weakens ? Optional.empty() : change(surplus(), List.of());

@@ -148,6 +148,20 @@ class MembershipPlanTest {
     }
 
     @Test
+    void theRestOfAnInterruptedRemovalStillRejectsAnEvenNumberOfVoters() {
+        voters("a", "b", "c", "d", "e");
+        MembershipPlan plan = MembershipPlan.of(remove("d", "e"), members, "a");
+        List<RaftPeerView> before = List.copyOf(members);
+        assertThat(plan.remainder(remove("d", "e"), before, members)).isEmpty();
+
+        // Another operator removes c after the first step.
+        members.removeIf(peer -> List.of("c", "d").contains(peer.id()));
+        Remove rest = plan.remainder(remove("d", "e"), before, members).orElseThrow();
+        assertThat(rest.peers()).containsExactly("e");
+        refused(() -> MembershipPlan.of(rest, members, "a"), "would leave 2 voters");
+    }
+
+    @Test
     void explainsHowToContinueAPartialChange() {
         assertThat(MembershipPlan.describeProgress(List.of("a"), List.of("a", "b"), List.of("a", "b", "c")))
                 .isEqualTo(

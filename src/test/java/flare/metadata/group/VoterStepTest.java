@@ -128,6 +128,16 @@ class VoterStepTest {
     }
 
     @Test
+    void finishesReplacingARetiringVoterWhileAListenerLags() {
+        retiring.add(add("a", true, 2).get(0));
+        add("b", true);
+        add("c", true);
+        lagging.add(add("c", false));
+        settle();
+        assertThat(votingProcesses()).isEqualTo("abc");
+    }
+
+    @Test
     void countsManualVotersAndLeavesManualPeersAlone() {
         members.putAll(Map.of("x", true, "y", true, "z", true, "listener", false));
         add("a", false, 3);
