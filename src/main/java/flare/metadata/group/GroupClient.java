@@ -119,7 +119,7 @@ final class GroupClient implements Closeable {
     /** Waits for a leader, and throws {@link FlareException} if none appears within the transfer timeout. */
     GroupView fetchLeaderView() {
         GroupView view = fetchView();
-        if (view.leader().isEmpty()) {
+        if (!view.knowsLags()) {
             view = pollForLeader(System.nanoTime() + TRANSFER_TIMEOUT.toNanos());
         }
         view.requireLeader();
@@ -131,7 +131,7 @@ final class GroupClient implements Closeable {
         do {
             pauseUnchecked();
             view = fetchView();
-        } while (view.leader().isEmpty() && System.nanoTime() < deadline);
+        } while (!view.knowsLags() && System.nanoTime() < deadline);
         return view;
     }
 

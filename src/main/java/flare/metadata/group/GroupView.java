@@ -205,8 +205,17 @@ record GroupView(
                 .anyMatch(follower -> follower.getId().getId().toStringUtf8().equals(id));
     }
 
+    /** Returns false without a leader, and until the leader of a new group has committed its first entry. */
+    boolean knowsLags() {
+        return committedIndex() >= 0;
+    }
+
+    private long committedIndex() {
+        return leader.isEmpty() ? -1 : index(requireLeaderInfo().getLogInfoProto(), true);
+    }
+
     List<RaftPeerView> views() {
-        long committed = leader.isEmpty() ? -1 : index(requireLeaderInfo().getLogInfoProto(), true);
+        long committed = committedIndex();
         List<RaftPeerView> views = new ArrayList<>();
         voters.forEach(peer -> views.add(view(peer, true, committed)));
         listeners.forEach(peer -> views.add(view(peer, false, committed)));
