@@ -146,6 +146,7 @@ class MembershipTest {
         change("c", new Remove(List.of("b", "c"), false));
 
         assertThat(voters("a")).containsExactly("a");
+        await().atMost(LIMIT).until(() -> metadata("a").status().sessionLive());
         create("a", 1).get(20, SECONDS);
     }
 
