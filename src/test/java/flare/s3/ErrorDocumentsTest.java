@@ -215,7 +215,7 @@ class ErrorDocumentsTest {
             byte[] bytes = HexFormat.ofDelimiter(" ").parseHex(elements.get(text + "Bytes"));
             assertThat(new String(bytes, StandardCharsets.UTF_8)).isEqualTo(elements.get(text));
         }
-        assertThat(elements.get("Message")).contains("'127.0.0.1'", "Accept-Encoding", "root");
+        assertThat(elements.get("Message")).contains("'127.0.0.1'", "(accept-encoding, host, ", "root");
     }
 
     @Test
@@ -237,7 +237,7 @@ class ErrorDocumentsTest {
                 client.signed(request("GET", "/shop/notes", 0, "accept-encoding", "identity"), Payload.UNSIGNED);
         Map<String, String> elements = elements(client.send(without(signed, "accept-encoding"), ""));
         assertThat(elements).containsEntry("Code", "SignatureDoesNotMatch");
-        assertThat(elements.get("Message")).contains("accept-encoding");
+        assertThat(elements.get("Message")).contains("accept-encoding", "The client must send it");
         assertThat(elements.get("CanonicalRequest")).contains("\naccept-encoding:\n");
     }
 

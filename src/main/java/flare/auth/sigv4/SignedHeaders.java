@@ -61,7 +61,8 @@ final class SignedHeaders {
                 throw new SignatureRejectedException(
                         SignatureFault.SIGNATURE_MISMATCH,
                         "The signed header " + name + " is missing from the request (access key "
-                                + claim.accessKey().redacted() + "). A proxy may have removed it",
+                                + claim.accessKey().redacted()
+                                + "). The client must send it, and a proxy must not remove it",
                         () -> MismatchDetails.beforeKeyLookup(claim));
             }
         }

@@ -160,12 +160,15 @@ public final class Verifier {
             boolean match, SignatureClaim claim, @Nullable SecretKey secret, Supplier<Map<String, String>> details) {
         requireKnown(claim.accessKey(), secret);
         if (!match) {
+            String names = claim instanceof Version4Claim version4
+                    ? " (" + String.join(", ", version4.signedHeaders()) + ")"
+                    : "";
             throw new SignatureRejectedException(
                     SignatureFault.SIGNATURE_MISMATCH,
                     "The request signature does not match for access key " + claim.accessKey() + " and host '"
                             + String.join(",", claim.request().values("host"))
-                            + "'. Check that the secret key is correct and that no proxy modifies the Host or "
-                            + "Accept-Encoding header",
+                            + "'. Check that the secret key is correct, and that the signed headers" + names
+                            + " have the values that were signed. A proxy may have changed them",
                     details);
         }
     }
