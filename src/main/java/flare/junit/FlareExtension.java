@@ -1,7 +1,9 @@
 package flare.junit;
 
 import com.typesafe.config.Config;
+import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigFactory;
+import flare.config.HoconErrors;
 import java.net.URI;
 import java.util.HashMap;
 import java.util.Map;
@@ -58,7 +60,7 @@ public final class FlareExtension implements BeforeAllCallback, BeforeEachCallba
      * @param settings text in HOCON syntax, such as {@code flare.s3.region = eu-west-1}
      */
     public static FlareExtension create(String settings) {
-        Config parsed = ConfigFactory.parseString(settings);
+        Config parsed = parse(settings);
         for (String key : parsed.root().keySet()) {
             if (!key.equals("flare")) {
                 throw new IllegalArgumentException(
@@ -119,6 +121,17 @@ public final class FlareExtension implements BeforeAllCallback, BeforeEachCallba
     @Override
     public FlareExtension resolveParameter(ParameterContext parameter, ExtensionContext context) {
         return this;
+    }
+
+    private static Config parse(String settings) {
+        try {
+            return ConfigFactory.parseString(settings);
+        } catch (ConfigException e) {
+            throw new IllegalArgumentException(
+                    "FlareExtension.create expects settings in HOCON syntax, such as 'flare.s3.region = eu-west-1'. "
+                            + HoconErrors.describe(e),
+                    e);
+        }
     }
 
     private TemporaryServer server() {

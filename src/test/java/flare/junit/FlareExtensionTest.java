@@ -1,6 +1,7 @@
 package flare.junit;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -75,6 +76,14 @@ class FlareExtensionTest {
     void startsWithoutLibrariesThatS3DoesNotNeed(String name) {
         assertThat(output.lines().takeWhile(line -> !line.equals(STARTED)).filter(line -> line.contains(name)))
                 .isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"uploads", "flare.s3 { region = eu-west-1"})
+    void explainsThatTheArgumentMustBeSettings(String argument) {
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> FlareExtension.create(argument))
+                .withMessageContainingAll("FlareExtension.create", "line 1", "flare.s3.region = eu-west-1");
     }
 
     @Test
