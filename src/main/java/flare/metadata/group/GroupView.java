@@ -205,7 +205,7 @@ record GroupView(
                 .anyMatch(follower -> follower.getId().getId().toStringUtf8().equals(id));
     }
 
-    /** Returns false without a leader, and until the leader of a new group has committed its first entry. */
+    /** Returns true if there is a leader with a committed entry. Lags are measured against its commit index. */
     boolean knowsLags() {
         return committedIndex() >= 0;
     }

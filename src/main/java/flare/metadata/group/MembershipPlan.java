@@ -93,7 +93,7 @@ record MembershipPlan(List<List<String>> steps, List<String> listeners) {
         return new MembershipPlan(SingleVoterChanges.toward(voters, members, executor), listeners);
     }
 
-    /** Returns the rest of an interrupted removal, or empty if none or all of its peers have been removed. */
+    /** Returns a request to remove the remaining peers, or empty if the removal has not started or is complete. */
     Optional<RaftChange.Remove> remainder(RaftChange.Remove remove, List<RaftPeerView> before, List<RaftPeerView> now) {
         List<String> leaving =
                 without(without(before.stream().map(RaftPeerView::id).toList(), goal()), listeners);

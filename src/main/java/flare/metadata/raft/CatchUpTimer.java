@@ -6,15 +6,15 @@ import java.time.Duration;
 import java.util.Optional;
 import org.apache.ratis.server.RaftServerConfigKeys;
 
-/** Decides from periodic samples whether a peer that is catching up with the leader has stalled. Not thread-safe. */
+/** Detects a stalled catch-up from periodic samples of one peer's replication progress. Not thread-safe. */
 final class CatchUpTimer {
 
     /** A peer that advances without reducing its lag gets more time, because a burst of writes may end. */
     private static final int LAG_LIMIT_FACTOR = 10;
 
     /**
-     * The number of snapshot transfers that count as progress in full. A transfer starts again after a connection error,
-     * and another one follows if the leader has purged its log meanwhile. Either can also repeat forever.
+     * The maximum number of snapshot transfers that restart the stall timer. A healthy peer may need more than one
+     * transfer, after a connection error or a log purge. The limit prevents endless retries from counting as progress.
      */
     private static final int MAX_TRANSFERS = 3;
 
@@ -54,7 +54,7 @@ final class CatchUpTimer {
         previous = now;
     }
 
-    /** Returns a phrase such as "has made no progress for 60 s", or empty while the peer is within both limits. */
+    /** Returns the reason for the stall as a phrase that follows the peer's name, or empty if there is no stall. */
     Optional<String> describeStall() {
         if (sinceAdvance.compareTo(limit) >= 0) {
             return Optional.of("has made no progress for " + Durations.format(sinceAdvance));

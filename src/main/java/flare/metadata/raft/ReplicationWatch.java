@@ -93,7 +93,7 @@ final class ReplicationWatch implements Closeable {
         catchUps.keySet().retainAll(ids(behind));
         behind.forEach(follower -> catchUps.computeIfAbsent(follower.id(), id -> new CatchUpTimer(follower, stallLimit))
                 .update(follower, now.committed, PERIOD));
-        // An election would restart the member's transfer, and the group may need its vote.
+        // Do not step down while a member is receiving a snapshot, because an election would restart the transfer.
         if (behind.stream()
                 .anyMatch(follower -> now.members.contains(follower.id())
                         && follower.snapshotChunks() > 0
