@@ -22,6 +22,7 @@ final class CatchUpTimer {
     private FollowerProgress previous;
     private FollowerProgress furthest;
     private int transfers;
+    private boolean isTransferring;
     private long smallestLag = Long.MAX_VALUE;
     private Duration sinceAdvance = Duration.ZERO;
     private Duration sinceSmallestLag = Duration.ZERO;
@@ -30,7 +31,8 @@ final class CatchUpTimer {
         this.limit = limit;
         this.previous = first;
         this.furthest = first;
-        this.transfers = first.snapshotChunks() > 0 ? 1 : 0;
+        this.isTransferring = first.snapshotChunks() > 0;
+        this.transfers = isTransferring ? 1 : 0;
     }
 
     void update(FollowerProgress now, long committed, Duration elapsed) {
@@ -38,6 +40,10 @@ final class CatchUpTimer {
         boolean startsTransfer = chunks > 0 && (previous.snapshotChunks() == 0 || chunks < previous.snapshotChunks());
         transfers += startsTransfer ? 1 : 0;
         boolean transferCounts = chunks > 0 && transfers <= MAX_TRANSFERS;
+        // An aborted transfer leaves its count of chunks, even if the peer then catches up from the log.
+        isTransferring = chunks > 0
+                && (chunks != previous.snapshotChunks()
+                        || (isTransferring && now.matchIndex() == previous.matchIndex()));
 
         sinceAdvance = sinceAdvance.plus(elapsed);
         if (now.isAheadOf(furthest) || (startsTransfer && transferCounts)) {
@@ -52,6 +58,10 @@ final class CatchUpTimer {
             smallestLag = Math.min(smallestLag, lag);
         }
         previous = now;
+    }
+
+    boolean isReceivingSnapshot() {
+        return isTransferring && describeStall().isEmpty();
     }
 
     /** Returns the reason for the stall as a phrase that follows the peer's name, or empty if there is no stall. */

@@ -71,7 +71,7 @@ final class ReplicationWatch implements Closeable {
             catchUps.clear();
             unreplicated = Duration.ZERO;
         }
-        return findUnreplicatedMembers(now).or(() -> findStalledJoin(now));
+        return findUnreplicatedMembers(now).or(() -> findStalledJoin(updateCatchUps(now), now.members));
     }
 
     private Optional<String> findUnreplicatedMembers(Replication now) {
@@ -84,7 +84,8 @@ final class ReplicationWatch implements Closeable {
                 : Optional.of("The Raft leader has stopped replicating to " + String.join(", ", missing));
     }
 
-    private Optional<String> findStalledJoin(Replication now) {
+    /** Returns the peers that can delay a pending join, and updates their timers. */
+    private List<FollowerProgress> updateCatchUps(Replication now) {
         boolean hasJoin = !now.members.containsAll(ids(now.followers));
         List<FollowerProgress> behind = now.followers.stream()
                 .filter(follower -> hasJoin && follower.matchIndex() < now.committed)
@@ -93,23 +94,26 @@ final class ReplicationWatch implements Closeable {
         catchUps.keySet().retainAll(ids(behind));
         behind.forEach(follower -> catchUps.computeIfAbsent(follower.id(), id -> new CatchUpTimer(follower, stallLimit))
                 .update(follower, now.committed, PERIOD));
+        return behind;
+    }
+
+    private Optional<String> findStalledJoin(List<FollowerProgress> behind, List<String> members) {
         // Do not step down while a member is receiving a snapshot, because an election would restart the transfer.
         if (behind.stream()
-                .anyMatch(follower -> now.members.contains(follower.id())
-                        && follower.snapshotChunks() > 0
-                        && describeStall(follower).isEmpty())) {
+                .anyMatch(follower ->
+                        members.contains(follower.id()) && catchUp(follower).isReceivingSnapshot())) {
             return Optional.empty();
         }
         return behind.stream()
                 .filter(FollowerProgress::isNew)
-                .flatMap(follower -> describeStall(follower).stream()
+                .flatMap(follower -> catchUp(follower).describeStall().stream()
                         .map(stall ->
                                 "A Raft membership change is waiting for peer " + follower.id() + ", which " + stall))
                 .findFirst();
     }
 
-    private Optional<String> describeStall(FollowerProgress follower) {
-        return Objects.requireNonNull(catchUps.get(follower.id())).describeStall();
+    private CatchUpTimer catchUp(FollowerProgress follower) {
+        return Objects.requireNonNull(catchUps.get(follower.id()));
     }
 
     private static List<String> ids(List<FollowerProgress> followers) {

@@ -93,6 +93,12 @@ class ReplicationWatchTest {
     }
 
     @Test
+    void doesNotWaitForAMemberThatReceivesLogEntriesAfterAnAbortedTransfer() {
+        assertThat(stepDownTime(second -> leading(new FollowerProgress("member", false, second, 7), joiner(-1, 0))))
+                .hasValue(59);
+    }
+
+    @Test
     void reactsToAStalledMemberOnlyIfAJoinWaitsForIt() {
         assertThat(stepDownTime(second -> leading(member(true, 5)))).isEmpty();
         assertThat(stepDownTime(second -> leading(member(false, 5), joiner(second, 0))))
