@@ -10,6 +10,7 @@ import flare.model.user.GroupName;
 import flare.model.user.NamedPolicy;
 import flare.model.user.PolicyHolders;
 import flare.model.user.PolicyName;
+import flare.model.user.ProviderGrants;
 import flare.model.user.UserName;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -105,7 +106,7 @@ public final class PolicyService {
         return policies.remove().isEmpty() && groups.remove().isEmpty()
                 ? store.submit(change)
                 : revocations
-                        .record(user, RevocationRecords.Kind.WITHDRAWAL)
+                        .recordWithdrawal(user, new ProviderGrants(policies.remove(), groups.remove()))
                         .thenCompose(recorded -> store.submit(change));
     }
 }

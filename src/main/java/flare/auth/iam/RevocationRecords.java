@@ -6,8 +6,10 @@ import flare.metadata.FeatureLevel;
 import flare.metadata.Query;
 import flare.metadata.WorkerCursor;
 import flare.model.CanonicalId;
+import flare.model.user.Change;
 import flare.model.user.ExternalIdentity;
 import flare.model.user.ExternalLogin;
+import flare.model.user.ProviderGrants;
 import flare.model.user.UserInfo;
 import flare.model.user.UserName;
 import java.time.Duration;
@@ -34,12 +36,14 @@ final class RevocationRecords {
 
     private final IdentityStore store;
     private final CursorStore cursors;
+    private final WithdrawnGrants withdrawnGrants;
     private final UpgradeTime upgradeTime;
     private final InstantSource clock;
 
     RevocationRecords(IdentityStore store, UpgradeTime upgradeTime, InstantSource clock) {
         this.store = store;
         this.cursors = new CursorStore(store);
+        this.withdrawnGrants = new WithdrawnGrants(cursors);
         this.upgradeTime = upgradeTime;
         this.clock = clock;
     }
@@ -51,11 +55,41 @@ final class RevocationRecords {
 
     /** Must complete before the revocation is submitted, so that no token is accepted between the two. */
     CompletionStage<Void> record(CanonicalId id, Kind kind) {
-        return store.read(new Query.GetUser(id))
-                .thenCompose(found -> found.map(user -> record(user, kind)).orElseGet(RevocationRecords::done));
+        return record(id, kind, ProviderGrants.NONE);
     }
 
-    private CompletionStage<Void> record(UserInfo user, Kind kind) {
+    /** Works like {@link #record}, and also records which policies and groups the user loses. */
+    CompletionStage<Void> recordWithdrawal(CanonicalId id, ProviderGrants grants) {
+        return record(id, Kind.WITHDRAWAL, grants);
+    }
+
+    /** Must complete before a login is submitted. Records the user's policies and groups that the login removes. */
+    CompletionStage<Void> recordWithdrawal(ExternalLogin login, UserInfo user) {
+        ProviderGrants held = user.providerGrants();
+        ProviderGrants removed = new ProviderGrants(
+                Change.between(held.policies(), login.policies()).remove(),
+                Change.between(held.groups(), login.groups()).remove());
+        if (removed.equals(ProviderGrants.NONE)) {
+            return done();
+        }
+        long issuedMillis = login.identity().issuedMillis();
+        boolean isDated = issuedMillis > 0 && login.source() != ExternalLogin.Source.UNDATED_TOKEN;
+        long millis = isDated ? issuedMillis : Math.max(clock.millis(), issuedMillis);
+        return areNeeded().thenCompose(needed -> needed ? withdrawnGrants.record(user.id(), removed, millis) : done());
+    }
+
+    /** Returns the user's grants that were withdrawn after the token that wrote the user's row was issued. */
+    CompletionStage<ProviderGrants> findWithdrawnGrants(UserInfo user) {
+        return withdrawnGrants.findSince(user.id(), user.providerGrants(), issuedInRow(user));
+    }
+
+    private CompletionStage<Void> record(CanonicalId id, Kind kind, ProviderGrants grants) {
+        return store.read(new Query.GetUser(id))
+                .thenCompose(
+                        found -> found.map(user -> record(user, kind, grants)).orElseGet(RevocationRecords::done));
+    }
+
+    private CompletionStage<Void> record(UserInfo user, Kind kind, ProviderGrants grants) {
         if (user.origin().isEmpty() && kind != Kind.END_OF_SESSIONS) {
             return done();
         }
@@ -64,15 +98,17 @@ final class RevocationRecords {
         return areNeeded()
                 .thenCompose(needed -> findLastLogin(user)
                         .thenCompose(issued -> needed || issued > issuedInRow(user)
-                                ? record(user, kind, Math.max(clock.millis(), issued))
+                                ? record(user, kind, grants, Math.max(clock.millis(), issued))
                                 : done()));
     }
 
-    private CompletionStage<Void> record(UserInfo user, Kind kind, long millis) {
+    private CompletionStage<Void> record(UserInfo user, Kind kind, ProviderGrants grants, long millis) {
         WorkerCursor time = new WorkerCursor("", Map.of(MILLIS, millis));
         String account = account(user);
         return switch (kind) {
-            case WITHDRAWAL -> cursors.save(withdrawnKey(account), time);
+            case WITHDRAWAL ->
+                cursors.save(withdrawnKey(account), time)
+                        .thenCompose(saved -> withdrawnGrants.record(user.id(), grants, millis));
             case END_OF_SESSIONS ->
                 cursors.save(
                         endedKey(account),

@@ -44,6 +44,7 @@ public final class UserService {
     private final UpgradeTime upgradeTime;
     private final RevocationRecords revocations;
     private final UnchangedLogins unchangedLogins;
+    private final LoginRepair loginRepair;
     private final SharedPolicyCache cache = new SharedPolicyCache();
 
     public UserService(Metadata metadata, Duration commitTimeout) {
@@ -55,6 +56,7 @@ public final class UserService {
         this.upgradeTime = new UpgradeTime(store, clock);
         this.revocations = new RevocationRecords(store, upgradeTime, clock);
         this.unchangedLogins = new UnchangedLogins(store, revocations);
+        this.loginRepair = new LoginRepair(store, revocations);
     }
 
     /** Records that an older version, which stored no revocation times, may have run until now. */
@@ -216,7 +218,7 @@ public final class UserService {
                                 Fault.USER_ALREADY_EXISTS,
                                 "The name " + login.profile().name() + " belonged to another user");
                     }
-                    return submitLogin(login);
+                    return loginRepair.around(login, () -> submitLogin(login));
                 });
     }
 
@@ -226,7 +228,11 @@ public final class UserService {
                 .canSkip(login, user)
                 .thenCompose(canSkip -> canSkip
                         ? unchangedLogins.skip(login, user)
-                        : unchangedLogins.prepareWrite(login, user).thenCompose(this::logInExternal));
+                        : unchangedLogins
+                                .prepareWrite(login, user)
+                                .thenCompose(prepared -> revocations
+                                        .recordWithdrawal(prepared, user)
+                                        .thenCompose(recorded -> logInExternal(prepared))));
     }
 
     /** Returns the issue time of the token of the user's last login in milliseconds, or 0 if it is unknown. */

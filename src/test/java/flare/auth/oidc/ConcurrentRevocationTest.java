@@ -20,6 +20,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -68,9 +69,10 @@ class ConcurrentRevocationTest extends ProviderFixture {
         }
     }
 
-    @Test
-    void aLateLoginDoesNotRestoreARemovedUser() {
-        CompletionStage<UserInfo> login = startDelayedLogin();
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aLateLoginDoesNotRestoreARemovedUser(boolean changesUser) {
+        CompletionStage<UserInfo> login = startDelayedLogin(changesUser ? newTokenWithName() : newToken());
         await(users.remove(user.id()));
         loginCommit.complete(null);
 
@@ -78,17 +80,51 @@ class ConcurrentRevocationTest extends ProviderFixture {
         assertThat(await(users.find(user.name()))).isEmpty();
     }
 
-    @Test
-    void aLateLoginDoesNotRestoreWithdrawnPermissions() {
-        CompletionStage<UserInfo> login = startDelayedLogin();
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aLateLoginDoesNotRestoreWithdrawnPermissions(boolean changesUser) {
+        CompletionStage<UserInfo> login = startDelayedLogin(changesUser ? newTokenWithName() : newToken());
         await(withdraw());
         loginCommit.complete(null);
 
-        await(login);
+        assertThat(await(login).providerGrants()).isEqualTo(REMAINING);
         assertThat(storedGrants()).isEqualTo(REMAINING);
 
         logIn(newToken());
         assertThat(storedGrants()).isEqualTo(user.providerGrants());
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aLateLoginDoesNotRestoreWhatANewerLoginRemoved(boolean inBrowser) {
+        CompletionStage<UserInfo> login = startDelayedLogin(newTokenWithName());
+        Providers.Verified newer = newToken(List.of("dev"));
+        await(inBrowser ? new ExternalUsers(users).logIn(newer) : new ExternalUsers(users).logInWithToken(newer));
+        loginCommit.complete(null);
+
+        assertThat(await(login).groups()).containsExactly(DEVS);
+        assertThat(storedGrants().groups()).containsExactly(DEVS);
+    }
+
+    @Test
+    void aLateLoginKeepsAGroupThatAnAdministratorAttachedAgain() {
+        CompletionStage<UserInfo> login = startDelayedLogin(newTokenWithName());
+        await(withdraw());
+        await(users.policies().changeUser(user.id(), Change.none(), Change.adding(Set.of(ADMINS))));
+        loginCommit.complete(null);
+
+        assertThat(await(login).groups()).containsExactlyInAnyOrder(ADMINS, DEVS);
+    }
+
+    @Test
+    void aLateLoginKeepsTheUserThatANewerLoginCreated() {
+        CompletionStage<UserInfo> login = startDelayedLogin(newTokenWithName());
+        await(users.remove(user.id()));
+        UserInfo created = logIn(newToken());
+        loginCommit.complete(null);
+
+        assertFails(login, DENIED, "was removed");
+        assertThat(await(users.find(created.id()))).isPresent();
     }
 
     @Test
@@ -138,7 +174,7 @@ class ConcurrentRevocationTest extends ProviderFixture {
     void aSessionDoesNotLackADenyThatAConcurrentLoginRemoved() {
         addDenyToAdmins();
         Providers.Verified older = newToken(List.of("dev"));
-        CompletionStage<UserInfo> login = startDelayedLogin();
+        CompletionStage<UserInfo> login = startDelayedLogin(newToken());
         logIn(older);
         loginCommit.complete(null);
 
@@ -185,7 +221,7 @@ class ConcurrentRevocationTest extends ProviderFixture {
     }
 
     /** Returns when the login has made its checks. Its command then waits for {@link #loginCommit}. */
-    private CompletionStage<UserInfo> startDelayedLogin() {
+    private CompletionStage<UserInfo> startDelayedLogin(Providers.Verified token) {
         CompletableFuture<Void> submitted = new CompletableFuture<>();
         Metadata slow = new ForwardingMetadata(() -> metadata) {
             @Override
@@ -194,7 +230,7 @@ class ConcurrentRevocationTest extends ProviderFixture {
                 return loginCommit.thenCompose(released -> super.submit(command, limit));
             }
         };
-        CompletionStage<UserInfo> login = new ExternalUsers(service(slow)).logInWithToken(newToken());
+        CompletionStage<UserInfo> login = new ExternalUsers(service(slow)).logInWithToken(token);
         await(submitted);
         return login;
     }
@@ -220,9 +256,19 @@ class ConcurrentRevocationTest extends ProviderFixture {
     }
 
     private Providers.Verified newToken(List<String> groups) {
+        return newToken(Map.of("groups", groups));
+    }
+
+    /** A login with this token must write the user's row, because it changes the display name. */
+    private Providers.Verified newTokenWithName() {
+        return newToken(Map.of("groups", List.of("adm", "dev"), "name", "New Name"));
+    }
+
+    private Providers.Verified newToken(Map<String, Object> claims) {
         clock.move(Duration.ofSeconds(1));
-        long issued = clock.instant().getEpochSecond();
-        return await(providers.verify(
-                mock.token(Map.of("iat", issued, "groups", groups, "policy", List.of("readwrite", "unknown")))));
+        Map<String, Object> all = new HashMap<>(claims);
+        all.put("iat", clock.instant().getEpochSecond());
+        all.put("policy", List.of("readwrite", "unknown"));
+        return await(providers.verify(mock.token(all)));
     }
 }
