@@ -35,6 +35,7 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.http.javadsl.model.HttpMethods;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.javadsl.model.Uri;
@@ -110,7 +111,17 @@ public final class Console {
         String target = request.getHeader(GuardHeaders.RAW_TARGET)
                 .map(header -> header.value())
                 .orElse("");
-        return target.startsWith(ConsoleRequest.PREFIX) || target.equals("/console") || target.startsWith("/console?");
+        return target.startsWith(ConsoleRequest.PREFIX)
+                || target.equals("/console")
+                || target.startsWith("/console?")
+                || (target.equals("/") && isFromAddressBar(request));
+    }
+
+    private static boolean isFromAddressBar(HttpRequest request) {
+        return request.method().equals(HttpMethods.GET)
+                && request.getHeader("Accept")
+                        .filter(accept -> accept.value().startsWith("text/html"))
+                        .isPresent();
     }
 
     /** Returns the response to send during startup. It makes the browser reload the page. */

@@ -119,6 +119,7 @@ public final class AdminPort {
         Route all = concat(
                 extractRequest(AdminPort::applyGuardHeaders),
                 health,
+                extractRequest(MisdirectedS3Requests::route),
                 extractRequest(request -> checkAccess(request, restricted)),
                 complete(ErrorResponses.notFound()));
         return extractUri(uri -> handleExceptions(ErrorResponses.exceptions(uri.path()), () -> all));
